@@ -50,8 +50,14 @@ pub(super) struct Probe<'a> {
 impl Probe<'_> {
     /// Why a robot may not make a move.
     pub fn explain(&self, robot: RobotId, edge: &Edge) -> Refusal {
+        let in_doubt = self.projection.states_in_doubt(self.semantics);
+        let states = std::iter::once(self.projection.state.clone()).chain(in_doubt);
+        let mut refusals = states.map(|state| self.explain_in(state, robot, edge));
+        refusals.find(|refusal| !matches!(refusal, Refusal::Impossible)).unwrap_or(Refusal::Impossible)
+    }
+
+    fn explain_in(&self, mut state: WorldState, robot: RobotId, edge: &Edge) -> Refusal {
         let site = self.site;
-        let mut state = self.projection.state.clone();
         let origin = self.presence(robot, edge.from);
         let target = self.presence(robot, edge.to);
         origin.set(&mut state, false);

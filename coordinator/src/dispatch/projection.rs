@@ -41,6 +41,13 @@ impl<'a> Semantics<'a> {
     pub fn snapshot(self, state: &'a WorldState) -> Snapshot<'a> {
         Snapshot { interpreter: self.interpreter, state, time: self.now }
     }
+
+    /// Applies the effects of a step's start and end, whatever its conditions say.
+    pub fn force(self, state: &mut WorldState, act: &GroundAct, duration: f64) -> Vec<Change> {
+        let Ok(action) = self.timed.action(act) else { return Vec::new() };
+        let moments = [Moment::Start, Moment::End].into_iter();
+        moments.filter_map(|at| self.timed.force(state, &action, at, duration).ok()).collect()
+    }
 }
 
 /// A step that a robot is given.
@@ -113,6 +120,8 @@ pub(super) struct Projection {
     pub clocked_until: f64,
     /// What steps use that hang or are in doubt. A step that clashed with it would only wait at the arbiter.
     pub reserved: Footprint,
+    /// Those steps.
+    pub stuck: Vec<GroundAct>,
     /// The predicates and functions that actions change.
     changing: BTreeSet<Name>,
     /// For each fact that timed literals will change: when the first does. Until then it counts as fixed.
@@ -196,9 +205,7 @@ impl Projection {
             let action = semantics.interpreter.instantiate(&ground_act(&committed.step.act)).ok()?;
             if committed.timing.is_some() {
                 // It may rely on a step that it overlaps with, so only the arbiter can tell whether it still works.
-                let timed = semantics.timed.action(&action.act).ok()?;
-                for at in [Moment::Start, Moment::End] {
-                    let change = semantics.timed.force(&mut state, &timed, at, committed.duration).ok()?;
+                for change in semantics.force(&mut state, &action.act, committed.duration) {
                     restraints.monitors.advance_excused(semantics.snapshot(&state), &change);
                 }
                 continue;
@@ -229,8 +236,17 @@ impl Projection {
 
     /// What both ends of a step read and write in the projection.
     pub fn footprint(&self, semantics: Semantics<'_>, act: &GroundAct) -> Option<Footprint> {
+        self.footprint_in(semantics, &self.state, act)
+    }
+
+    fn footprint_in(
+        &self,
+        semantics: Semantics<'_>,
+        state: &WorldState,
+        act: &GroundAct,
+    ) -> Option<Footprint> {
         let action = semantics.timed.action(act).ok()?;
-        let at = |moment| semantics.timed.footprint(&self.state, &action, moment);
+        let at = |moment| semantics.timed.footprint(state, &action, moment);
         let mut footprint = at(Moment::Start);
         footprint.append(&mut at(Moment::End));
         let domain = &semantics.team.domain;
@@ -242,9 +258,33 @@ impl Projection {
         Some(footprint)
     }
 
-    /// The same, unless it clashes with a step that hangs or is in doubt.
-    pub fn free_footprint(&self, semantics: Semantics<'_>, act: &GroundAct) -> Option<Footprint> {
-        self.footprint(semantics, act).filter(|footprint| !clash(footprint, &self.reserved))
+    /// The same in some state, unless it clashes with a step that hangs or is in doubt.
+    pub fn free_footprint(
+        &self,
+        semantics: Semantics<'_>,
+        state: &WorldState,
+        act: &GroundAct,
+    ) -> Option<Footprint> {
+        self.footprint_in(semantics, state, act).filter(|footprint| !clash(footprint, &self.reserved))
+    }
+
+    /// The projection after each of those steps in turn. They may have ended, so the rules have to hold there too.
+    pub fn states_in_doubt(&self, semantics: Semantics<'_>) -> Vec<WorldState> {
+        let mut states: Vec<WorldState> = Vec::new();
+        for act in &self.stuck {
+            let mut state = states.last().unwrap_or(&self.state).clone();
+            semantics.force(&mut state, act, 0.0);
+            states.push(state);
+        }
+        states
+    }
+
+    fn breaks_rule_in_doubt(&self, semantics: Semantics<'_>, act: &GroundAct, duration: f64) -> bool {
+        self.states_in_doubt(semantics).into_iter().any(|mut state| {
+            let changes = semantics.force(&mut state, act, duration);
+            let changed = Vec::from_iter(changes.iter().flat_map(atoms).cloned());
+            self.rules.are_broken_by(semantics.snapshot(&state), &changed)
+        })
     }
 
     /// Applies a step that may be committed afterwards, unless it is impossible.
@@ -254,7 +294,7 @@ impl Projection {
         trial: &mut Trial,
         action: &GroundAction,
     ) -> Option<()> {
-        let footprint = self.free_footprint(semantics, &action.act)?;
+        let footprint = self.free_footprint(semantics, &self.state, &action.act)?;
         let duration = semantics.interpreter.duration(&self.state, action).ok()?;
         if let Some(expiry) = self.expiry(&footprint) {
             // It may have to wait for every step before it.
@@ -264,7 +304,8 @@ impl Projection {
             }
         }
         if self.is_watched(written(&footprint))
-            && self.start_breaks_rule(semantics, action, &footprint, duration)
+            && (self.start_breaks_rule(semantics, action, &footprint, duration)
+                || self.breaks_rule_in_doubt(semantics, &action.act, duration))
         {
             trial.has_breach = true;
             return None;
@@ -470,9 +511,14 @@ impl Projection {
     }
 
     /// Takes the state after such a plan. The timed literals on its way have not happened for the other steps.
-    pub fn go_on_from(&mut self, mut state: WorldState, monitors: Monitors) {
-        state.facts.retain(|fact| !self.expiries.contains_key(fact));
-        state.facts.extend(self.expiries.keys().filter(|fact| self.state.facts.contains(fact)).cloned());
+    pub fn go_on_from(&mut self, mut state: WorldState, end: f64, monitors: Monitors) {
+        for (fact, _) in self.expiries.iter().filter(|(_, time)| **time <= end) {
+            if self.state.facts.contains(fact) {
+                state.facts.insert(fact.clone());
+            } else {
+                state.facts.remove(fact);
+            }
+        }
         self.state = state;
         self.rules.restraints.monitors = monitors;
     }
@@ -484,9 +530,9 @@ impl Projection {
         self.clocked - 1
     }
 
-    /// Takes note of a step whose gates are settled already.
-    pub fn commit_timed(&mut self, team: &Team, step: &Committed, act: &GroundAct, footprint: &Footprint) {
-        let own = Gate { agent: step.agent, done: step.index.next() };
+    /// Takes note of a step whose gates are settled already. The gate `own` is not open before it has ended.
+    pub fn commit_timed(&mut self, team: &Team, step: &Committed, own: Gate, footprint: &Footprint) {
+        let act = ground_act(&step.step.act);
         self.order.note(footprint, own);
         self.rules.note(own, self.rules.occurrences(written(footprint), &self.state));
         for partner in act.args.iter().skip(1).filter_map(|arg| team.member(arg)) {

@@ -67,7 +67,8 @@ impl Outlook {
 struct Appended {
     /// The members that have to stay as they are until it ends.
     staying: BTreeSet<usize>,
-    ordering: Ordering,
+    /// It reaches its goal before overlapping steps have ended, and nothing has disturbed it.
+    reaches_goal_on_the_way: bool,
 }
 
 pub(crate) struct RollingPlan {
@@ -500,6 +501,7 @@ impl RollingPlan {
         let footprints =
             stuck.iter().filter_map(|act| self.projection.footprint(semantics, &ground_act(act)));
         self.projection.reserved = footprints.flatten().collect();
+        self.projection.stuck = stuck.iter().map(ground_act).collect();
         self.availability = availability;
     }
 }
@@ -515,14 +517,19 @@ impl RollingPlan {
         !self.whole.is_empty()
     }
 
-    pub fn has_timed_plan(&self, mission: MissionKey) -> bool {
-        self.whole.get(&mission).is_some_and(|plan| plan.ordering == Ordering::ByTime)
+    pub fn reaches_goal_on_the_way(&self, mission: MissionKey) -> bool {
+        self.whole.get(&mission).is_some_and(|plan| plan.reaches_goal_on_the_way)
     }
 
-    /// The most steps that a member has been given in this epoch.
+    fn note_disturbance(&mut self) {
+        self.whole.values_mut().for_each(|plan| plan.reaches_goal_on_the_way = false);
+    }
+
+    /// The most steps that a member has had in this epoch. Those of a whole plan, which may be many, count once they are done.
     pub fn most_steps(&self) -> usize {
         (0..self.availability.len())
-            .map(|member| self.projection.progress(member).committed)
+            .map(|member| self.projection.progress(member))
+            .map(|own| if self.has_whole_plan() { own.done } else { own.committed })
             .max()
             .unwrap_or(0)
     }
@@ -530,7 +537,7 @@ impl RollingPlan {
     /// When a plan that relies on its times should be made again, if it would stand still for long.
     pub fn due(&mut self, semantics: Semantics<'_>, plan: &WholePlan) -> Option<f64> {
         let channels = self.floor(semantics, &BTreeSet::new()).1.channels();
-        TimedPlan::new(plan, semantics, &self.projection, &channels).ok()?.due()
+        TimedPlan::new(plan, semantics, &self.projection, &channels).ok()?.due(&semantics.timing.literals)
     }
 
     fn stays(&self, member: usize) -> bool {
@@ -572,7 +579,8 @@ impl RollingPlan {
             }
         };
         self.urgencies.insert(plan.mission, Urgency::default());
-        self.whole.insert(plan.mission, Appended { staying: plan.named.clone(), ordering });
+        let reaches_goal_on_the_way = ordering == Ordering::ByTime && !plan.is_search;
+        self.whole.insert(plan.mission, Appended { staying: plan.named.clone(), reaches_goal_on_the_way });
         self.forget_steps();
         self.relocate(semantics);
         let is_outdated = self.is_outdated;
@@ -598,6 +606,7 @@ impl RollingPlan {
         let old = std::mem::replace(&mut self.projection, Projection::new(semantics, state, restraints));
         self.dispatcher.forget_steps();
         self.forgotten.clear();
+        self.note_disturbance();
         if !has_same_rules {
             // A new dispatcher forgets what the old rules have meant for the map.
             self.resurvey(self.site.survey.clone());
@@ -627,6 +636,9 @@ impl RollingPlan {
     ) -> Option<BTreeSet<Name>> {
         let before = self.projection.replay(semantics, state, restraints, begun)?;
         let changed = differences(&before, &self.projection.state);
+        if !changed.is_empty() {
+            self.note_disturbance();
+        }
         if changed.iter().flat_map(|atom| &atom.args).any(|object| semantics.team.member(object).is_some()) {
             self.relocate(semantics);
         }

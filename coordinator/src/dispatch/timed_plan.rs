@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_pddl::TimedLiteral;
 use lamma_pddl::internal::TaskConstraints;
 use lamma_planner::internal::{Invalid, PlanSteps, Validator};
 use lamma_planner::timed::{Footprint, SEPARATION};
@@ -33,6 +34,20 @@ struct Scheduled<'a> {
     slot: Slot,
 }
 
+impl Scheduled<'_> {
+    fn end(&self) -> f64 {
+        (self.slot.start + self.slot.duration).units()
+    }
+
+    /// By how much it can be late before a timed literal changes something that it uses.
+    fn slack(&self, literals: &[TimedLiteral]) -> f64 {
+        let is_used =
+            |literal: &&TimedLiteral| self.footprint.iter().any(|(it, _)| *it.atom() == literal.atom);
+        let slacks = literals.iter().filter(is_used).map(|literal| literal.time - self.end());
+        slacks.filter(|slack| *slack >= 0.0).fold(f64::INFINITY, f64::min)
+    }
+}
+
 pub(super) struct TimedPlan<'a> {
     /// In the order of their starts.
     steps: Vec<Scheduled<'a>>,
@@ -57,10 +72,13 @@ impl<'a> TimedPlan<'a> {
         }
         let agents = agents_for(plan, semantics, projection, channels).ok_or(Misfit::Outdated)?;
         let mut steps = Vec::new();
+        // Which conditional effects a step has depends on the steps before it.
+        let mut state = projection.state.clone();
         for (member, step) in &plan.steps {
             let act = ground_act(&step.act.plain());
-            let footprint = projection.free_footprint(semantics, &act).ok_or(Misfit::Outdated)?;
+            let footprint = projection.free_footprint(semantics, &state, &act).ok_or(Misfit::Outdated)?;
             let slot = step.act.slot().ok_or(Misfit::Outdated)?;
+            semantics.force(&mut state, &act, slot.duration.units());
             steps.push(Scheduled { agent: agents[member], step, act, footprint, slot });
         }
         steps.sort_by_key(|step| step.slot.rank);
@@ -97,14 +115,17 @@ impl<'a> TimedPlan<'a> {
 
     /// The time at which to plan it again, if it would stand still for long. Other robots would have to wait for as long
     /// wherever it has yet to pass.
-    pub fn due(&self) -> Option<f64> {
-        let (mut idle, mut busy_until) = (0.0, self.earliest);
-        for Scheduled { slot, .. } in &self.steps {
-            idle += (slot.start.units() - busy_until - SEPARATION).max(0.0);
-            busy_until = busy_until.max((slot.start + slot.duration).units());
+    pub fn due(&self, literals: &[TimedLiteral]) -> Option<f64> {
+        let (mut idle, mut busy_until, mut most_delay) = (0.0, self.earliest, f64::INFINITY);
+        for step in &self.steps {
+            idle += (step.slot.start.units() - busy_until - SEPARATION).max(0.0);
+            busy_until = busy_until.max(step.end());
+            // The waits before a step take up a delay, and only the rest makes it late.
+            most_delay = most_delay.min(idle + step.slack(literals));
         }
         let allowed = (MOST_IDLE * (busy_until - self.earliest - idle)).max(SEPARATION);
-        (idle > allowed).then_some(self.now + idle - allowed / 2.0)
+        let delay = most_delay.min(idle);
+        (delay > allowed).then_some(self.now + delay - allowed / 2.0)
     }
 
     /// Judges the steps with the validator, and leaves the projection in the state after them.
@@ -137,7 +158,8 @@ impl<'a> TimedPlan<'a> {
             Err(Invalid::Constraint(..)) => return Err(Misfit::Breach),
             Err(_) => return Err(Misfit::Outdated),
         }
-        projection.go_on_from(judgement.end.ok_or(Misfit::Outdated)?, judgement.monitors);
+        let end = self.steps.iter().map(Scheduled::end).fold(self.now, f64::max);
+        projection.go_on_from(judgement.end.ok_or(Misfit::Outdated)?, end, judgement.monitors);
         Ok(())
     }
 
@@ -172,6 +194,15 @@ impl<'a> TimedPlan<'a> {
                 begin: begin.into_iter().filter_map(moved_wait).collect(),
                 end: end.into_iter().filter_map(moved_wait).collect(),
             };
+            // The gate of a step that its robot's next one overlaps with opens at its begin.
+            let later = Vec::from_iter(self.steps[position + 1..].iter().filter(|it| it.agent == *agent));
+            let slot = &Slot { overlapped: slot.overlapped && !later.is_empty(), ..*slot };
+            let overlapping = match slot.overlapped {
+                true => later.iter().position(|it| !it.slot.overlapped).map_or(later.len(), |at| at + 1),
+                false => 0,
+            };
+            let index = projection.last_step(*agent).done;
+            let own = Gate { agent: *agent, done: StepIndex(index.0 + 1 + overlapping as u32) };
             let slot = match slot.flexible {
                 true => Slot { rank: UNRANKED, next: None, ..*slot },
                 false => {
@@ -181,7 +212,7 @@ impl<'a> TimedPlan<'a> {
             };
             let step = Committed {
                 agent: *agent,
-                index: projection.last_step(*agent).done,
+                index,
                 step: Step { act: step.act.plain(), gates },
                 timing: Some((slot, waits)),
                 start: slot.start.units() - projection.began,
@@ -189,7 +220,7 @@ impl<'a> TimedPlan<'a> {
                 mission: Some(mission),
                 kind: kind_of(act),
             };
-            projection.commit_timed(semantics.team, &step, act, footprint);
+            projection.commit_timed(semantics.team, &step, own, footprint);
             committed.push(step);
         }
         committed

@@ -18,6 +18,8 @@ pub(crate) struct WholePlan {
     pub acts: Vec<GroundAct>,
     /// The same as the planner has scheduled them, each with its member.
     pub steps: Vec<(usize, Step)>,
+    /// It only has robots look for what is hidden.
+    pub is_search: bool,
     /// The members that its goal names.
     pub named: BTreeSet<usize>,
 }

@@ -15,7 +15,7 @@ use super::api::State;
 use super::approach::Approach;
 use super::enquiries::Enquiries;
 use super::lineup::Lineup;
-use super::store::{Key, Open};
+use super::store::{Key, Open, is_idle_key};
 use crate::dispatch::{Availability, Committed, Duty, Kind, RollingPlan};
 use crate::machine::service::Activity;
 
@@ -151,7 +151,9 @@ impl Standing {
         }
         self.commit_whole_plans();
         self.record_goals();
-        self.commit_steps();
+        if !self.holds_logical_clock() {
+            self.commit_steps();
+        }
         self.end_spent_missions();
         self.review();
         self.choose_approaches();
@@ -202,11 +204,11 @@ impl Standing {
             self.restart_plan();
             return true;
         }
-        let view = self.core.view();
-        let Some(plan) = &mut self.dispatching.plan else { return true };
-        if plan.next_literal().is_some_and(|time| time <= self.core.logical_time()) {
+        if self.has_missed_literal() && !self.core.has_envelopes_left() {
             return false;
         }
+        let view = self.core.view();
+        let Some(plan) = &mut self.dispatching.plan else { return true };
         plan.follow(|agent| view.progress(agent));
         if self.dispatching.disturbances == Some(view.status().disturbances) {
             return true;
@@ -246,7 +248,15 @@ impl Standing {
             plan.withdraw(key);
         }
         self.dispatching.advanced_at = None;
-        !plan.moving().is_disjoint(&unwanted)
+        // The rest of an idle job does less harm than an envelope that is cut short.
+        let may_go_on = |key: &Key| is_idle_key(*key) && self.core.has_envelopes_left();
+        plan.moving().intersection(&unwanted).any(|key| !may_go_on(key))
+    }
+
+    /// Whether a timed literal has happened that the plan will only take note of in the next epoch.
+    pub(super) fn has_missed_literal(&self) -> bool {
+        let next = self.dispatching.plan.as_ref().and_then(RollingPlan::next_literal);
+        next.is_some_and(|time| time <= self.core.logical_time())
     }
 
     /// Whether a robot has all the steps that an epoch holds.

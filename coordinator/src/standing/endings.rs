@@ -40,7 +40,8 @@ impl Standing {
     fn begins_next_stage(&mut self, key: Key) -> bool {
         let Some(mission) = self.store.get(key).filter(|mission| mission.is_ordered()) else { return false };
         // Steps that overlap with the stage's own may have undone its goal again.
-        let was_on_the_way = self.dispatching.plan.as_ref().is_some_and(|plan| plan.has_timed_plan(key));
+        let was_on_the_way =
+            self.dispatching.plan.as_ref().is_some_and(|plan| plan.reaches_goal_on_the_way(key));
         if !was_on_the_way
             && !self.core.world_state().is_some_and(|state| self.reaches_stage(mission, &state))
         {

@@ -59,7 +59,10 @@ impl Standing {
         let restarts = self.store.get(key).filter(|it| !it.is_idle_job()).map(|it| it.escalation.restarts);
         let Some(restarts) = restarts.filter(|restarts| *restarts < MOST_RESTARTS) else { return false };
         let others = self.dispatching.eligible.iter().filter_map(|other| self.store.get(*other));
-        let others = others.filter(|it| it.key != key && !it.is_idle_job()).map(|it| it.key).collect();
+        let others = others
+            .filter(|it| it.key != key && !it.is_idle_job() && self.store.ahead_of(it).is_none())
+            .map(|it| it.key)
+            .collect();
         self.set_approach(key, Approach::WholePlan);
         self.store.edit(key, |mission| {
             mission.escalation.restarts = restarts + 1;
@@ -131,7 +134,11 @@ impl Standing {
         // Until the first survey it is not known whether the world has a map.
         let unplanned = self.without_jobs().filter(|it| {
             let needs_plan = !matches!(it.escalation.approach, Approach::Bids | Approach::Round);
-            needs_plan && it.prepared.is_none() && !it.needs_check && self.dispatching.plan.is_some()
+            needs_plan
+                && it.prepared.is_none()
+                && it.hold.is_none()
+                && !it.needs_check
+                && self.dispatching.plan.is_some()
         });
         let in_company = self.store.submitted().filter(|it| !is_alone && it.is_planned_while_running());
         for key in Vec::from_iter(unplanned.chain(in_company).map(|mission| mission.key)) {

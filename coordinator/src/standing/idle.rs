@@ -10,6 +10,7 @@ use lamma_protocol::{AgentId, Tick};
 use super::Standing;
 use super::api::{Objective, State, Submission};
 use super::store::{Key, idle_key};
+use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::Understanding;
 
@@ -48,7 +49,9 @@ impl Standing {
         for agent in self.agents() {
             let key = idle_key(agent);
             if !available.contains(&agent.index()) || self.leaving.contains(&agent) || self.has_work(agent) {
-                if self.store.is(key, State::Running) {
+                let is_enclosed =
+                    self.core.activity() == Activity::Dispatching && self.core.has_envelopes_left();
+                if self.store.is(key, State::Running) && !is_enclosed {
                     self.core.interrupt();
                 }
                 self.stop_recharge(agent);

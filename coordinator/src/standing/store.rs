@@ -37,6 +37,10 @@ pub(super) fn idle_key(agent: AgentId) -> Key {
     IDLE_KEYS + Key::from(agent.0)
 }
 
+pub(super) fn is_idle_key(key: Key) -> bool {
+    key >= IDLE_KEYS
+}
+
 /// A mission that has not reached a final state.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Open {
@@ -232,7 +236,13 @@ impl Open {
             wanted.extend(gates.map(|gate| (gate.agent.index(), gate.done.index())));
             counts[member] = counts[member].max(count);
         }
-        Some(timeline.iter().filter(|step| step.index.index() < counts[step.member]).collect())
+        let is_needed = |step: &&TimedStep| step.index.index() < counts[step.member];
+        // A plan that keeps to the clock does not say what a step waits for, so all that begins meanwhile is needed.
+        if steps.iter().flatten().any(|step| step.act.slot().is_some_and(|slot| !slot.flexible)) {
+            let end = timeline.iter().filter(is_needed).map(|it| it.start + it.duration).fold(0.0, f64::max);
+            return Some(timeline.iter().filter(|step| is_needed(step) || step.start < end).collect());
+        }
+        Some(timeline.iter().filter(is_needed).collect())
     }
 
     pub fn planned_acts(&self) -> Option<Vec<GroundAct>> {

@@ -13,6 +13,7 @@ use super::Standing;
 use super::approach::Approach;
 use super::store::{Key, Open};
 use crate::dispatch::{Misfit, Ordering, WholePlan};
+use crate::mission::result::OutcomeKind;
 use crate::operations::conjuncts;
 use crate::plan::team_plan::TimedStep;
 
@@ -29,10 +30,11 @@ impl Standing {
     pub(super) fn commit_whole_plans(&mut self) {
         let ready = self.without_jobs().filter(|it| it.escalation.approach.is_whole());
         for whole in Vec::from_iter(ready.filter_map(|mission| self.whole_plan(mission))) {
-            // Its envelopes would keep the epoch from ending.
-            if self.is_epoch_full() && self.core.has_envelopes_left() {
+            // Further envelopes would keep the epoch from ending.
+            if (self.is_epoch_full() || self.has_missed_literal()) && self.core.has_envelopes_left() {
                 return;
             }
+            self.store.edit_in_memory(whole.mission, |mission| mission.not_before = None);
             self.set_duties();
             let appended = match self.append(&whole, Ordering::ByFootprint) {
                 Err(Misfit::Outdated | Misfit::Breach) if self.needs_clock(&whole) => {
@@ -95,7 +97,8 @@ impl Standing {
 
     fn whole_plan(&self, mission: &Open) -> Option<WholePlan> {
         let acts = mission.planned_acts()?;
-        let plan = &mission.prepared.as_ref()?.plan;
+        let prepared = mission.prepared.as_ref()?;
+        let (plan, is_search) = (&prepared.plan, prepared.is_search());
         let step = |it: &&TimedStep| (it.member, plan.steps[it.member][it.index.index()].clone());
         let steps = mission.planned_steps()?.iter().map(step).collect();
         let team = self.core.team();
@@ -111,7 +114,7 @@ impl Standing {
             let ground = self.core.interpreter().ground_condition(&subgoal.goal).ok();
             named.extend(ground.iter().flat_map(conjuncts).filter_map(only_member));
         }
-        Some(WholePlan { mission: mission.key, acts, steps, named })
+        Some(WholePlan { mission: mission.key, acts, steps, is_search, named })
     }
 
     fn plan_again(&mut self, whole: &WholePlan, misfit: Misfit) {
@@ -120,6 +123,9 @@ impl Standing {
         self.store.edit_in_memory(key, |mission| mission.prepared = None);
         if misfit == Misfit::TimeBound {
             self.set_approach(key, Approach::Round);
+        } else if let Some(doubt) = self.core.doubt(|_| true).filter(|_| misfit == Misfit::Breach) {
+            let why = format!("its plan may break a rule, since {doubt}");
+            self.block(key, OutcomeKind::GaveUp, why, self.scheduling.generation);
         } else if misfit == Misfit::Breach && !guarding.is_empty() {
             self.set_approach(key, Approach::WholePlan);
             self.store.edit(key, |mission| mission.behind = guarding);

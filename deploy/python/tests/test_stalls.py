@@ -298,7 +298,7 @@ class MissionsThatNeedAPlanner(OnMap):
 
     def test_errands_go_on_while_a_mission_waits_for_a_timed_literal(self):
         self.build(GRID, 5, 1, [WRAP])
-        self.facts = ["(tote-at t0 p0-2)", "(at 300 (wrapper p6-2))"]
+        self.facts = ["(tote-at t0 p0-2)", "(at 300 (wrapper p6-2))", "(at 9000 (not (wrapper p6-2)))"]
         self.start_with_errands()
         steps = self.among_errands(goal="(wrapped t0)")
         (wrap,) = [step for step in steps if step["action"] == "wrap"]
@@ -309,9 +309,16 @@ class MissionsThatNeedAPlanner(OnMap):
         self.build(GRID, 3, 2, [WRAP])
         self.facts += ["(at 400 (wrapper p6-2))", "(at 405 (not (wrapper p6-2)))"]
         self.start()
-        self.done(*self.at_once(["(wrapped t0)", "(and (wrapped t0) " + self.goals[0] + ")", self.goals[1]]))
+        self.done(*self.at_once(["(wrapped t0)", f"(and (wrapped t0) {self.goals[0]})", self.goals[1]]))
         self.assertEqual([step["start"] for step in self.steps() if step["action"] == "wrap"], [400.001])
         self.assert_no_round()
+
+    def test_of_two_missions_that_wait_the_one_that_is_due_first_goes_first(self):
+        wrap = action("wrap", HANDLING, 3, ["(wrapper ?p)"], [*HERE, "(carries ?r ?t)", "(sound ?t)"], (), ["(wrapped ?t)"])
+        self.build(GRID, 3, 2, [wrap])
+        self.facts += ["(wrapper p6-2)", "(at 400 (sound t0))", "(at 420 (not (sound t0)))", "(at 900 (sound t1))"]
+        self.start()
+        self.done(*self.at_once(["(wrapped t0)", "(wrapped t1)"]))
 
     def test_steps_that_have_to_overlap(self):
         self.wrap_while_held(GRID, 3, "p1-2")

@@ -14,8 +14,8 @@ const SPARE_MOVES: f64 = 6.0;
 /// greatest share of a battery.
 const MARGIN_MOVES: f64 = 8.0;
 const MOST_MARGIN: f64 = 0.3;
-/// With more than this share of a full battery, a robot is not sent to recharge only so that it can make way.
-const LOW: f64 = 0.5;
+/// With more than this share of a full battery, a robot does not recharge for the margin's sake.
+const AMPLE: f64 = 0.6;
 /// Absorbs rounding in sums of energies.
 const TOLERANCE: f64 = 1e-6;
 
@@ -55,7 +55,7 @@ impl Dispatcher {
             let charge = self.charge_after_route(robot);
             let left = charge - own.iter().map(|link| link.energy).sum::<f64>();
             let is_short = self.is_low(robot, last.to, left);
-            if is_short && charge < LOW * battery.range && !robot.must_recharge && !robot.is_recharging() {
+            if is_short && charge < AMPLE * battery.range && !robot.must_recharge && !robot.is_recharging() {
                 self.robots[id.0].must_recharge = true;
                 is_any_sent = true;
             }
@@ -116,7 +116,10 @@ impl Dispatcher {
     ) -> f64 {
         let (way, reserve) = self.energies(robot, from, stops);
         let spare = DETOURS * way + SPARE_MOVES * self.roadmap.graphs[robot.graph].typical_energy;
-        way + reserve + if self.has_traffic { spare + self.margin(robot) } else { 0.0 }
+        let needed = way + reserve + if self.has_traffic { spare } else { 0.0 };
+        // With a battery that lasts for few jobs, the margin would send it to a charger before each.
+        let ample = self.battery(robot).map_or(0.0, |battery| AMPLE * battery.range);
+        (needed + self.margin(robot)).min(ample.max(needed))
     }
 
     /// How long a robot has to recharge before a job, if it sets out from a place with this charge.
@@ -135,6 +138,10 @@ impl Dispatcher {
     /// without a job goes too, while it can: it could not make way for much longer.
     pub(crate) fn plan_recharging(&mut self) {
         for id in self.all_robots() {
+            // A planner's steps or staff may have recharged it.
+            let robot = &self.robots[id.0];
+            self.robots[id.0].must_recharge &=
+                self.battery(robot).is_some_and(|it| robot.charge < AMPLE * it.range);
             let robot = &self.robots[id.0];
             let Some(battery) = self.battery(robot).filter(|_| robot.duty.moves() && robot.place.is_some())
             else {

@@ -6,7 +6,7 @@ use lamma_planner::internal::Breach;
 use lamma_planner::interpreter::{ActError, Change, Violation, WorldState};
 use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Cause, Stage};
+use lamma_protocol::internal::{Cause, Stage, UNRANKED};
 use lamma_protocol::message::{Ack, Request, Verdict};
 use lamma_protocol::record::{Entry, StepEntry};
 use lamma_protocol::status::{Attempt, Session};
@@ -167,7 +167,8 @@ impl Arbiter {
 
     /// The last step of a plan that does not keep to the clock tells how many steps it has.
     pub(super) fn note_last_slot(&mut self, request: &Request) {
-        let last = request.act.slot().filter(|slot| slot.next.is_none() && !self.timed.literals().is_empty());
+        let ranked = request.act.slot().filter(|slot| slot.rank != UNRANKED);
+        let last = ranked.filter(|slot| slot.next.is_none() && !self.timed.literals().is_empty());
         self.steps.planned = self.steps.planned.or(last.map(|slot| slot.rank as usize + 1));
     }
 

@@ -156,7 +156,9 @@ impl Master {
         first: &Open,
         state: &State,
     ) -> Option<(Failure, Option<Duration>)> {
-        if state.battery.charging || now < first.runs_since? + SLOW_ACTION {
+        let is_charge =
+            matches!(&first.step.kind, StepKind::Work(it) if it.action.action_type == Action::CHARGE);
+        if is_charge && state.battery.charging || now < first.runs_since? + SLOW_ACTION {
             return None;
         }
         let warning = state

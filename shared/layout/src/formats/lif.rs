@@ -35,7 +35,8 @@ struct Reader {
 
 pub(super) fn read(root: &Field<'_>, fleets: &[String]) -> Result<Site> {
     let mut layouts = Vec::new();
-    for (number, origin) in [root.clone()].into_iter().chain(root.get("origins").items()?).enumerate() {
+    let origins = root.get("origins").items()?;
+    for (number, origin) in [root].into_iter().chain(&origins).enumerate() {
         layouts.extend(origin.get("layouts").items()?.into_iter().map(|layout| (number, layout)));
     }
     let all = |key: &str| -> Result<Vec<Field<'_>>> {
@@ -60,6 +61,10 @@ pub(super) fn read(root: &Field<'_>, fleets: &[String]) -> Result<Site> {
     for (_, layout) in &layouts {
         let id = layout.get("layoutId").id().unwrap_or_else(|_| layout.path.clone());
         unread::note_members(&mut reader.site, layout, &id);
+    }
+    for origin in &origins {
+        let id = origin.get("originId").id().unwrap_or_else(|_| origin.path.clone());
+        unread::note_members(&mut reader.site, origin, &id);
     }
     unread::note_members(&mut reader.site, root, "the whole file");
     if reader.site.lanes.is_empty() {

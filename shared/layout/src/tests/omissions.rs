@@ -51,6 +51,8 @@ fn limits_outside_nodes_and_edges_are_listed() {
     written(&format!("{layout}{rest}"))
         .has(&["`maxHeight`, which lamma does not use: Annex"])
         .lacks(&["`layout"]);
+    written(&format!(r#"{{"origins": [{{"originId": "O", {zones}, "layouts": [{rest}]}}"#))
+        .has(&["`zones`, which lamma does not use: O"]);
 
     let truck = "maxVelocity=\"2000\"";
     let reversing =
