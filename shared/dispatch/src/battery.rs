@@ -13,7 +13,7 @@ const SPARE_MOVES: f64 = 6.0;
 /// The margin for getting out of a jam: the typical moves beyond those out of the longest dead end and back, and the
 /// greatest share of a battery.
 const MARGIN_MOVES: f64 = 8.0;
-const MOST_MARGIN: f64 = 0.3;
+const MOST_MARGIN: f64 = 0.15;
 /// With more than this share of a full battery, a robot does not recharge for the margin's sake.
 const AMPLE: f64 = 0.6;
 /// Absorbs rounding in sums of energies.
@@ -117,9 +117,13 @@ impl Dispatcher {
         let (way, reserve) = self.energies(robot, from, stops);
         let spare = DETOURS * way + SPARE_MOVES * self.roadmap.graphs[robot.graph].typical_energy;
         let needed = way + reserve + if self.has_traffic { spare } else { 0.0 };
+        let Some((battery, from)) = self.battery(robot).zip(from) else { return needed };
+        // Work on the way to a charger leaves as much to spare as going there at once.
+        if way > 0.0 && way + reserve <= battery.reserves[from] + TOLERANCE {
+            return needed;
+        }
         // With a battery that lasts for few jobs, the margin would send it to a charger before each.
-        let ample = self.battery(robot).map_or(0.0, |battery| AMPLE * battery.range);
-        (needed + self.margin(robot)).min(ample.max(needed))
+        (needed + self.margin(robot)).min(needed.max(AMPLE * battery.range))
     }
 
     /// How long a robot has to recharge before a job, if it sets out from a place with this charge.
