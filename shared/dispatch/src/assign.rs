@@ -20,6 +20,8 @@ const LENGTH_WEIGHT: Time = 0.3;
 const SOON: Time = 12.0;
 const INERTIA: Time = 2.0;
 const INTERRUPTION: Time = 8.0;
+/// What each move for an earlier robot's sake adds to that gain. So a job cannot go back and forth for ever.
+const INERTIA_PER_WASTED_MOVE: Time = 0.5;
 /// How long a step that hangs is expected to go on, in typical moves.
 const STUCK: Time = 1e4;
 /// A job is late if it would be so in taking this multiple of its time, and at risk with that one.
@@ -151,7 +153,10 @@ impl Dispatcher {
         let cost = |release: &Release, job: JobId| {
             let Some(offer) = self.offer(release, job, late.contains(&job)) else { return Time::INFINITY };
             let entry = &self.jobs[&job];
-            let inertia = if before.get(&job) == Some(&release.robot) { INERTIA } else { 0.0 };
+            let inertia = match before.get(&job) == Some(&release.robot) {
+                true => INERTIA + INERTIA_PER_WASTED_MOVE * entry.wasted_moves as Time,
+                false => 0.0,
+            };
             let delay = if self.robots[release.robot.0].duty == Duty::Stuck { STUCK } else { 0.0 };
             let cost = self.weigh(offer) + (delay - inertia) * self.roadmap.step;
             // Of the pressed jobs, the one that is due first is served first.
@@ -177,7 +182,12 @@ impl Dispatcher {
             match self.agenda_with(floor, release.robot, job, offer) {
                 Some(agenda) => {
                     self.robots[release.robot.0].agenda = agenda;
-                    self.jobs.entry(job).and_modify(|entry| entry.robot = Some(release.robot));
+                    self.jobs.entry(job).and_modify(|entry| {
+                        entry.robot = Some(release.robot);
+                        if before.get(&job) != Some(&release.robot) {
+                            entry.wasted_moves = entry.moves;
+                        }
+                    });
                     paired.insert(release.robot);
                     vacancies -= usize::from(sets_out);
                 }

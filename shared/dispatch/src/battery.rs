@@ -126,7 +126,7 @@ impl Dispatcher {
         (needed + self.margin(robot)).min(needed.max(AMPLE * battery.range))
     }
 
-    /// How long a robot has to recharge before a job, if it sets out from a place with this charge.
+    /// How long a robot has to recharge before a job, with its detour, if it sets out from a place with this charge.
     pub(crate) fn recharging_time(
         &self,
         robot: &Robot,
@@ -135,7 +135,13 @@ impl Dispatcher {
         stops: &[Stop],
     ) -> Time {
         let is_short = |_: &&Battery| self.energy_for(robot, from, stops.iter()) > charge;
-        self.battery(robot).filter(is_short).map_or(0.0, |battery| battery.duration * robot.pace)
+        let Some(battery) = self.battery(robot).filter(is_short) else { return 0.0 };
+        let first = stops.iter().find_map(|stop| stop.place);
+        let distance = |from, to| self.roadmap.distance(robot.graph, from, to);
+        let detour =
+            |&at: &Option<Place>| distance(from, at) + distance(at.or(from), first) - distance(from, first);
+        let least = battery.chargers.iter().map(detour).filter(|time| time.is_finite()).reduce(Time::min);
+        (battery.duration + least.unwrap_or(0.0)) * robot.pace
     }
 
     /// Sends a robot to a charger first if it would otherwise run short before its first job is done. One that has made way

@@ -144,6 +144,8 @@ impl Dispatcher {
             is_at_risk: false,
             is_refused: false,
             setbacks: 0,
+            moves: 0,
+            wasted_moves: 0,
             obstruction: None,
         };
         if let Some(Begun { robot, recipe, stops }) = begun {

@@ -107,6 +107,9 @@ pub(crate) struct Entry {
     pub is_refused: bool,
     /// How often a step for it was refused or no route was found, since its last work.
     pub setbacks: usize,
+    /// The moves that have been made for it, and how many of them before it last went to another robot.
+    pub moves: usize,
+    pub wasted_moves: usize,
     /// Why no route was found when one was last looked for.
     pub obstruction: Option<Obstruction>,
 }

@@ -75,6 +75,9 @@ impl Dispatcher {
                 if own.is_some() {
                     self.traffic.count_entry(link.to);
                 }
+                if let Some(entry) = cause.job.and_then(|job| self.jobs.get_mut(&job)) {
+                    entry.moves += 1;
+                }
                 duration
             }
         };
