@@ -12,8 +12,8 @@ from dataclasses import replace
 from pathlib import Path
 
 import program
+import service
 from lamma import Team
-from teams import service
 
 ROBOTS = {
     "hotel.building.yaml": 8,

@@ -4,7 +4,7 @@ places are `taken` or not where they were `free`. Takes the arguments of that sc
 import re
 import sys
 
-from teams import service
+import service
 
 FLOOR = ["L..D.....", ". s c w .", ".   n   ?", ". a . z .", "...D.....", ". s . z !", "c..D....L"]
 
