@@ -1,6 +1,7 @@
 //! What is said about the work: who does it, by when, what is left out, and why.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::rc::Rc;
 
 use lamma_pddl::Name;
@@ -13,8 +14,11 @@ use super::part::Content;
 use super::scope::{Effects, Goal};
 use super::tree::Node;
 use super::world::Unread;
+use crate::answer::GUESSED;
 use crate::world::effects::{is_feasible, literals, mentions};
 use crate::world::words::Word;
+
+pub const TIMED_PROHIBITION: &str = "the time may be a deadline for the work, or the end of the prohibition";
 
 impl Walk<'_> {
     pub fn aside(&mut self, part: &Rc<Node>) -> Result<(), Unread> {
@@ -30,7 +34,9 @@ impl Walk<'_> {
                 let time = self.deadline(part)?;
                 let own = &mut self.mission.clauses[self.start..];
                 own.iter_mut().for_each(|clause| clause.deadline = clause.deadline.or(Some(time)));
-                self.mission.deadline = self.mission.deadline.or(own.is_empty().then_some(time));
+                if !own.iter().any(Clause::is_work) {
+                    self.mission.deadline = self.mission.deadline.or(Some(time));
+                }
                 self.links.push("please");
             }
             "event" => self.mission.event = Some((text, self.world.time(part)?)),
@@ -55,6 +61,38 @@ impl Walk<'_> {
             _ => return Err(Unread::Context),
         }
         Ok(())
+    }
+
+    /// A prohibition has no time and no place in the order, so such words behind it are meant for the work, or else
+    /// cannot be kept. `time` is the deadline in its own words.
+    pub fn behind_prohibition(
+        &mut self,
+        reading: &Node,
+        span: &Range<usize>,
+        clause: &Clause,
+        time: Option<f64>,
+    ) {
+        // "Seal keg 2 without entering the hall …"
+        let work = self.mission.clauses[self.start..].iter_mut().rfind(|it| it.is_work());
+        let is_attached = work.is_some() && clause.has("beside");
+        if let Some(time) = time {
+            let deadline = work.map_or(&mut self.mission.deadline, |work| &mut work.deadline);
+            *deadline = Some(deadline.map_or(time, |known| known.min(time)));
+            if is_attached {
+                let text = &clause.text;
+                self.mission
+                    .notes
+                    .push(format!("{GUESSED}the time in \"{text}\" is a deadline for the work"));
+            } else {
+                self.doubt(span, TIMED_PROHIBITION, false);
+            }
+        }
+        if ["first", "last", "earlier", "then", "sequence"].iter().any(|mark| reading.has(mark)) {
+            self.doubt(span, "the order may be meant for the work: say it before the prohibition", false);
+        }
+        if is_attached && reading.has("by") {
+            self.doubt(span, "the robots may be meant for the work: name them before the prohibition", false);
+        }
     }
 
     /// Unlike a gap it costs nothing, so that no reading which acts is preferred to it.

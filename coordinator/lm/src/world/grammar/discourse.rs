@@ -7,6 +7,7 @@ use std::rc::Rc;
 use lamma_pddl::ast::{Comparison, Condition};
 
 use super::acts::Act;
+use super::asides::TIMED_PROHIBITION;
 use super::chart::Edge;
 use super::group::{Count, Group};
 use super::mission::{Clause, Doubt, Mission};
@@ -92,6 +93,7 @@ impl<'a> Walk<'a> {
             );
         }
         self.spread();
+        self.check_due();
         self.check_mood();
         self.mission.links =
             self.links.into_iter().filter(|link| ["then", "correct"].contains(link)).collect();
@@ -219,8 +221,12 @@ impl<'a> Walk<'a> {
         }
         self.qualify(&reading, &marks, &effects)?;
         let text = self.sentence.text(&node.span);
-        let deadline = limit.or(by_then.map(|(_, time)| time)).or(self.due);
-        let mut clause = Clause { marks, deadline, ..Clause::new(text, effects) };
+        let time = limit.or(by_then.map(|(_, time)| time));
+        let mut clause = Clause { marks, deadline: time.or(self.due), ..Clause::new(text, effects) };
+        // The household takes every deadline for the whole instruction.
+        if clause.is_prohibition() && !self.world.vocabulary.is_household() {
+            self.behind_prohibition(&reading, &node.span, &clause, time);
+        }
         if clause.has("correct") && !clause.has("too") {
             self.correct(&mut clause, &node.span);
         }
@@ -635,6 +641,16 @@ impl<'a> Walk<'a> {
             clause.deadline =
                 clause.deadline.or(last.deadline.filter(|_| !clause.has("anytime") && self.due.is_none()));
             robots.iter().for_each(|robots| clause.assign(robots));
+        }
+    }
+
+    /// Asks about a leading deadline that only prohibitions follow: "within 9 steps, do not enter the hall".
+    fn check_due(&mut self) {
+        let own = &self.mission.clauses[self.start..];
+        let is_lost = own.iter().any(Clause::is_prohibition) && !own.iter().any(Clause::is_work);
+        if self.due.is_some() && is_lost && !self.world.vocabulary.is_household() {
+            self.mission.deadline = self.mission.deadline.or(self.due);
+            self.doubt(&(0..self.sentence.tokens.len()), TIMED_PROHIBITION, false);
         }
     }
 

@@ -99,6 +99,11 @@ impl Clause {
         !self.effects.forbidden.is_empty() || !self.effects.idle.is_empty()
     }
 
+    /// Whether it only forbids something, or keeps it so.
+    pub fn is_prohibition(&self) -> bool {
+        !self.is_work() && (self.restricts() || !self.effects.invariants.is_empty())
+    }
+
     pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
         self.effects.goals.iter().map(|goal| &goal.condition)
     }
