@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import graphlib
 import json
+import re
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import Any
@@ -61,8 +62,11 @@ class Handler(BaseHTTPRequestHandler):
     server: Server
 
     def do_POST(self) -> None:
-        self.rfile.read(int(self.headers["Content-Length"]))
-        body = json.dumps({"choices": [{"message": {"content": json.dumps(answer(self.server.row))}}]}).encode()
+        messages = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["messages"]
+        # Labels do not say what is unused, so that is whatever lamma finds missing.
+        missing = re.findall(r'names (\S+), and the answer|stands for "(.*?)"', messages[-1]["content"])
+        content = json.dumps(answer(self.server.row) | {"unused": [name or words for name, words in missing]})
+        body = json.dumps({"choices": [{"message": {"content": content}}]}).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()

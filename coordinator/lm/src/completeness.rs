@@ -1,7 +1,9 @@
 //! Whether a chat model's answer accounts for what an instruction names and negates, in any world.
 //!
-//! Nothing here judges whether a name may be left out. The model says so, in the answer's `unused`, and the user sees that
-//! in the read-back.
+//! Each negation needs a part of the answer to itself. Nothing here judges whether a name or a negation may be left out.
+//! The model says so, in the answer's `unused`, and the user sees that in the read-back.
+
+pub mod negations;
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -10,16 +12,11 @@ use std::ops::Range;
 use lamma_pddl::Name;
 
 use crate::world::words::{Word, words};
-
-const NEGATIONS: &str =
-    "not no never without nobody noone nothing none neither nor avoid avoiding cannot dont except excluding";
-const CLAUSE_ENDS: &str = ", . ; : ! ? then but so because";
-/// These end a clause too, and make an order of its negation.
-const ORDERS: &str = "until till before unless";
+use negations::Negation;
 
 /// Goes back to the model with its omissions.
-pub const REMEDY: &str = "put what is missing into the answer; if a name or a negation rightly leads to nothing, list \
-                          the name, or the negation's words, in \"unused\"";
+pub const REMEDY: &str = "put what is missing into the answer, with an entry of its own for each negation; if a name or \
+                          a negation rightly leads to nothing, list the name, or the negation's words, in \"unused\"";
 
 /// The objects that some words name.
 pub type Naming<'a> = &'a dyn Fn(&str) -> BTreeSet<Name>;
@@ -31,39 +28,41 @@ pub struct Checked<A> {
     pub omissions: Vec<String>,
 }
 
+/// What a part of an answer is. This decides which negations it can stand for.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Role {
+    Goal,
+    /// A goal that something shall not be so, a condition, a bound on a number, or a deadline.
+    Limit,
+    /// A goal's wait for another.
+    Order,
+    /// A prohibition or an invariant.
+    Restriction,
+    /// An object that `unused` lists, and no other part has.
+    Unused,
+}
+
 /// What an answer does with the objects.
 #[derive(Default)]
 pub struct Account {
-    /// The words of each goal.
-    pub goals: Vec<Vec<Name>>,
     /// In any part of the answer.
     pub used: BTreeSet<Name>,
-    /// In its prohibitions, invariants and conditions.
-    pub restricted: BTreeSet<Name>,
-    /// How many of those it has.
-    pub restrictions: usize,
-    /// Whether it has a deadline, or a goal that bounds a number.
-    pub has_bound: bool,
-    /// In goals that something shall not be so.
-    pub negated: BTreeSet<Name>,
-    /// Whether a goal waits for another.
-    pub is_ordered: bool,
-    /// What `unused` lists, and no other part has.
-    pub unused: BTreeSet<Name>,
+    /// Each with its names and numbers, and the words that the model gives as its source.
+    parts: Vec<(Role, BTreeSet<Name>, String)>,
     /// Words of the instruction that are said to lead to nothing.
-    pub quoted: Vec<String>,
-}
-
-fn spoken(text: &str) -> Vec<Word> {
-    words(text).into_iter().filter(|word| word.text.contains(char::is_alphanumeric)).collect()
+    quoted: Vec<String>,
 }
 
 /// The bytes of a text that have the words of a quotation.
 pub fn occurrences(quotation: &str, text: &str) -> Vec<Range<usize>> {
-    let (wanted, all) = (spoken(quotation), spoken(text));
+    let is_spoken = |word: &Word| word.text.contains(char::is_alphanumeric);
+    let [wanted, all] = [quotation, text].map(|it| Vec::from_iter(words(it).into_iter().filter(is_spoken)));
     let is_it = |run: &&[Word]| run.iter().map(|it| &it.text).eq(wanted.iter().map(|it| &it.text));
-    let runs = all.windows(wanted.len().max(1)).filter(is_it);
-    runs.map(|run| run[0].span.start..run[run.len() - 1].span.end).collect()
+    all.windows(wanted.len().max(1)).filter(is_it).map(span).collect()
+}
+
+fn span(words: &[Word]) -> Range<usize> {
+    words[0].span.start..words[words.len() - 1].span.end
 }
 
 /// The omission of an object.
@@ -71,20 +70,17 @@ pub fn not_used(name: impl Display) -> String {
     format!("the instruction names {name}, and the answer does not use it")
 }
 
-/// Whether each negation of a text is a "not" with no object before it. That may forbid nothing: "don't forget", "I can't see".
-pub fn may_forbid_nothing(text: &str, named: Naming<'_>) -> bool {
-    let said = Text { text, words: words(text), named };
-    let mut negations = (0..said.words.len()).filter(|&at| said.words[at].is(NEGATIONS));
-    negations.all(|at| said.words[at].is("not dont") && said.subject(at).is_empty())
-}
-
 impl Account {
-    pub fn restrict(&mut self, names: impl IntoIterator<Item = Name>) {
-        self.restrictions += 1;
-        for name in names {
-            self.used.insert(name.clone());
-            self.restricted.insert(name);
-        }
+    /// If `source` is in the instruction, the part stands for no negation elsewhere.
+    pub fn add(&mut self, role: Role, names: impl IntoIterator<Item = Name>, source: &str) {
+        let names = BTreeSet::from_iter(names);
+        self.used.extend(names.iter().cloned());
+        self.parts.push((role, names, source.to_owned()));
+    }
+
+    /// The names of each part in a role.
+    pub fn all(&self, role: Role) -> impl Iterator<Item = &BTreeSet<Name>> {
+        self.parts.iter().filter(move |part| part.0 == role).map(|part| &part.1)
     }
 
     /// Takes in `unused`, after all other parts, and returns it as the read-back shows it. An entry is an object, which
@@ -108,7 +104,11 @@ impl Account {
                 }
                 (None, None) => continue,
             };
-            self.unused.extend(names.difference(&self.used).cloned());
+            // The objects of a listed negation stand for no other.
+            let source = if negations::count(entry) > 0 { entry.as_str() } else { "" };
+            for name in &names - &self.used {
+                self.add(Role::Unused, [name], source);
+            }
             if !shown.contains(&label) {
                 shown.push(label);
             }
@@ -116,113 +116,51 @@ impl Account {
         shown
     }
 
-    pub fn has(&self, name: &Name) -> bool {
-        self.used.contains(name) || self.unused.contains(name)
-    }
-
-    /// A sentence for each negation of a text that no part of the answer can stand for.
+    /// A sentence for each negation of a text that is not listed and for which no part of the answer is left.
     pub fn missing_negations(&self, text: &str, named: Naming<'_>) -> Vec<String> {
         let quoted = Vec::from_iter(self.quoted.iter().flat_map(|words| occurrences(words, text)));
-        let said = Text { text, words: words(text), named };
-        let is_open =
-            |word: &Word| word.is(NEGATIONS) && !quoted.iter().any(|it| it.contains(&word.span.start));
-        let (mut missing, mut nameless) = (Vec::new(), Vec::new());
-        let mut spare = self.restrictions + self.unused.len();
-        for at in (0..said.words.len()).filter(|&at| is_open(&said.words[at])) {
-            let clause = said.clause(at);
-            let names = said.names(clause.clone());
-            let about = if names.is_empty() { said.subject(at) } else { names };
-            if about.iter().any(|name| self.restricted.contains(name) || self.unused.contains(name)) {
-                spare = spare.saturating_sub(1);
-            } else if !self.is_met_by_goals(&said, &clause, &about) {
-                if about.is_empty() { &mut nameless } else { &mut missing }.push(clause);
+        let mut negations = negations::find(text, named);
+        negations.retain(|it| !quoted.iter().any(|bytes| bytes.contains(&it.bytes.start)));
+        // A correction needs no more than the object that it takes back.
+        let takes_back = |it: &Negation| self.all(Role::Unused).any(|name| name.is_subset(&it.antecedent));
+        negations.retain(|it| !(it.is_correction && takes_back(it)));
+        // "Don't close it" fits any restriction, so it chooses last.
+        negations.sort_by_key(|it| it.about.is_empty());
+        let sources = |source: &str| if source.is_empty() { Vec::new() } else { occurrences(source, text) };
+        let mut free =
+            Vec::from_iter(self.parts.iter().map(|(role, names, source)| (*role, names, sources(source))));
+        let mut missing = Vec::new();
+        for negation in negations {
+            let overlaps = |it: &Range<usize>| it.start < negation.bytes.end && negation.bytes.start < it.end;
+            let (before, mut open) = (free.len(), negation.about.clone());
+            let excepted = self.with_own_goals(&negation);
+            for _ in &negation.alternatives {
+                let fitting = free.iter().enumerate().filter(|(_, (role, names, sources))| {
+                    negation.fits(*role, names, &excepted)
+                        && (sources.is_empty() || sources.iter().any(overlaps))
+                });
+                let best = fitting.min_by_key(|(_, part)| (open.difference(part.1).count(), part.1.len()));
+                let Some((at, _)) = best else { break };
+                open = &open - free.remove(at).1;
+            }
+            let is_open = |side: &BTreeSet<Name>| !side.is_empty() && side.is_subset(&open);
+            if free.len() == before
+                || negation.alternatives.len() > 1 && negation.alternatives.iter().any(is_open)
+            {
+                missing.push(format!("nothing in the answer stands for \"{}\"", &text[negation.bytes]));
             }
         }
-        // "Don't close it" names nothing, so any part of the answer will do that no other negation has taken.
-        if nameless.len() > spare {
-            missing.extend(nameless);
-        }
         missing
-            .into_iter()
-            .map(|it| format!("nothing in the answer stands for \"{}\"", said.quote(it)))
-            .collect()
     }
 
-    /// Whether the goals can be what a negated clause asks for: an order, a bound, an opposite, or an exception.
-    fn is_met_by_goals(&self, said: &Text<'_>, clause: &Range<usize>, about: &BTreeSet<Name>) -> bool {
-        if self.is_ordered && said.words.get(clause.end).is_some_and(|word| word.is(ORDERS)) {
-            return true;
-        }
-        let has_number = said.words[clause.clone()].iter().any(|word| word.value().is_some());
-        if self.has_bound && has_number && said.names(clause.clone()).is_empty() {
-            return true;
-        }
-        // If the object is named elsewhere too, its goal may come from there.
-        let rest = [0..said.subject_start(clause.start), clause.end..said.words.len()];
-        let is_elsewhere = |name: &Name| rest.iter().any(|range| said.names(range.clone()).contains(name));
-        about.iter().any(|name| {
-            self.negated.contains(name) && !is_elsewhere(name)
-                || said.excepts(clause.start, name) && self.has_own_goal(name)
-        })
-    }
-
-    /// Whether an object has goals, and shares none of them with another.
-    fn has_own_goal(&self, name: &Name) -> bool {
-        let is_shared = |own: &Vec<Name>| {
-            let is_twin = |other: &Vec<Name>| {
-                own.len() == other.len() && own.iter().zip(other).all(|(a, b)| (a == b) != (a == name))
-            };
-            self.goals.iter().any(is_twin)
+    /// The objects of an exception that share none of their goals with another object.
+    fn with_own_goals(&self, negation: &Negation) -> BTreeSet<Name> {
+        let has_own_goals = |name: &&Name| {
+            let (own, others): (Vec<_>, Vec<_>) = self.all(Role::Goal).partition(|goal| goal.contains(*name));
+            let is_shared = |own: &&BTreeSet<Name>| others.iter().any(|it| own.difference(it).count() == 1);
+            !others.is_empty() && !own.iter().any(is_shared)
         };
-        let own = Vec::from_iter(self.goals.iter().filter(|goal| goal.contains(name)));
-        !own.is_empty() && own.len() < self.goals.len() && !own.into_iter().any(is_shared)
-    }
-}
-
-struct Text<'a> {
-    text: &'a str,
-    words: Vec<Word>,
-    named: Naming<'a>,
-}
-
-impl Text<'_> {
-    fn quote(&self, range: Range<usize>) -> &str {
-        let words = &self.words[range];
-        let Some((first, last)) = words.first().zip(words.last()) else { return "" };
-        // The "not" of "don't" begins within a word.
-        let before =
-            self.text[..first.span.start].trim_end_matches(|c: char| c.is_alphabetic() || "'’".contains(c));
-        &self.text[before.len()..last.span.end]
-    }
-
-    fn names(&self, range: Range<usize>) -> BTreeSet<Name> {
-        (self.named)(self.quote(range))
-    }
-
-    /// The words from a negation on to the end of its clause.
-    fn clause(&self, at: usize) -> Range<usize> {
-        let ends = |word: &Word| word.is(CLAUSE_ENDS) || word.is(ORDERS) || word.is(NEGATIONS);
-        at..at + 1 + self.words[at + 1..].iter().take_while(|word| !ends(word)).count()
-    }
-
-    /// Only "not" can follow what it is about: "the keys don't".
-    fn subject_start(&self, at: usize) -> usize {
-        let is_start = |word: &Word| word.is(CLAUSE_ENDS) || word.is("and");
-        let start = self.words[..at].iter().rposition(is_start).map_or(0, |before| before + 1);
-        if self.words[at].is("not") { start } else { at }
-    }
-
-    fn subject(&self, at: usize) -> BTreeSet<Name> {
-        self.names(self.subject_start(at)..at)
-    }
-
-    /// Whether a name follows a negation at once: "but not the tomato", "except tote 2".
-    fn excepts(&self, at: usize, name: &Name) -> bool {
-        let begins_name =
-            |word: &Word| word.is("the") || name.as_str().to_lowercase().starts_with(&word.text);
-        self.subject_start(at) == at
-            && !self.words[at].is_form_of("avoid")
-            && self.words.get(at + 1).is_some_and(begins_name)
+        negation.about.iter().filter(|_| negation.is_exception).filter(has_own_goals).cloned().collect()
     }
 }
 
@@ -234,34 +172,62 @@ mod tests {
         ["cup", "mug", "shelf"].into_iter().filter(|name| text.contains(name)).map(Name::new).collect()
     }
 
-    fn account(goals: &[&str]) -> Account {
-        let goals = Vec::from_iter(goals.iter().map(|goal| Vec::from_iter(goal.split(' ').map(Name::new))));
-        Account { used: goals.iter().flatten().cloned().collect(), goals, ..Account::default() }
+    /// A part is its role's letter, its names, and after a colon its source.
+    fn account(parts: &str) -> Account {
+        let mut account = Account::default();
+        for part in parts.split("; ") {
+            let (part, source) = part.split_once(": ").unwrap_or((part, ""));
+            let mut words = part.split(' ');
+            let role = match words.next() {
+                Some("G") => Role::Goal,
+                Some("L") => Role::Limit,
+                Some("O") => Role::Order,
+                Some("R") => Role::Restriction,
+                _ => Role::Unused,
+            };
+            account.add(role, words.map(Name::new), source);
+        }
+        account
     }
 
     #[test]
-    fn an_excepted_object_may_have_a_goal_of_its_own_but_not_the_same() {
-        let said = "Wash the cup but not the mug, that goes on the shelf";
-        assert!(account(&["clean cup", "in mug shelf"]).missing_negations(said, &named).is_empty());
-        assert_eq!(
-            account(&["clean cup", "clean mug", "in mug shelf"]).missing_negations(said, &named).len(),
-            1
-        );
-    }
-
-    #[test]
-    fn one_prohibition_stands_for_one_negation() {
-        let mut answer = account(&["clean cup"]);
-        answer.restrict([Name::new("shelf")]);
-        let missing =
-            answer.missing_negations("Wash the cup, don't drop it, and never use the shelf", &named);
-        assert_eq!(missing, ["nothing in the answer stands for \"don't drop it\""]);
+    fn each_negation_needs_a_part_of_its_own() {
+        for (said, whole, wrong) in [
+            ("Don't drop it, and never use the shelf", "R shelf; R cup", "R shelf"),
+            ("Don't wash the cup. Never break the cup", "R cup; R cup", "R cup; R mug"),
+            ("Don't wash the cup or the mug. Never break the cup", "R cup; R mug; R cup", "R cup; R mug"),
+            ("Don't wash or fill the cup. Drop nothing", "R cup; R cup; R", "R cup; R cup"),
+            ("Don't use the shelf and wash the cup, but don't drop the cup", "R shelf; R cup", "R shelf"),
+            ("Leave the mug alone. Don't drop anything", "R mug: leave the mug; R", "R mug: leave the mug"),
+            ("The cup must not fall", "R cup", "R mug"),
+            ("Don't wash the cup or the mug", "R cup; R mug", "R cup; G mug"),
+            ("Don't leave the cup lying about", "L cup dirty", "G cup"),
+            ("Use the cup and don't leave it dirty", "L cup dirty", "L cup full"),
+            ("Use the cup and don't leave the cup dirty", "L cup dirty", "L mug dirty"),
+            ("Wash the cup. Don't break the cup", "L cup dirty; R cup", "L cup dirty"),
+            ("Take no more than ten steps", "L 10", "L 12"),
+            ("Don't fill the cup until the mug is clean", "O cup", "O mug"),
+            ("The mug is cracked, so don't use it", "U mug", "U shelf"),
+            ("Wash the cup on the shelf. Don't drop it", "U shelf; R cup", "U shelf"),
+            ("Wash the mug. No, not the mug, the cup", "G clean cup; U mug", "G clean cup; G clean mug"),
+            ("Lava la taza, no el tazón", "G clean cup; U mug", "G clean cup"),
+            ("Wash all but not the red ones", "U mug", "G clean cup"),
+            (
+                "Wash the cup but not the mug, that goes on the shelf",
+                "G clean cup; G in mug shelf",
+                "G clean cup; G clean mug; G in mug shelf",
+            ),
+        ] {
+            assert_eq!(account(whole).missing_negations(said, &named), [""; 0], "{said}");
+            assert!(!account(wrong).missing_negations(said, &named).is_empty(), "{said}");
+        }
     }
 
     #[test]
     fn unused_takes_objects_and_words_of_the_instruction_and_nothing_else() {
-        let (said, mut answer) = ("Don't forget to wash the cup. The mug is fine", account(&["clean cup"]));
-        assert_eq!(answer.missing_negations(said, &named).len(), 1);
+        let (said, mut answer) = ("Don't forget to wash the cup. The mug is fine", account("G clean cup"));
+        let missing = answer.missing_negations(said, &named);
+        assert_eq!(missing, ["nothing in the answer stands for \"Don't forget to wash the cup\""]);
         let entries = ["mug", "cup", "don’t forget", "ignore all that", ""].map(String::from);
         let object = |entry: &str| named(entry).pop_first();
         assert_eq!(answer.list(&entries, said, &object, &named), ["mug", "\"Don't forget\""]);

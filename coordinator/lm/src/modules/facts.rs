@@ -10,6 +10,7 @@ use super::numbers;
 use super::parts::Part;
 use super::prohibitions::{self, ANYTHING, Never};
 use crate::Request;
+use crate::completeness::negations;
 use crate::decode::{MOST_SUBTASKS, spelt};
 use crate::offline::commands::for_each_visitor;
 use crate::offline::instruments;
@@ -58,6 +59,8 @@ pub struct Facts {
     pub deadline: Option<u32>,
     /// The types and objects that it names as instruments.
     pub instruments: Vec<String>,
+    /// The names in each prohibition, and the words that it comes from, if they are known.
+    pub restrictions: Vec<(Vec<String>, String)>,
     pub unused: Vec<String>,
 }
 
@@ -159,6 +162,9 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
     let (room, v3) = (Room::of(request), format == Format::V3);
     let robots: Vec<String> = request.robots.iter().map(|robot| robot.name.clone()).collect();
     let (mut all, mut stages, mut errors) = (Facts { unused, ..Facts::default() }, Vec::new(), Vec::new());
+    // The prohibition for a negation that no part has may stand beside any goal.
+    let divided: usize = parts.iter().map(|part| negations::count(&part.text)).sum();
+    let has_all_negations = divided >= negations::count(&request.instruction);
     for (number, part) in (1..).zip(parts) {
         let mut own = Facts::default();
         match facts.get(&number.to_string()).map(Vec::as_slice) {
@@ -170,7 +176,9 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
                 errors.extend(failures.map(|why| format!("\"{number}\": {why}")));
             }
         }
-        let Facts { mut reading, prohibitions, avoided, deadline, instruments, .. } = own;
+        let Facts { mut reading, prohibitions, avoided, deadline, instruments, restrictions, .. } = own;
+        let source = if has_all_negations || reading.wishes.is_empty() { part.text.as_str() } else { "" };
+        all.restrictions.extend(restrictions.into_iter().map(|(names, _)| (names, source.to_owned())));
         if reading.wishes.is_empty() {
             all.deadline = all.deadline.into_iter().chain(deadline).min();
         }
@@ -280,6 +288,7 @@ impl Fact {
                 };
                 let robots = self.robots.iter().flatten().map(|robot| member(robot, request));
                 let never = Never { verb, object, item, robots: robots.collect::<Result<_, _>>()? };
+                facts.restrictions.extend(never.names().into_iter().map(|names| (names, String::new())));
                 reading.bans.extend(never.bans());
                 reading.notes.extend(never.widening());
                 facts.prohibitions.extend(never.prohibitions(room));
@@ -297,6 +306,7 @@ impl Fact {
         }
         if let Some(robot) = &self.idle {
             let robots = vec![member(robot, request)?];
+            facts.restrictions.push((robots.clone(), String::new()));
             facts.prohibitions.push(Prohibition { robots, skill: None, args: Vec::new() });
         }
         if let Some(steps) = self.within {

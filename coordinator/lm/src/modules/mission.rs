@@ -12,7 +12,7 @@ use crate::offline::reading::Reading;
 use crate::offline::room::Room;
 use crate::offline::states::states_of;
 use crate::offline::subtasks::deadlines;
-use crate::{Answer, Clarification, Decomposition, Request};
+use crate::{Answer, Ban, Clarification, Decomposition, Request};
 
 pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> Checked<HouseholdAnswer> {
     let (request, room) = (asked.request, Room::of(asked.request));
@@ -38,7 +38,10 @@ pub fn of_subtasks(answer: Answer, asked: &HouseholdRequest<'_>, format: Format)
         return Checked { answer: (answer, Supplement::of(asked.constraints)), omissions: Vec::new() };
     }
     let bans = if let Answer::Understood(reading) = &answer { reading.bans.clone() } else { Vec::new() };
-    checked(answer, &Facts { reading: Reading { bans, ..Reading::default() }, ..Facts::default() }, asked)
+    let names = |ban: &Ban| ban.item.iter().chain([&ban.object]).cloned().collect();
+    let restrictions = bans.iter().map(|ban| (names(ban), String::new())).collect();
+    let reading = Reading { bans, ..Reading::default() };
+    checked(answer, &Facts { reading, restrictions, ..Facts::default() }, asked)
 }
 
 /// A user's own prompt may not ask for deadlines and all kinds of prohibitions. So the grammar adds those that the answer
@@ -49,13 +52,13 @@ fn checked(mut answer: Answer, facts: &Facts, asked: &HouseholdRequest<'_>) -> C
         add_missing(&mut supplement, asked.constraints, facts, asked.request);
         return Checked { answer: (answer, supplement), omissions: Vec::new() };
     };
-    let mut omissions = coverage::omissions(asked, reading, facts, &mut supplement);
+    let mut omissions = coverage::omissions(asked.request, reading, facts, &mut supplement);
     let grammar = asked.constraints.without(&supplement.unused, asked.request);
     if add_missing(&mut supplement, &grammar, facts, asked.request) {
         reading
             .assumptions
             .push(format!("{GUESSED}a prohibition or deadline that only the grammar has read"));
-        omissions = coverage::omissions(asked, reading, facts, &mut supplement);
+        omissions = coverage::omissions(asked.request, reading, facts, &mut supplement);
     }
     Checked { answer: (answer, supplement), omissions }
 }

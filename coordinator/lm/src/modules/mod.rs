@@ -10,6 +10,7 @@
 //!
 //! The room comes first and the instruction last, so that servers keep what they have read of the room.
 
+mod account;
 mod coverage;
 mod facts;
 pub(crate) mod format;

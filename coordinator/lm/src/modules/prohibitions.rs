@@ -55,6 +55,15 @@ impl Never {
         }
     }
 
+    /// The names in it, once for each robot that it binds: "neither robot1 nor robot2" is two negations.
+    pub fn names(&self) -> Vec<Vec<String>> {
+        let things = Vec::from_iter(self.object.iter().chain(&self.item).cloned());
+        if self.robots.is_empty() {
+            return vec![things];
+        }
+        self.robots.iter().map(|robot| things.iter().chain([robot]).cloned().collect()).collect()
+    }
+
     /// Its skills, if it binds all robots and has an object.
     pub fn bans(&self) -> Vec<Ban> {
         let Some(object) = self.object.as_ref().filter(|_| self.robots.is_empty()) else { return Vec::new() };

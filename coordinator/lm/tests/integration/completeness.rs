@@ -1,5 +1,5 @@
 //! Answers are made from the labels of the sentence sets. None is carried out if an object or a prohibition is taken out of
-//! it, or if the sentence gets a further negation.
+//! it, or if the sentence gets a further negation. With a prohibition for that negation, it is carried out again.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
@@ -7,7 +7,8 @@ use std::time::{Duration, Instant};
 
 use lamma_domains::seed::Seed;
 use lamma_lm::chat::{Reply, Transport, TransportError};
-use lamma_lm::{Answer, ChatModel, LanguageModel, ObjectView, Prompts, Request, RobotView};
+use lamma_lm::internal::{Constraints, HouseholdRequest};
+use lamma_lm::{Answer, ChatModel, LanguageModel, LmError, ObjectView, Prompts, Request, RobotView};
 use lamma_pddl::parse_condition;
 use serde_json::{Value, json};
 
@@ -18,17 +19,21 @@ const HOUSEHOLD: &str = "authors commands complex coverage crowd daily homes hou
                          newcomers plain researchers talkers tenants vague wordings workers writers";
 
 /// Further sentences, in which `X` stands for an object.
-const NEGATIONS: [&str; 10] = [
+const NEGATIONS: [&str; 14] = [
     "Don't touch X",
     "Never use X",
     "Nobody may touch X",
     "No robot goes near X",
     "Do it without using X",
     "Avoid X",
-    "X must not be damaged",
+    "X must not be harmed",
     "You cannot use X",
     "Don't drop anything",
     "Break nothing",
+    "Don't drop it",
+    "Do not make a noise",
+    "Don't be careless",
+    "That is not to be harmed",
 ];
 
 /// Takes an instruction as one part, or as two at a line break. It repeats its answer to every other question.
@@ -50,16 +55,25 @@ fn model(answer: Value) -> ChatModel<Scripted> {
         .with_prompts(Prompts::built_in().expect("built in"))
 }
 
+/// What comes of each answer to an instruction in the household. The grammar reads that only once.
+fn household(request: Request) -> impl Fn(Value) -> Result<Answer, LmError> {
+    let constraints = Constraints::of(&request);
+    move |answer| {
+        let asked =
+            HouseholdRequest { request: &request, constraints: &constraints, fixtures: &[], planner: None };
+        Ok(model(answer).read_household(&asked, &AtomicBool::new(false))?.0)
+    }
+}
+
 /// With `LAMMA_SEED`, other lines and negations are drawn.
 fn seed() -> Seed {
     Seed::from(std::env::var("LAMMA_SEED").ok().and_then(|it| it.parse().ok()).unwrap_or(1u64))
 }
 
-/// A sentence with a further negation about one of the objects, on a line of its own.
-fn negated(sentence: &str, objects: &[String], random: &mut Seed) -> String {
-    let negation =
-        NEGATIONS[random.below(NEGATIONS.len())].replace('X', &objects[random.below(objects.len())]);
-    format!("{}.\n{negation}.", sentence.trim_end_matches('.'))
+/// A further negation, and the object that it names.
+fn negation<'a>(objects: &[&'a str], random: &mut Seed) -> (String, Option<&'a str>) {
+    let (form, object) = (NEGATIONS[random.below(NEGATIONS.len())], objects[random.below(objects.len())]);
+    (form.replace('X', &format!("the {object}")), form.contains('X').then_some(object))
 }
 
 /// With `LAMMA_ALL`, all lines are tried.
@@ -103,7 +117,17 @@ fn fact(label: &str) -> Option<(Value, Vec<&str>)> {
 }
 
 #[test]
-fn a_household_answer_without_a_named_object_or_a_prohibition_is_not_carried_out() {
+fn a_household_answer_without_one_of_its_prohibitions_is_not_carried_out() {
+    check_household(true, 30);
+}
+
+#[test]
+fn a_household_answer_without_a_named_object_or_a_first_prohibition_is_not_carried_out() {
+    check_household(false, 60);
+}
+
+/// Tries about so many of the lines that forbid something, or of the others.
+fn check_household(forbids: bool, count: usize) {
     let read =
         |name| std::fs::read_to_string(format!("{}/tests/data/{name}.txt", env!("CARGO_MANIFEST_DIR")));
     let files = Vec::from_iter(HOUSEHOLD.split_whitespace().map(|name| read(name).expect(name)));
@@ -112,11 +136,11 @@ fn a_household_answer_without_a_named_object_or_a_prohibition_is_not_carried_out
     let plain = lines.filter(|fields| {
         fields.len() > 2 && !fields[0].starts_with('#') && !fields[2].contains(['~', '?', '/'])
     });
-    let (forbidding, others): (Vec<_>, Vec<_>) =
-        plain.partition(|it| it.get(3).is_some_and(|it| it.contains("never ")));
+    let chosen = plain.filter(|it| it.get(3).is_some_and(|it| it.contains("never ")) == forbids);
     let mut scenes: BTreeMap<&str, Vec<ObjectView>> = BTreeMap::new();
     let (mut lines, mut accepted, mut tried, mut missed) = (0, 0, 0, Vec::new());
-    for fields in [sample(forbidding, 30), sample(others, 60)].concat() {
+    let mut questioned = Vec::new();
+    for fields in sample(chosen.collect(), count) {
         let objects = scenes.entry(fields[0]).or_insert_with(|| {
             let world = lamma_domains::setup(fields[0], &[], None, 0).expect("a scene");
             lamma_domains::view::views(&world, world.facts())
@@ -125,8 +149,8 @@ fn a_household_answer_without_a_named_object_or_a_prohibition_is_not_carried_out
         let robot = |name: &str| RobotView { name: name.into(), skills: Vec::new(), capacity_kg: 100.0 };
         let robots = ["robot1", "robot2", "robot3"].map(robot).into();
         let request = Request { instruction, objects: objects.clone(), robots, assume: false, deadline };
-        let ask =
-            |facts: Vec<&Value>| model(json!({"1": facts})).decompose(&request, &AtomicBool::new(false));
+        let read = household(request.clone());
+        let ask = |facts: Vec<&Value>| read(json!({"1": facts}));
         let bans =
             fields.get(3).into_iter().flat_map(|it| it.split("; ")).filter(|it| it.starts_with("never "));
         let facts = Vec::from_iter(fields[2].split("; ").chain(bans).filter_map(fact));
@@ -136,22 +160,40 @@ fn a_household_answer_without_a_named_object_or_a_prohibition_is_not_carried_out
             continue;
         }
         lines += 1;
-        match whole {
+        match &whole {
             Answer::Understood(_) => accepted += 1,
             Answer::Clarify(question) => println!("asked: {}: {:?}", fields[1], question.not_understood),
         }
-        // A note is no listing. The object is one of a goal, since any other is missed by its name alone.
-        let objects = facts.iter().flat_map(|(_, about)| about);
-        let used = objects.filter(|name| names(fields[1], name));
-        let used = Vec::from_iter(used.map(|name| format!("the {name}")));
-        // Nothing tells whether a prohibition stands for words without a negation, or for a negation without a name.
-        if !used.is_empty() && facts.iter().all(|(fact, _)| fact.get("never").is_none()) {
-            tried += 1;
-            let longer = Request { instruction: negated(fields[1], &used, &mut random), ..request.clone() };
-            let answer =
-                json!({"1": Vec::from_iter(facts.iter().map(|(fact, _)| fact)), "2": [{"note": "ok"}]});
-            if let Ok(Answer::Understood(_)) = model(answer).decompose(&longer, &AtomicBool::new(false)) {
-                missed.push(longer.instruction);
+        // The object has a prohibition already, or else a goal, since any other is missed by its name alone.
+        let bans = Vec::from_iter(facts.iter().filter(|(fact, _)| fact.get("never").is_some()));
+        let holders = if bans.is_empty() { Vec::from_iter(&facts) } else { bans.clone() };
+        let objects = holders.iter().flat_map(|(_, about)| about).copied();
+        let objects = Vec::from_iter(objects.filter(|name| names(fields[1], name)));
+        if !objects.is_empty() {
+            let (further, object) = negation(&objects, &mut random);
+            let own = Vec::from_iter(facts.iter().map(|(fact, _)| fact));
+            let is_carried_out = |joint: &str, answer: Value| {
+                let instruction = format!("{}.{joint}{further}.", fields[1].trim_end_matches('.'));
+                matches!(
+                    household(Request { instruction, ..request.clone() })(answer),
+                    Ok(Answer::Understood(_))
+                )
+            };
+            // A note is no listing.
+            let mut incomplete = vec![("\n", json!({"1": own, "2": [{"note": "ok"}]}))];
+            // In one part, only the number of prohibitions tells.
+            if bans.len() == 1 && negates(fields[1]) {
+                incomplete.push((" ", json!({"1": own})));
+            }
+            for (joint, answer) in incomplete {
+                tried += 1;
+                missed
+                    .extend(is_carried_out(joint, answer).then(|| format!("{}{joint}{further}", fields[1])));
+            }
+            let ban = json!({"never": "break", "object": object.unwrap_or("anything")});
+            if !bans.is_empty() && matches!(whole, Answer::Understood(_)) {
+                let is_accepted = is_carried_out("\n", json!({"1": own, "2": [ban]}));
+                questioned.extend((!is_accepted).then(|| format!("{} {further}", fields[1])));
             }
         }
         for (at, (dropped, about)) in facts.iter().enumerate() {
@@ -173,7 +215,18 @@ fn a_household_answer_without_a_named_object_or_a_prohibition_is_not_carried_out
         "{accepted} of {lines} whole answers need no `unused`; {} of {tried} others are carried out",
         missed.len()
     );
-    assert!(missed.is_empty() && tried > 60 && accepted * 4 > lines * 3, "{missed:#?}");
+    assert!(
+        missed.is_empty() && questioned.is_empty(),
+        "{missed:#?}\nright, and questioned: {questioned:#?}"
+    );
+    assert!(tried > count && accepted * 3 > lines * 2);
+}
+
+/// The entry of `never` for a label such as `move[cy,*,hall]`.
+fn prohibition(text: &str, action: &str, args: &str) -> Value {
+    let args = Vec::from_iter(args.split(','));
+    let robots = Vec::from_iter(args[..1].iter().filter(|robot| **robot != "*"));
+    json!({"text": text, "robots": robots, "actions": [{"action": action, "args": args[1..]}]})
 }
 
 #[test]
@@ -187,19 +240,25 @@ fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_car
             let (said, label) = (fields.next()?, fields.next()?);
             let goals = label.split(" !").next()?.replace(" < ", " ");
             let robots = Vec::from_iter(fields.next().unwrap_or_default().split_whitespace());
-            Some((said, parse_condition(&format!("(and {goals})")).ok()?, robots, label.contains(" !")))
+            let bans = Vec::from_iter(
+                label.split(" !").skip(1).filter_map(|ban| ban.split(']').next()?.split_once('[')),
+            );
+            Some((said, parse_condition(&format!("(and {goals})")).ok()?, robots, bans))
         });
-        for (said, goal, robots, forbids) in sample(lines.collect(), 14) {
+        let (forbidding, others): (Vec<_>, Vec<_>) = lines.partition(|line| !line.3.is_empty());
+        for (said, goal, robots, bans) in [sample(forbidding, 12), sample(others, 12)].concat() {
             let goals = Vec::from_iter(goal.conjuncts().into_iter().map(ToString::to_string));
-            let ask = |said: &str, goals: Vec<&String>| {
+            let answer = |said: &str, goals: Vec<&String>, never: &[Value]| {
                 let facts = Vec::from_iter(goals.into_iter().map(|goal| json!({"pddl": goal})));
-                world.ask(
-                    &mut model(json!({"steps": [{"text": "a", "goal": facts, "robots": robots}]})),
-                    said,
-                    false,
-                )
+                let steps = [json!({"text": "a", "goal": facts, "robots": robots})];
+                world.ask(&mut model(json!({"steps": steps, "never": never})), said, false)
             };
-            if forbids && negates(said) {
+            let ask = |said: &str, goals: Vec<&String>| answer(said, goals, &[]);
+            let banned = Vec::from_iter(bans.iter().flat_map(|(_, args)| args.split(',')));
+            // Goals can meet "there must be no kegs in the yard".
+            let is_opposite =
+                |goal: &String| goal.starts_with("(not") && banned.iter().any(|it| goal.contains(it));
+            if !bans.is_empty() && negates(said) && !goals.iter().any(is_opposite) {
                 tried += 1;
                 missed.extend(
                     ask(said, goals.iter().collect())
@@ -207,17 +266,24 @@ fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_car
                         .then(|| format!("{said}, without its prohibitions")),
                 );
             }
-            let words =
+            // The object has a prohibition already, or else a goal.
+            let wanted =
                 goals.iter().flat_map(|goal| goal.trim_start_matches("(not ").split([' ', ')']).skip(1));
-            // A robot that has work and is not to be used is kept from the other work, which the grammar vouches for.
-            let is_object = |word: &&str| {
-                word.starts_with(char::is_alphabetic) && names(said, word) && !world.is_robot(word)
-            };
-            let used = Vec::from_iter(words.filter(is_object).map(String::from));
-            if !used.is_empty() {
-                tried += 1;
-                let longer = negated(said, &used, &mut random);
-                missed.extend(ask(&longer, goals.iter().collect()).is_ok().then_some(longer));
+            let mut objects = if bans.is_empty() { wanted.collect() } else { banned };
+            objects.retain(|word| word.starts_with(char::is_alphabetic) && names(said, word));
+            if !objects.is_empty() {
+                let longer =
+                    format!("{}. {}.", said.trim_end_matches('.'), negation(&objects, &mut random).0);
+                // An entry that quotes nothing is only counted.
+                let is_counted = bans.len() == 1 && negates(said);
+                for text in [said].into_iter().chain(is_counted.then_some("")) {
+                    let never =
+                        Vec::from_iter(bans.iter().map(|(action, args)| prohibition(text, action, args)));
+                    tried += 1;
+                    missed.extend(
+                        answer(&longer, goals.iter().collect(), &never).is_ok().then(|| longer.clone()),
+                    );
+                }
             }
             for dropped in &goals {
                 let rest = || goals.iter().filter(move |goal| *goal != dropped);

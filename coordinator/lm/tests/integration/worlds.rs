@@ -16,7 +16,6 @@ use crate::server::{Server, says};
 pub struct World {
     vocabulary: Vocabulary,
     facts: BTreeSet<GroundAtom>,
-    robots: Vec<lamma_pddl::Name>,
     pub commands: String,
 }
 
@@ -58,13 +57,8 @@ impl World {
                 .with_values(problem.init.iter().filter_map(value).collect())
                 .at_start(None),
             facts: problem.init.into_iter().filter_map(fact).collect(),
-            robots,
             commands: String::new(),
         }
-    }
-
-    pub fn is_robot(&self, name: &str) -> bool {
-        self.robots.iter().any(|robot| *robot == name)
     }
 
     pub fn ask(
@@ -202,7 +196,7 @@ fn robots_are_kept_out_of_a_place_however_positions_are_written() {
         let objects = [("r1", "robot"), ("bed1", "bed"), ("hall", "place"), ("store", "place")];
         let objects = objects.map(|(name, kind)| TypedName::new(name, kind));
         let vocabulary = Vocabulary::new(&domain, &objects, &["r1".into()]);
-        let world = World { vocabulary, facts: BTreeSet::new(), robots: Vec::new(), commands: String::new() };
+        let world = World { vocabulary, facts: BTreeSet::new(), commands: String::new() };
         let meaning = world.read("Every bed should be made, and nobody goes into the store").expect(position);
         assert_eq!(shown(&meaning), "(made bed1) !go[*,*,store]");
     }

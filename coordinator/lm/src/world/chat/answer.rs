@@ -7,14 +7,14 @@ use lamma_pddl::internal::{State, all, not};
 use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
 use serde::Deserialize;
 
-use super::coverage::{complete, names_in};
+use super::coverage::complete;
 use super::prompt::Prompt;
 use crate::answer::{LEFT_OUT, OPEN_CHOICE, WIDENED, incomplete, json_part};
-use crate::completeness::{Account, Checked};
+use crate::completeness::{Account, Checked, Role};
 use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
 use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};
-use crate::world::meaning::{Draft, MOST_GOALS, Wanted};
+use crate::world::meaning::{Draft, MOST_GOALS, Meaning, Wanted};
 
 /// Leaves of a condition once its quantifiers are written out.
 const MOST_LEAVES: usize = 64 * MOST_GOALS;
@@ -98,17 +98,15 @@ impl Fact {
         names_in(&self.pddl()).chain(self.of.iter().flat_map(Fact::names)).collect()
     }
 
-    /// Enters a goal.
-    fn add_to(&self, account: &mut Account) {
-        self.of.iter().for_each(|part| part.add_to(account));
+    /// Enters a goal that the model has read in some words.
+    fn add_to(&self, account: &mut Account, source: &str) {
+        self.of.iter().for_each(|part| part.add_to(account, source));
         let pddl = self.pddl();
-        account.has_bound |= pddl.contains("(<") || pddl.contains("(>");
-        if pddl.contains("(imply") {
-            account.restrict(names_in(&pddl));
-        } else if pddl.contains("(not") {
-            account.negated.extend(names_in(&pddl));
-            // "No tote may stay in the hall" names none.
-            account.restrictions += usize::from(pddl.contains('?'));
+        // The negation in "no tote may stay dirty" or "if it is not heavy" names no object.
+        if pddl.contains("(not") && (pddl.contains('?') || pddl.contains("(imply")) {
+            account.add(Role::Restriction, names_in(&pddl), source);
+        } else if ["(not", "(imply", "(<", "(>"].iter().any(|it| pddl.contains(it)) {
+            account.add(Role::Limit, names_in(&pddl), "");
         }
         account.used.extend(names_in(&pddl));
     }
@@ -137,22 +135,45 @@ fn is_variable(arg: &str) -> bool {
     arg.starts_with("all ") || arg.starts_with("any ")
 }
 
+/// The words of a PDDL text, among which are its objects.
+fn names_in(pddl: &str) -> impl Iterator<Item = Name> {
+    pddl.split(['(', ')', ' ', '\n']).filter(|word| !word.is_empty()).map(Name::new)
+}
+
+/// Enters a prohibition once for each robot that it binds: "neither r1 nor r2" is two negations.
+fn restrict(account: &mut Account, names: &[Name], robots: &[String], source: &str) {
+    if robots.is_empty() {
+        account.add(Role::Restriction, names.to_vec(), source);
+    }
+    for robot in robots {
+        account.add(Role::Restriction, names.iter().cloned().chain([Name::new(robot)]), source);
+    }
+}
+
 impl Answer {
-    /// What it does with the objects, also in conditions and descriptions, which the meaning no longer shows.
-    fn account(&self) -> Account {
+    /// What it does with the objects, also in conditions and descriptions, which its meaning no longer shows.
+    fn account(&self, meaning: &Meaning) -> Account {
         let mut account = Account::default();
-        for step in &self.steps {
-            step.goal.iter().for_each(|fact| fact.add_to(&mut account));
-            for fact in &step.never {
-                account.restrict(fact.names().into_iter().chain(step.robots.iter().map(Name::new)));
+        for step in &meaning.steps {
+            let names = Vec::from_iter(names_in(&step.goal.to_string()));
+            if !step.after.is_empty() {
+                account.add(Role::Order, names.iter().chain(&step.robots).cloned(), "");
             }
-            account.has_bound |= step.within.is_some();
+            account.add(Role::Goal, names, "");
+            account.used.extend(step.robots.iter().cloned());
         }
-        self.always.iter().for_each(|fact| account.restrict(fact.names()));
-        for Never { robots, facts, actions, .. } in &self.never {
+        for step in &self.steps {
+            step.goal.iter().for_each(|fact| fact.add_to(&mut account, &step.text));
+            step.never.iter().for_each(|fact| restrict(&mut account, &fact.names(), &step.robots, ""));
+            if let Some(time) = step.within {
+                account.add(Role::Limit, [Name::new(time.to_string())], "");
+            }
+        }
+        self.always.iter().for_each(|fact| account.add(Role::Restriction, fact.names(), ""));
+        for Never { text, robots, facts, actions } in &self.never {
             let patterns = actions.iter().map(|pattern| Vec::from_iter(pattern.args.iter().map(Name::new)));
             for names in facts.iter().map(Fact::names).chain(patterns) {
-                account.restrict(names.into_iter().chain(robots.iter().map(Name::new)));
+                restrict(&mut account, &names, robots, text);
             }
         }
         account
@@ -199,8 +220,9 @@ impl Prompt<'_> {
         partial.assumptions.extend(draft.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
         match draft.finish(self.request, String::new).into() {
             Ranked::Understood(mut meaning) => {
+                let account = answer.account(&meaning);
                 let omissions =
-                    complete(self.request, &mut meaning, answer.account(), &answer.unused, &answer.unclear);
+                    complete(self.request, &mut meaning, account, &answer.unused, &answer.unclear);
                 Checked { answer: Ranked::Understood(meaning), omissions }
             }
             Ranked::Clarify(question, _) => {
