@@ -15,8 +15,8 @@ use crate::world::words::{Word, words};
 use negations::Negation;
 
 /// Goes back to the model with its omissions.
-pub const REMEDY: &str = "put what is missing into the answer, with an entry of its own for each negation; if a name or \
-                          a negation rightly leads to nothing, list the name, or the negation's words, in \"unused\"";
+pub const REMEDY: &str = "put what is missing into the answer, with an entry of its own for each negation; if a name, \
+                          a negation or a time rightly leads to nothing, list the name or the words in \"unused\"";
 
 /// The objects that some words name.
 pub type Naming<'a> = &'a dyn Fn(&str) -> BTreeSet<Name>;
@@ -49,7 +49,7 @@ pub struct Account {
     pub used: BTreeSet<Name>,
     /// Each with its names and numbers, and the words that the model gives as its source.
     parts: Vec<(Role, BTreeSet<Name>, String)>,
-    /// Words of the instruction that are said to lead to nothing.
+    /// Words of the instruction that need no part: they are listed, or are those of a deadline.
     quoted: Vec<String>,
 }
 
@@ -63,6 +63,14 @@ pub fn occurrences(quotation: &str, text: &str) -> Vec<Range<usize>> {
 
 fn span(words: &[Word]) -> Range<usize> {
     words[0].span.start..words[words.len() - 1].span.end
+}
+
+fn overlap(one: &Range<usize>, other: &Range<usize>) -> bool {
+    one.start < other.end && other.start < one.end
+}
+
+fn not_stated(words: &str) -> String {
+    format!("nothing in the answer stands for \"{words}\"")
 }
 
 /// The omission of an object.
@@ -116,9 +124,29 @@ impl Account {
         shown
     }
 
+    /// A sentence for each deadline of a text that is neither listed nor in the answer. The words of these deadlines,
+    /// such as "no later than", need nothing else afterwards.
+    pub fn missing_deadlines(&mut self, text: &str, deadlines: &[(Range<usize>, f64)]) -> Vec<String> {
+        let (quoted, mut missing) = (self.quoted_in(text), Vec::new());
+        for (bytes, time) in deadlines.iter().filter(|it| !quoted.iter().any(|own| overlap(own, &it.0))) {
+            // "Before step 9" may be taken for 8 or 9.
+            let is_near = |name: &Name| name.as_str().parse().is_ok_and(|it: f64| (it - time).abs() <= 1.0);
+            match self.parts.iter().position(|part| part.0 == Role::Limit && part.1.iter().all(is_near)) {
+                Some(at) => drop(self.parts.remove(at)),
+                None => missing.push(not_stated(&text[bytes.clone()])),
+            }
+            self.quoted.push(text[bytes.clone()].to_owned());
+        }
+        missing
+    }
+
+    fn quoted_in(&self, text: &str) -> Vec<Range<usize>> {
+        self.quoted.iter().flat_map(|words| occurrences(words, text)).collect()
+    }
+
     /// A sentence for each negation of a text that is not listed and for which no part of the answer is left.
     pub fn missing_negations(&self, text: &str, named: Naming<'_>) -> Vec<String> {
-        let quoted = Vec::from_iter(self.quoted.iter().flat_map(|words| occurrences(words, text)));
+        let quoted = self.quoted_in(text);
         let mut negations = negations::find(text, named);
         negations.retain(|it| !quoted.iter().any(|bytes| bytes.contains(&it.bytes.start)));
         // A correction needs no more than the object that it takes back.
@@ -129,17 +157,20 @@ impl Account {
         let sources = |source: &str| if source.is_empty() { Vec::new() } else { occurrences(source, text) };
         let mut free =
             Vec::from_iter(self.parts.iter().map(|(role, names, source)| (*role, names, sources(source))));
-        let mut missing = Vec::new();
+        let (all_named, mut missing) = (named(text), Vec::new());
         for negation in negations {
-            let overlaps = |it: &Range<usize>| it.start < negation.bytes.end && negation.bytes.start < it.end;
+            let overlaps = |it: &Range<usize>| overlap(it, &negation.bytes);
             let (before, mut open) = (free.len(), negation.about.clone());
             let excepted = self.with_own_goals(&negation);
             for _ in &negation.alternatives {
                 let fitting = free.iter().enumerate().filter(|(_, (role, names, sources))| {
-                    negation.fits(*role, names, &excepted)
+                    negation.fits(*role, names, &excepted, &all_named)
                         && (sources.is_empty() || sources.iter().any(overlaps))
                 });
-                let best = fitting.min_by_key(|(_, part)| (open.difference(part.1).count(), part.1.len()));
+                // A restriction fits the most negations, so it is kept for the others.
+                let best = fitting.min_by_key(|(_, (role, names, _))| {
+                    (open.difference(names).count(), *role == Role::Restriction, names.len())
+                });
                 let Some((at, _)) = best else { break };
                 open = &open - free.remove(at).1;
             }
@@ -147,7 +178,7 @@ impl Account {
             if free.len() == before
                 || negation.alternatives.len() > 1 && negation.alternatives.iter().any(is_open)
             {
-                missing.push(format!("nothing in the answer stands for \"{}\"", &text[negation.bytes]));
+                missing.push(not_stated(&text[negation.bytes]));
             }
         }
         missing
@@ -207,10 +238,19 @@ mod tests {
             ("Wash the cup. Don't break the cup", "L cup dirty; R cup", "L cup dirty"),
             ("Take no more than ten steps", "L 10", "L 12"),
             ("Don't fill the cup until the mug is clean", "O cup", "O mug"),
-            ("The mug is cracked, so don't use it", "U mug", "U shelf"),
+            ("The mug is cracked, so don't use it", "R mug", "U mug"),
+            ("Wash the cup, it is on the shelf. Don't drop anything", "U shelf; R", "U shelf"),
+            ("Wash the cup on the shelf. No shortcuts", "U shelf; R", "U shelf"),
+            ("Wash the cup on the shelf, but not too fast", "U shelf; R", "U shelf"),
+            ("Wash the cup on the shelf, but not the usual way", "U shelf; R", "U shelf"),
+            ("Wash the cup but not on the shelf", "R shelf", "G clean cup; G in mug shelf"),
+            ("Wash the cup anywhere except on the shelf", "R shelf", "G clean cup; G in mug shelf"),
+            ("Wash all except heavy ones, and don't drop anything", "U cup; U mug; R", "U cup; U mug"),
+            ("Wash all except the heavy ones. No shortcuts", "U cup; U mug; R", "U cup; U mug"),
+            ("Don't fill the cup and the mug until the shelf is clean", "O cup; O mug", "G cup; G mug"),
+            ("Don't drop the cup and fill the mug before you wash the cup", "R cup; O cup", "O cup"),
             ("Wash the cup on the shelf. Don't drop it", "U shelf; R cup", "U shelf"),
             ("Wash the mug. No, not the mug, the cup", "G clean cup; U mug", "G clean cup; G clean mug"),
-            ("Lava la taza, no el tazón", "G clean cup; U mug", "G clean cup"),
             ("Wash all but not the red ones", "U mug", "G clean cup"),
             (
                 "Wash the cup but not the mug, that goes on the shelf",

@@ -27,8 +27,6 @@ pub struct Negation {
     pub alternatives: Vec<BTreeSet<Name>>,
     /// "But not the tomato"
     pub is_exception: bool,
-    /// No name is found in the whole text, as in another language.
-    is_opaque: bool,
     /// "No, wait"
     pub is_correction: bool,
     /// "Not … until"
@@ -36,15 +34,20 @@ pub struct Negation {
 }
 
 impl Negation {
-    /// `excepted` are its objects that have goals of their own.
-    pub fn fits(&self, role: Role, names: &BTreeSet<Name>, excepted: &BTreeSet<Name>) -> bool {
+    /// `excepted` are its objects that have goals of their own, and `named` those of the whole text.
+    pub fn fits(
+        &self,
+        role: Role,
+        names: &BTreeSet<Name>,
+        excepted: &BTreeSet<Name>,
+        named: &BTreeSet<Name>,
+    ) -> bool {
         let may_be_about = self.about.is_empty() || !self.about.is_disjoint(names);
         match role {
             Role::Restriction => may_be_about,
             Role::Order => may_be_about && self.is_order,
-            Role::Unused if self.about.is_empty() => {
-                self.is_exception || self.is_opaque || self.antecedent == *names
-            }
+            // "Except the heavy ones" is about objects that the text does not name.
+            Role::Unused if self.about.is_empty() => self.is_exception && names.is_disjoint(named),
             Role::Unused => may_be_about,
             // What is named elsewhere too may have its limit from there. A deadline is a number alone.
             Role::Limit => !self.unique.is_disjoint(names) && (may_be_about || names.len() == 1),
@@ -77,22 +80,31 @@ pub fn find(text: &str, named: Naming<'_>) -> Vec<Negation> {
     let mentions = Vec::from_iter(clauses.iter().zip(&names).map(mentions));
     let names_of = |side: &[Word]| if side.is_empty() { BTreeSet::new() } else { named(&text[span(side)]) };
     let is_unique = |name: &&Name| mentions.iter().filter(|all| all.contains(*name)).count() == 1;
+    // Whether objects follow a clause's first word at once: "not the tomato" or "not tote 2", unlike "not in the sink".
+    let lists = |at: usize| matches!(clauses[at], [_, second, rest @ ..] if second.is("the") || names_of(rest) != names[at]);
     let negation = |at: usize| {
         let (clause, first) = (clauses[at], &clauses[at][0]);
         let is_first = at == 0 || matches!(clauses[at - 1], [word] if word.is(JOINTS));
         // Only "not" can follow what it is about: "the keys don't".
         let has_subject = first.is("not") && !is_first && names[at].is_empty();
         let about = names[at - usize::from(has_subject)].clone();
+        let is_except = first.is("except excluding");
+        // "Don't move tote 1 and tote 2 until …"
+        let goes_on = |next: usize| !about.is_empty() && clauses[next][0].is("and") && lists(next);
+        let end = (at + 1..clauses.len()).find(|&next| !goes_on(next));
         Negation {
             bytes: bytes(clause),
             unique: mentions[at].union(&about).filter(is_unique).cloned().collect(),
             about,
             antecedent: names[..at].iter().rfind(|it| !it.is_empty()).cloned().unwrap_or_default(),
             alternatives: clause[1..].split(|word| word.is("or")).map(names_of).collect(),
-            is_exception: first.is("except excluding") || first.is("not") && is_first,
-            is_opaque: names.iter().all(BTreeSet::is_empty),
-            is_correction: first.is("no") && clause.len() <= 2 && !clause.iter().any(Word::is_participle),
-            is_order: clauses.get(at + 1).is_some_and(|next| next[0].is(ORDERS)),
+            is_exception: if is_except {
+                names[at].is_empty() || lists(at)
+            } else {
+                first.is("not") && is_first && lists(at)
+            },
+            is_correction: first.is("no") && clause.len() == 1,
+            is_order: end.is_some_and(|next| clauses[next][0].is(ORDERS)),
         }
     };
     (0..clauses.len()).filter(|&at| clauses[at][0].is(NEGATIONS)).map(negation).collect()

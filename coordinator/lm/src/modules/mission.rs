@@ -1,5 +1,7 @@
 //! From the facts of an answer to a mission, with what the answer leaves out.
 
+use std::collections::BTreeSet;
+
 use super::facts::Facts;
 use super::format::Format;
 use super::{coverage, v4};
@@ -39,7 +41,9 @@ pub fn of_subtasks(answer: Answer, asked: &HouseholdRequest<'_>, format: Format)
     }
     let bans = if let Answer::Understood(reading) = &answer { reading.bans.clone() } else { Vec::new() };
     let names = |ban: &Ban| ban.item.iter().chain([&ban.object]).cloned().collect();
-    let restrictions = bans.iter().map(|ban| (names(ban), String::new())).collect();
+    // One prohibition has a ban for each of its skills.
+    let distinct: BTreeSet<Vec<String>> = bans.iter().map(names).collect();
+    let restrictions = distinct.into_iter().map(|names| (names, String::new())).collect();
     let reading = Reading { bans, ..Reading::default() };
     checked(answer, &Facts { reading, restrictions, ..Facts::default() }, asked)
 }

@@ -65,6 +65,12 @@ fn household(request: Request) -> impl Fn(Value) -> Result<Answer, LmError> {
     }
 }
 
+/// Prints a failure at once, since a long run may be ended before its summary.
+fn report(failures: &mut Vec<String>, failure: String) {
+    println!("FAILURE: {failure}");
+    failures.push(failure);
+}
+
 /// With `LAMMA_SEED`, other lines and negations are drawn.
 fn seed() -> Seed {
     Seed::from(std::env::var("LAMMA_SEED").ok().and_then(|it| it.parse().ok()).unwrap_or(1u64))
@@ -124,6 +130,20 @@ fn a_household_answer_without_one_of_its_prohibitions_is_not_carried_out() {
 #[test]
 fn a_household_answer_without_a_named_object_or_a_first_prohibition_is_not_carried_out() {
     check_household(false, 60);
+}
+
+#[test]
+fn the_bans_of_one_object_in_an_answer_of_subtasks_stand_for_one_negation() {
+    let bans = ["PickupObject", "SliceObject"].map(|skill| json!({"skill": skill, "object": "Apple"}));
+    let subtask =
+        json!({"id": "s1", "text": "a", "goal": [{"object": "Fridge", "contains": ["Apple"]}], "after": []});
+    let is_carried_out = |said: &str| {
+        let request = Request { instruction: said.to_owned(), ..crate::server::request() };
+        let answer = household(request)(json!({"subtasks": [subtask], "bans": bans, "confidence": 0.9}));
+        matches!(answer.expect(said), Answer::Understood(_))
+    };
+    assert!(is_carried_out("Put the apple in the fridge. Don't harm the apple"));
+    assert!(!is_carried_out("Put the apple in the fridge. Don't harm the apple. Don't drop anything"));
 }
 
 /// Tries about so many of the lines that forbid something, or of the others.
@@ -187,13 +207,16 @@ fn check_household(forbids: bool, count: usize) {
             }
             for (joint, answer) in incomplete {
                 tried += 1;
-                missed
-                    .extend(is_carried_out(joint, answer).then(|| format!("{}{joint}{further}", fields[1])));
+                if is_carried_out(joint, answer) {
+                    report(&mut missed, format!("{}{joint}{further}", fields[1]));
+                }
             }
             let ban = json!({"never": "break", "object": object.unwrap_or("anything")});
             if !bans.is_empty() && matches!(whole, Answer::Understood(_)) {
                 let is_accepted = is_carried_out("\n", json!({"1": own, "2": [ban]}));
-                questioned.extend((!is_accepted).then(|| format!("{} {further}", fields[1])));
+                if !is_accepted {
+                    report(&mut questioned, format!("questioned: {} {further}", fields[1]));
+                }
             }
         }
         for (at, (dropped, about)) in facts.iter().enumerate() {
@@ -206,7 +229,7 @@ fn check_household(forbids: bool, count: usize) {
             if dropped.get("never").is_some() && negates(fields[1]) || about.iter().any(is_lost) {
                 tried += 1;
                 if let Ok(Answer::Understood(_)) = ask(rest().map(|(fact, _)| fact).collect()) {
-                    missed.push(format!("{} without {dropped}", fields[1]));
+                    report(&mut missed, format!("{} without {dropped}", fields[1]));
                 }
             }
         }
@@ -260,11 +283,9 @@ fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_car
                 |goal: &String| goal.starts_with("(not") && banned.iter().any(|it| goal.contains(it));
             if !bans.is_empty() && negates(said) && !goals.iter().any(is_opposite) {
                 tried += 1;
-                missed.extend(
-                    ask(said, goals.iter().collect())
-                        .is_ok()
-                        .then(|| format!("{said}, without its prohibitions")),
-                );
+                if ask(said, goals.iter().collect()).is_ok() {
+                    report(&mut missed, format!("{said}, without its prohibitions"));
+                }
             }
             // The object has a prohibition already, or else a goal.
             let wanted =
@@ -280,9 +301,9 @@ fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_car
                     let never =
                         Vec::from_iter(bans.iter().map(|(action, args)| prohibition(text, action, args)));
                     tried += 1;
-                    missed.extend(
-                        answer(&longer, goals.iter().collect(), &never).is_ok().then(|| longer.clone()),
-                    );
+                    if answer(&longer, goals.iter().collect(), &never).is_ok() {
+                        report(&mut missed, longer.clone());
+                    }
                 }
             }
             for dropped in &goals {
@@ -292,9 +313,9 @@ fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_car
                 let is_object = |name: &str| name.starts_with(char::is_alphabetic);
                 if objects.any(|name| is_object(name) && names(said, name) && !is_kept(name)) {
                     tried += 1;
-                    missed.extend(
-                        ask(said, rest().collect()).is_ok().then(|| format!("{said}, without {dropped}")),
-                    );
+                    if ask(said, rest().collect()).is_ok() {
+                        report(&mut missed, format!("{said}, without {dropped}"));
+                    }
                 }
             }
         }

@@ -400,6 +400,49 @@ fn a_chat_answer_lists_what_it_leaves_out_and_repeating_it_does_not_help() {
 }
 
 #[test]
+fn a_chat_answer_keeps_or_lists_each_deadline() {
+    let mut farm = World::load("farm", []);
+    let ask = |world: &World, said: &str, within: &[Option<u32>], unused: &[&str]| {
+        let step = |(number, time): (u32, &Option<u32>)| serde_json::json!({"text": "z", "goal": [{"pddl": format!("(tote-at t{number} bay7)")}], "within": time});
+        let steps = Vec::from_iter((1..).zip(within).map(step));
+        let answer = serde_json::json!({"steps": steps, "unused": unused}).to_string();
+        let server = Server::start(Box::new(move |_, _| says(&answer)));
+        world.ask(&mut server.model(0), said, false).map(drop)
+    };
+    let twice = "T1 to bay 7 in no more than 90 steps and t2 to bay 7 in no more than 90 steps";
+    for (said, whole, wrong) in [
+        ("Bring t1 to bay 7 within 90 steps", &[Some(90)][..], &[None][..]),
+        ("Bring t1 to bay 7 by step 90. Mind the thingamajig", &[Some(90)], &[Some(900)]),
+        ("Bring t1 to bay 7 in no more than 7 steps", &[Some(7)], &[None]),
+        (twice, &[Some(90), Some(90)], &[Some(90), None]),
+    ] {
+        assert_eq!(ask(&farm, said, whole, &[]), Ok(()), "{said}");
+        assert!(ask(&farm, said, wrong, &[]).expect_err(said).contains("stands for"), "{said}");
+    }
+    assert_eq!(
+        ask(&farm, "Bring t1 to bay 7 within 9 steps. Or take your time", &[None], &["9 steps"]),
+        Ok(())
+    );
+    farm.vocabulary = farm.vocabulary.at_start(Some(Duration::from_secs(1)));
+    assert_eq!(ask(&farm, "Bring t1 to bay 7 in no more than 2 minutes", &[Some(120)], &[]), Ok(()));
+}
+
+#[test]
+fn a_negated_condition_need_not_be_quoted_and_stands_for_no_prohibition() {
+    let farm = World::load("farm", []);
+    let ask = |said: &str| {
+        let answer = r#"{"steps": [{"text": "open it", "goal": [{"pddl": "(imply (not (gate-open gate-a)) (gate-open gate-a))"}]}]}"#;
+        let server = Server::start(Box::new(move |_, _| says(answer)));
+        farm.ask(&mut server.model(0), said, false).map(drop)
+    };
+    assert_eq!(ask("If gate A is not open, open it"), Ok(()));
+    for further in ["Don't drop anything", "Never close gate A"] {
+        let question = ask(&format!("If gate A is closed, open it. {further}")).expect_err(further);
+        assert!(question.contains(further), "{question}");
+    }
+}
+
+#[test]
 fn a_goal_that_a_later_one_undoes_is_intermediate() {
     let farm = World::load("farm", []);
     for (said, wanted) in [

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use super::coverage::complete;
 use super::prompt::Prompt;
 use crate::answer::{LEFT_OUT, OPEN_CHOICE, WIDENED, incomplete, json_part};
-use crate::completeness::{Account, Checked, Role};
+use crate::completeness::{Account, Checked, Role, negations};
 use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
 use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};
@@ -103,7 +103,8 @@ impl Fact {
         self.of.iter().for_each(|part| part.add_to(account, source));
         let pddl = self.pddl();
         // The negation in "no tote may stay dirty" or "if it is not heavy" names no object.
-        if pddl.contains("(not") && (pddl.contains('?') || pddl.contains("(imply")) {
+        let quotes_condition = pddl.contains("(imply") && negations::count(source) > 0;
+        if pddl.contains("(not") && (pddl.contains('?') || quotes_condition) {
             account.add(Role::Restriction, names_in(&pddl), source);
         } else if ["(not", "(imply", "(<", "(>"].iter().any(|it| pddl.contains(it)) {
             account.add(Role::Limit, names_in(&pddl), "");

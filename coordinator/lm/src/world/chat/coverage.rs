@@ -1,4 +1,4 @@
-//! Whether a chat model's answer accounts for each object and each negation of the instruction.
+//! Whether a chat model's answer accounts for each object, negation and deadline of the instruction.
 
 use lamma_pddl::Name;
 
@@ -6,7 +6,7 @@ use crate::completeness::{Account, not_used};
 use crate::world::dialogue::answers::{is_at_once, split};
 use crate::world::dialogue::follow_up::only_names;
 use crate::world::dialogue::reader::understood;
-use crate::world::grammar::is_same;
+use crate::world::grammar::{deadlines, is_same};
 use crate::world::{Meaning, WorldRequest};
 
 /// Gives a meaning what its answer lists as `unused`, and returns what the answer leaves out, each as a sentence.
@@ -34,7 +34,11 @@ pub fn complete(
     if !found.is_empty() && matches!(texts[..], [text] if is_grammars(text)) {
         found.clear();
     }
-    found.extend(texts.iter().flat_map(|text| account.missing_negations(text, &named)));
+    for text in texts {
+        let due = deadlines(&WorldRequest { instruction: text, ..*request });
+        found.extend(account.missing_deadlines(text, &due));
+        found.extend(account.missing_negations(text, &named));
+    }
     found
 }
 

@@ -75,10 +75,14 @@ impl Walk<'_> {
         // "Seal keg 2 without entering the hall …"
         let work = self.mission.clauses[self.start..].iter_mut().rfind(|it| it.is_work());
         let is_attached = work.is_some() && clause.has("beside");
+        // "Before step 3" and "in the first 3 steps" may say when the prohibition ends.
+        let words = reading.get("limit").map_or(&[][..], |limit| &self.sentence.tokens[limit.span.clone()]);
+        let may_end_it =
+            words.iter().take_while(|word| word.value().is_none()).any(|word| word.is_a("loaded"));
         if let Some(time) = time {
             let deadline = work.map_or(&mut self.mission.deadline, |work| &mut work.deadline);
             *deadline = Some(deadline.map_or(time, |known| known.min(time)));
-            if is_attached {
+            if is_attached && !may_end_it {
                 let text = &clause.text;
                 self.mission
                     .notes

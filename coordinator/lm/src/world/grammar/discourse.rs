@@ -130,6 +130,7 @@ impl<'a> Walk<'a> {
     pub fn deadline(&mut self, limit: &Node) -> Result<f64, Unread> {
         let time = self.world.time(limit)?;
         self.record(&limit.span, Content::Deadline(Some(time)));
+        self.mission.times.push((self.sentence.bytes(&limit.span), time));
         Ok(time)
     }
 

@@ -1,6 +1,7 @@
 //! The clauses of an instruction so far, and the meaning that they come to.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::rc::Rc;
 
 use lamma_pddl::Name;
@@ -78,6 +79,8 @@ pub struct Mission {
     pub is_open: bool,
     /// Only in the household.
     pub parts: Vec<super::part::Part>,
+    /// The bytes and the time of each deadline.
+    pub times: Vec<(Range<usize>, f64)>,
 }
 
 impl Clause {

@@ -51,6 +51,7 @@ mod tree;
 mod world;
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::rc::Rc;
 
 use lamma_pddl::Name;
@@ -277,6 +278,19 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
             Heard::Unsure(Question { clarification, readings: distinct, is_no_command })
         }
     }
+}
+
+/// The bytes and the time of each deadline that is found in an instruction, whatever else is not understood.
+pub fn deadlines(request: &WorldRequest<'_>) -> Vec<(Range<usize>, f64)> {
+    let text = request.instruction;
+    if too_long(text).is_some() || sentence::most_words(text).is_some_and(|count| count > MOST_WORDS) {
+        return Vec::new();
+    }
+    let vocabulary = sorts::typed(request.vocabulary, request.facts);
+    let world = World::new(&vocabulary, request.facts);
+    let mut times = Parsed::new(&world, text).mission(0, BTreeSet::new()).times;
+    times.dedup();
+    times
 }
 
 pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
