@@ -16,7 +16,6 @@ use crate::server::{Server, says};
 pub struct World {
     vocabulary: Vocabulary,
     facts: BTreeSet<GroundAtom>,
-    robots: Vec<lamma_pddl::Name>,
     pub commands: String,
 }
 
@@ -58,13 +57,8 @@ impl World {
                 .with_values(problem.init.iter().filter_map(value).collect())
                 .at_start(None),
             facts: problem.init.into_iter().filter_map(fact).collect(),
-            robots,
             commands: String::new(),
         }
-    }
-
-    pub fn is_robot(&self, name: &str) -> bool {
-        self.robots.iter().any(|robot| *robot == name)
     }
 
     pub fn ask(
@@ -202,7 +196,7 @@ fn robots_are_kept_out_of_a_place_however_positions_are_written() {
         let objects = [("r1", "robot"), ("bed1", "bed"), ("hall", "place"), ("store", "place")];
         let objects = objects.map(|(name, kind)| TypedName::new(name, kind));
         let vocabulary = Vocabulary::new(&domain, &objects, &["r1".into()]);
-        let world = World { vocabulary, facts: BTreeSet::new(), robots: Vec::new(), commands: String::new() };
+        let world = World { vocabulary, facts: BTreeSet::new(), commands: String::new() };
         let meaning = world.read("Every bed should be made, and nobody goes into the store").expect(position);
         assert_eq!(shown(&meaning), "(made bed1) !go[*,*,store]");
     }
@@ -403,6 +397,49 @@ fn a_chat_answer_lists_what_it_leaves_out_and_repeating_it_does_not_help() {
     }
     let (question, _) = ask("Don't get the thingamajig c1 going", "c1", &["c1"]);
     assert!(question.is_err(), "what has a goal is not unused");
+}
+
+#[test]
+fn a_chat_answer_keeps_or_lists_each_deadline() {
+    let mut farm = World::load("farm", []);
+    let ask = |world: &World, said: &str, within: &[Option<u32>], unused: &[&str]| {
+        let step = |(number, time): (u32, &Option<u32>)| serde_json::json!({"text": "z", "goal": [{"pddl": format!("(tote-at t{number} bay7)")}], "within": time});
+        let steps = Vec::from_iter((1..).zip(within).map(step));
+        let answer = serde_json::json!({"steps": steps, "unused": unused}).to_string();
+        let server = Server::start(Box::new(move |_, _| says(&answer)));
+        world.ask(&mut server.model(0), said, false).map(drop)
+    };
+    let twice = "T1 to bay 7 in no more than 90 steps and t2 to bay 7 in no more than 90 steps";
+    for (said, whole, wrong) in [
+        ("Bring t1 to bay 7 within 90 steps", &[Some(90)][..], &[None][..]),
+        ("Bring t1 to bay 7 by step 90. Mind the thingamajig", &[Some(90)], &[Some(900)]),
+        ("Bring t1 to bay 7 in no more than 7 steps", &[Some(7)], &[None]),
+        (twice, &[Some(90), Some(90)], &[Some(90), None]),
+    ] {
+        assert_eq!(ask(&farm, said, whole, &[]), Ok(()), "{said}");
+        assert!(ask(&farm, said, wrong, &[]).expect_err(said).contains("stands for"), "{said}");
+    }
+    assert_eq!(
+        ask(&farm, "Bring t1 to bay 7 within 9 steps. Or take your time", &[None], &["9 steps"]),
+        Ok(())
+    );
+    farm.vocabulary = farm.vocabulary.at_start(Some(Duration::from_secs(1)));
+    assert_eq!(ask(&farm, "Bring t1 to bay 7 in no more than 2 minutes", &[Some(120)], &[]), Ok(()));
+}
+
+#[test]
+fn a_negated_condition_need_not_be_quoted_and_stands_for_no_prohibition() {
+    let farm = World::load("farm", []);
+    let ask = |said: &str| {
+        let answer = r#"{"steps": [{"text": "open it", "goal": [{"pddl": "(imply (not (gate-open gate-a)) (gate-open gate-a))"}]}]}"#;
+        let server = Server::start(Box::new(move |_, _| says(answer)));
+        farm.ask(&mut server.model(0), said, false).map(drop)
+    };
+    assert_eq!(ask("If gate A is not open, open it"), Ok(()));
+    for further in ["Don't drop anything", "Never close gate A"] {
+        let question = ask(&format!("If gate A is closed, open it. {further}")).expect_err(further);
+        assert!(question.contains(further), "{question}");
+    }
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The clauses of an instruction so far, and the meaning that they come to.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::rc::Rc;
 
 use lamma_pddl::Name;
@@ -78,6 +79,8 @@ pub struct Mission {
     pub is_open: bool,
     /// Only in the household.
     pub parts: Vec<super::part::Part>,
+    /// The bytes and the time of each deadline.
+    pub times: Vec<(Range<usize>, f64)>,
 }
 
 impl Clause {
@@ -97,6 +100,11 @@ impl Clause {
 
     pub fn restricts(&self) -> bool {
         !self.effects.forbidden.is_empty() || !self.effects.idle.is_empty()
+    }
+
+    /// Whether it only forbids something, or keeps it so.
+    pub fn is_prohibition(&self) -> bool {
+        !self.is_work() && (self.restricts() || !self.effects.invariants.is_empty())
     }
 
     pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
