@@ -39,19 +39,26 @@ pub fn omissions(
 
     let built_in = LazyCell::new(|| built_in_types(request, room));
     let mut found = Vec::new();
-    for noun in nouns(text) {
-        let meant = kinds(&noun);
+    let nouns = nouns(text);
+    for noun in &nouns {
+        // In "the cup and the mug", the cup is no mug.
+        let others = nouns.iter().filter(|other| other.name != noun.name).map(kinds);
+        let taken = BTreeSet::from_iter(others.filter(|kinds| kinds.len() == 1).flatten());
+        let meant = Some(&kinds(noun) - &taken).filter(|own| !own.is_empty()).unwrap_or_else(|| kinds(noun));
         if meant.is_empty() || !meant.is_disjoint(&account.used) || account.used.contains(&noun.name.into()) {
             continue;
         }
         // Furniture is also named to say where something is, and "can" may be no garbage can.
-        let affords = |what: &str| noun.candidates(room).iter().any(|it| room.affords(it, what));
-        let is_in_doubt = !affords("pickupable") && (affords("receptacle") || !noun.is_exact());
+        let candidates = noun.candidates(room);
+        let mut used = account.used.iter().flat_map(|name| room.all(name.as_str()));
+        let is_source = used.any(|object| candidates.iter().any(|place| room.lies_in(object, place)));
+        let is_fixed = !candidates.iter().any(|it| room.affords(it, "pickupable"));
+        let is_in_doubt = is_fixed && (is_source || !noun.is_exact());
         if is_in_doubt && built_in.as_ref().map_or(!noun.is_exact(), |used| used.is_disjoint(&meant)) {
             continue;
         }
         let meant = Vec::from_iter(meant.iter().map(Name::as_str)).join(" or ");
-        found.push(not_used(format!("\"{}\" ({meant})", &text[noun.span])));
+        found.push(not_used(format!("\"{}\" ({meant})", &text[noun.span.clone()])));
     }
     found.extend(robots(text).filter(|robot| !account.used.contains(robot)).map(not_used));
     found.extend(account.missing_negations(text, &named));

@@ -223,8 +223,15 @@ fn check_household(forbids: bool, count: usize) {
             let rest = || facts.iter().enumerate().filter(move |(other, _)| *other != at).map(|(_, it)| it);
             // To people, the knobs are a part of the stove.
             let is_same = |a: &str, b: &str| a == b || a.starts_with("Stove") && b.starts_with("Stove");
+            let kept = Vec::from_iter(rest().flat_map(|(_, others)| others).copied());
+            // Furniture may be named only to say where something lies.
+            let is_source = |name: &str| {
+                let own = request.objects.iter().filter(|object| kept.contains(&object.kind.as_str()));
+                let mut places = own.filter_map(|object| object.parents.first());
+                places.any(|place| place.split('_').next() == Some(name))
+            };
             let is_lost = |name: &&str| {
-                names(fields[1], name) && !rest().flat_map(|(_, others)| others).any(|it| is_same(it, name))
+                names(fields[1], name) && !kept.iter().any(|it| is_same(it, name)) && !is_source(name)
             };
             if dropped.get("never").is_some() && negates(fields[1]) || about.iter().any(is_lost) {
                 tried += 1;
