@@ -38,8 +38,14 @@ impl Rebid {
     /// The whole plan, each step with its time.
     pub fn answer(&self, cancel: &AtomicBool) -> PlanResult {
         let countdown = Countdown::from(self.time);
-        let stop = || cancel.load(Ordering::Relaxed) || countdown.left().is_some_and(|left| left.is_zero());
-        match search(&self.task, &self.start, self.options, &stop) {
+        let time_left = || {
+            if cancel.load(Ordering::Relaxed) {
+                Duration::ZERO
+            } else {
+                countdown.left().unwrap_or(Duration::MAX)
+            }
+        };
+        match search(&self.task, &self.start, self.options, &time_left) {
             Ok(steps) => PlanResult::Found(steps.iter().enumerate().map(act).collect()),
             Err(failure) => PlanResult::GaveUp(failure.to_string()),
         }

@@ -34,6 +34,8 @@ pub(crate) struct Job {
     pub is_lasting: bool,
     /// Whether it only prepares the job that follows it.
     pub is_part: bool,
+    /// Whether it is no goal of the task, but a fact that other jobs cannot do without.
+    pub is_landmark: bool,
     /// The robots that may reach the goal. `None` for all.
     pub robots: Option<Vec<RobotId>>,
     /// What the goal reads.
@@ -61,6 +63,7 @@ impl Job {
             followers: Vec::new(),
             is_lasting: true,
             is_part: false,
+            is_landmark: false,
             robots: None,
             fluents,
             fluents_before: Set::default(),
@@ -260,7 +263,9 @@ fn add_landmarks(ground: &mut Grounder, jobs: &mut Table<JobId, Job>, mut known:
                 .into_iter()
                 .any(|variable| ground.variables.all[variable].shape == Shape::Graph);
             if is_lasting && landmark != fact && ground.robot_in(landmark).is_none() && !moves_thing {
-                let earlier = *known.entry(landmark).or_insert_with(|| jobs.push(job(ground, vec![goal])));
+                let earlier = *known
+                    .entry(landmark)
+                    .or_insert_with(|| jobs.push(Job { is_landmark: true, ..job(ground, vec![goal]) }));
                 jobs[id].predecessors.push(earlier);
             }
         }

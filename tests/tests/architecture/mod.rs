@@ -28,7 +28,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ),
     ("lamma-structure", &["lamma-pddl", "lamma-planner", "lamma-schedule"]),
     ("lamma-schedule", &[]),
-    ("lamma-timeline", &["lamma-pddl", "lamma-schedule"]),
+    ("lamma-timeline", &["lamma-pddl", "lamma-planner", "lamma-schedule"]),
     ("lamma-traffic", &["lamma-schedule"]),
     ("lamma-dispatch", &["lamma-schedule"]),
     ("lamma-robot", &["lamma-pddl", "lamma-bidding", "lamma-protocol"]),

@@ -88,6 +88,18 @@ impl Operator {
         self.writes.iter().find(|write| write.fluent == fluent && write.at == at).map(|write| write.change)
     }
 
+    /// Whether it takes back at its end what it does to a fact at its start.
+    pub fn is_passing(&self, fluent: Fluent) -> bool {
+        let ends = [Moment::Start, Moment::End].map(|at| self.write(fluent, at));
+        matches!(ends, [Some(Change::Set(first)), Some(Change::Set(second))] if first != second)
+    }
+
+    /// What it adds to a number in all.
+    pub fn shift(&self, fluent: Fluent) -> f64 {
+        let own = self.writes.iter().filter(|write| write.fluent == fluent);
+        own.map(|write| if let Change::Shift(amount) = write.change { amount } else { 0.0 }).sum()
+    }
+
     /// The range that a need asks of others. `None` if the operator's own start sets the value.
     pub fn required(&self, need: &Need) -> Option<Range> {
         if need.phase == Phase::Start {

@@ -17,6 +17,8 @@ use crate::value::{NEVER, Ticks};
 const MOST_ESTIMATES: usize = 64;
 /// Of so many robots, one becomes a bidder's helper.
 const HELPERS_DRAWN: usize = 4;
+/// So many jobs without a bid show that insertion does not suit a task.
+const FAILURES: usize = 2;
 /// The first steps of so many ways to do a job are remembered.
 const MOST_OPENINGS: usize = 3;
 
@@ -128,10 +130,11 @@ impl Editor<'_> {
     }
 
     /// Lets one robot plan each job as if there were no other, to learn how it begins, how long it takes, and which job it
-    /// has to follow. Returns the ends of those that need none.
-    pub(super) fn survey(&mut self, offers: &[Offer], style: Style) -> Vec<Ticks> {
+    /// has to follow. Returns the ends of those that need none, or gives up if most of the first ones find no bid.
+    pub(super) fn survey(&mut self, offers: &[Offer], style: Style, may_give_up: bool) -> Option<Vec<Ticks>> {
         let round = self.round(offers, Style { bidders: 1, ..style });
         let mut ends = Vec::new();
+        let mut failures = 0;
         let mut last_opening: Option<Rc<Operator>> = None;
         for &Offer { job, .. } in offers {
             if self.model.ground.robots.len() == 0 || self.is_over() {
@@ -145,10 +148,15 @@ impl Editor<'_> {
             match self.best_bid(Offer { job, lead: Some(robots[0]), is_displaced: true }, &round) {
                 Ok(work) => ends.push(work.end()),
                 Err(Refusal::After(other)) => self.jobs[job].predecessors.push(other),
-                Err(Refusal::Late | Refusal::NoWay) => {}
+                Err(Refusal::Late | Refusal::NoWay) => {
+                    failures += usize::from(self.jobs[job].penalty.is_none())
+                }
+            }
+            if may_give_up && failures >= FAILURES && failures > ends.iter().filter(|&&end| end > 0).count() {
+                return None;
             }
             last_opening = self.experience[job].openings.first().cloned().or(last_opening);
         }
-        ends
+        Some(ends)
     }
 }

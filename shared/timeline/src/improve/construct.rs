@@ -5,13 +5,15 @@ use std::cmp::Reverse;
 use super::insert::{Offer, Style};
 use super::{Editor, Incumbent};
 use crate::ids::JobId;
-use crate::value::{NEVER, Ticks};
+use crate::plan::timeline::Owner;
+use crate::plan::timelines::Step;
+use crate::value::{Change, NEVER, Ticks};
 
 /// How often a first plan is begun anew, with the jobs that have failed in front.
 const MOST_RESTARTS: usize = 4;
 
 /// Each job goes to the best of a few bidders.
-const BY_BIDS: Style = Style {
+pub(super) const BY_BIDS: Style = Style {
     bidders: 3,
     noise: 0.0,
     horizon: NEVER,
@@ -25,9 +27,13 @@ const BY_BIDS: Style = Style {
 };
 
 impl Editor<'_> {
-    pub fn construct(&mut self) {
+    /// With `may_give_up`, nothing is inserted where the first jobs find no bids.
+    pub fn construct(&mut self, may_give_up: bool) -> bool {
         let mut order = self.open_jobs();
-        let ends = self.survey(&offers(&order), Style { keeps_reserve: false, ..BY_BIDS });
+        let Some(ends) = self.survey(&offers(&order), Style { keeps_reserve: false, ..BY_BIDS }, may_give_up)
+        else {
+            return false;
+        };
         let load = ends.iter().sum::<Ticks>() / ends.len().max(1) as Ticks * order.len() as Ticks
             / self.scorer.robots as Ticks;
         self.scorer.reference = ends.into_iter().fold(load.max(1), Ticks::max) as f64;
@@ -63,6 +69,30 @@ impl Editor<'_> {
             }
         }
         self.restore(&best);
+        true
+    }
+
+    /// Whether robots wait for each other or for machines, share out a total, or jobs undo what others restore.
+    pub fn has_teamwork(&self) -> bool {
+        self.plan.jobs().iter().filter(|&(job, _)| !self.is_fixed[job]).any(|(job, work)| {
+            let own = &self.jobs[job];
+            let Some(work) = work else { return false };
+            let is_shared = |step: &Step| step.operator.robots[..] != work.lead.as_slice()[..];
+            let restores = |step: &Step| {
+                step.operator.writes.iter().any(|write| {
+                    let goals = self.plan.timelines.of(write.fluent).reads().iter().rev();
+                    goals.take_while(|read| read.until == NEVER).any(|read| {
+                        matches!(write.change, Change::Set(value) if !read.range.contains(value))
+                            && read.owner != Owner::Goal(job)
+                            && self.model.ground.robot_in(write.fluent).is_none()
+                    })
+                })
+            };
+            own.is_landmark
+                || own.is_part
+                || own.increment.is_some()
+                || work.steps.iter().any(|step| is_shared(step) || restores(step))
+        })
     }
 
     /// The plan with these jobs inserted. The present one stays as it is.
@@ -80,6 +110,6 @@ impl Editor<'_> {
     }
 }
 
-fn offers(jobs: &[JobId]) -> Vec<Offer> {
+pub(super) fn offers(jobs: &[JobId]) -> Vec<Offer> {
     jobs.iter().map(|&job| Offer { job, lead: None, is_displaced: false }).collect()
 }

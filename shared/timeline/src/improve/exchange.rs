@@ -11,11 +11,10 @@ use crate::ids::{Fluent, Id, JobId, Map, StepId};
 use crate::jobs::Job;
 use crate::plan::Work;
 use crate::plan::retime::{Network, Spacing};
-use crate::plan::timeline::Owner;
 use crate::plan::timelines::Step;
 use crate::search::{Search, Terms};
 use crate::task::{Failure, PlannedStep};
-use crate::value::{Change, NEVER, Range, Ticks};
+use crate::value::NEVER;
 
 impl Editor<'_> {
     /// Starts from these steps, in the order of their starts. Each job that they reach gets the steps that lead to it, and
@@ -74,7 +73,7 @@ impl Editor<'_> {
         Ok(())
     }
 
-    fn operator_of(&mut self, step: &PlannedStep) -> Option<Operator> {
+    pub(super) fn operator_of(&mut self, step: &PlannedStep) -> Option<Operator> {
         let ground = &mut self.model.ground;
         let (schema, _) = ground.schemas.iter().find(|(_, schema)| schema.name == step.action)?;
         let args: Arguments =
@@ -93,7 +92,7 @@ impl Editor<'_> {
                 continue;
             }
             let mut last = Vec::from_iter(
-                protected.iter().flat_map(|&(fluent, range)| self.suppliers(fluent, range, NEVER)),
+                protected.iter().flat_map(|&(fluent, range)| timelines.of(fluent).suppliers(range, NEVER)),
             );
             if let (Condition::Within(fluent, _), Some(_)) = (&own.goal, own.increment) {
                 // Each increment gets one of the shifts.
@@ -112,11 +111,11 @@ impl Editor<'_> {
             while let Some((_, id)) = open.pop() {
                 let Some(step) = unowned.swap_remove(&id) else { continue };
                 for need in &step.operator.needs {
-                    open.extend(self.suppliers(
-                        need.fluent,
-                        need.range,
-                        step.start + step.operator.span(need.phase).1,
-                    ));
+                    open.extend(
+                        timelines
+                            .of(need.fluent)
+                            .suppliers(need.range, step.start + step.operator.span(need.phase).1),
+                    );
                 }
                 own.push(Step {
                     job,
@@ -145,31 +144,6 @@ impl Editor<'_> {
         };
         variables.any(|variable| ground.variables.all[variable].is_thing())
             || changes_fact(true) && changes_fact(false)
-    }
-
-    /// The steps that give a fluent its value at this time, each with the time of its effect.
-    fn suppliers(&self, fluent: Fluent, range: Range, time: Ticks) -> Vec<(Ticks, StepId)> {
-        let timeline = self.plan.timelines.of(fluent);
-        let mut suppliers = Vec::new();
-        for write in timeline.writes()[..timeline.count_until(time)].iter().rev() {
-            let helps = match write.change {
-                Change::Set(_) => true,
-                Change::Shift(amount) => {
-                    if amount > 0.0 {
-                        range.low.is_finite()
-                    } else {
-                        range.high.is_finite()
-                    }
-                }
-            };
-            if let (Owner::Step(id, _), true) = (write.owner, helps) {
-                suppliers.push((write.time, id));
-            }
-            if matches!(write.change, Change::Set(_)) {
-                break;
-            }
-        }
-        suppliers
     }
 
     /// The plan with exact times, unless a required job is open.

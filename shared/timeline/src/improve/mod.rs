@@ -5,11 +5,14 @@ mod bidders;
 mod construct;
 mod exchange;
 mod insert;
+mod list;
 mod neighbourhood;
 mod order;
 mod remove;
 mod score;
 mod subdivide;
+
+use std::time::Duration;
 
 use crate::ground::Grounder;
 use crate::ids::{JobId, RobotId, Table};
@@ -19,10 +22,12 @@ use crate::plan::{Assignment, Plan};
 use crate::search::model::Model;
 use crate::task::{Failure, Options, Task};
 use bidders::Experience;
+pub(crate) use list::ListScheduler;
 use score::{Score, Scorer};
 
 /// A plan with all that is needed to edit it.
 pub(crate) struct Editor<'a> {
+    task: &'a Task,
     model: Model,
     plan: Plan,
     jobs: Table<JobId, Job>,
@@ -36,7 +41,9 @@ pub(crate) struct Editor<'a> {
     keeps_reserve: bool,
     /// Whether the first plan was better for letting second robots take over.
     hands_over: bool,
-    stop: &'a dyn Fn() -> bool,
+    time_left: &'a dyn Fn() -> Duration,
+    /// The time that is left to a later stage.
+    spared: Duration,
 }
 
 /// The best plan so far.
@@ -45,8 +52,18 @@ pub(crate) struct Incumbent {
     jobs: Assignment,
 }
 
+impl Incumbent {
+    pub fn step_count(&self) -> usize {
+        self.jobs.values().flatten().map(|work| work.steps.len()).sum()
+    }
+}
+
 impl<'a> Editor<'a> {
-    pub fn new(task: &Task, options: Options, stop: &'a dyn Fn() -> bool) -> Result<Self, Failure> {
+    pub fn new(
+        task: &'a Task,
+        options: Options,
+        time_left: &'a dyn Fn() -> Duration,
+    ) -> Result<Self, Failure> {
         let mut ground = Grounder::new(task)?;
         let jobs = cut(task, &mut ground);
         let mut parking: Table<RobotId, Vec<JobId>> = ground.robots.ids().map(|_| Vec::new()).collect();
@@ -64,7 +81,9 @@ impl<'a> Editor<'a> {
             spacing: Spacing::Loose,
             keeps_reserve: options.keeps_reserve,
             hands_over: false,
-            stop,
+            task,
+            time_left,
+            spared: Duration::ZERO,
         })
     }
 
@@ -85,11 +104,16 @@ impl<'a> Editor<'a> {
         self.model.effort_limit = self.effort().saturating_add(effort);
     }
 
-    fn is_over(&self) -> bool {
-        self.effort() >= self.model.effort_limit || (self.stop)()
+    /// Lets what follows take this share of the time that is left.
+    pub fn allow_time(&mut self, share: f64) {
+        self.spared = (self.time_left)().min(Duration::from_secs(u64::from(u32::MAX))).mul_f64(1.0 - share);
     }
 
-    fn score(&self) -> Score {
+    fn is_over(&self) -> bool {
+        self.effort() >= self.model.effort_limit || (self.time_left)() <= self.spared
+    }
+
+    pub fn score(&self) -> Score {
         self.scorer.score(&self.plan, &self.jobs)
     }
 

@@ -42,7 +42,7 @@ impl Editor<'_> {
         let all = Vec::from_iter(self.jobs.ids().filter(|&job| !self.is_fixed[job]));
         self.remove(&all);
         self.plan.commit();
-        self.construct();
+        self.construct(false);
         if undivided.score < self.score() {
             self.restore(&undivided);
         }

@@ -108,6 +108,39 @@ impl Timeline {
         earlier.iter().rfind(|write| matches!(write.change, Change::Set(_))).map(|write| write.time)
     }
 
+    /// The steps that give it its value at this time, each with the time of its effect.
+    pub fn suppliers(&self, range: Range, time: Ticks) -> Vec<(Ticks, StepId)> {
+        let mut suppliers = Vec::new();
+        for write in self.writes[..self.count_until(time)].iter().rev() {
+            let helps = match write.change {
+                Change::Set(_) => true,
+                Change::Shift(amount) => {
+                    if amount > 0.0 {
+                        range.low.is_finite()
+                    } else {
+                        range.high.is_finite()
+                    }
+                }
+            };
+            if let (Owner::Step(id, _), true) = (write.owner, helps) {
+                suppliers.push((write.time, id));
+            }
+            if matches!(write.change, Change::Set(_)) {
+                break;
+            }
+        }
+        suppliers
+    }
+
+    /// From when on the value stays in the range. `None` if it ends outside.
+    pub fn holds_since(&self, range: Range) -> Option<Ticks> {
+        let count = self.writes.iter().rposition(|write| !range.contains(write.value)).map(|last| last + 1);
+        match count.or((!range.contains(self.initial)).then_some(0)) {
+            Some(count) => self.writes.get(count).map(|write| write.time),
+            None => Some(0),
+        }
+    }
+
     /// When the last step has used it.
     pub fn last_use(&self) -> Ticks {
         let read = self.reads.iter().rfind(|read| read.until < NEVER).map_or(0, |read| read.until + 1);

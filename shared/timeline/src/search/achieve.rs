@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use lamma_pddl::durative::Moment;
 
-use super::apply::is_passing;
 use super::{Aim, Placed, Search, Want};
 use crate::ground::condition::Condition;
 use crate::ground::operator::Operator;
@@ -17,7 +16,7 @@ const MOST_AIMS: usize = 64;
 /// How many steps may shift one number for one condition.
 const MOST_SHIFTS: usize = 200;
 /// How many alternatives are tried until one works, and how many more after that.
-const MOST_FAILURES: usize = 6;
+pub(super) const MOST_FAILURES: usize = 6;
 const MOST_RIVALS: usize = 2;
 
 impl Search<'_> {
@@ -103,7 +102,7 @@ impl Search<'_> {
     }
 
     /// Tries the alternatives with the best estimates, and keeps the steps of the one that turns out best.
-    fn best_of<T>(
+    pub(super) fn best_of<T>(
         &mut self,
         mut alternatives: Vec<(Ticks, T)>,
         mut attempt: impl FnMut(&mut Self, T) -> bool,
@@ -147,7 +146,7 @@ impl Search<'_> {
         let changers = self.changers_for(want.fluent, is_up, want.from);
         let is_final = want.from == NEVER;
         let is_for_others = |operator: &Operator| {
-            is_passing(operator, want.fluent) && (is_final || operator.robots.contains(&want.agent))
+            operator.is_passing(want.fluent) && (is_final || operator.robots.contains(&want.agent))
         };
         let at_hand = [Some(want.agent), Some(self.terms.lead), self.terms.helper];
         // The equipment does the same whoever asks for it.
@@ -214,7 +213,7 @@ impl Search<'_> {
 
     /// The first start at which an operator's effect is not overwritten before it is wanted.
     fn start_to_serve(&self, operator: &Operator, want: Want) -> Ticks {
-        if is_passing(operator, want.fluent) {
+        if operator.is_passing(want.fluent) {
             return want.from.max(0);
         }
         let offset = if operator.write(want.fluent, Moment::End).is_some() { operator.duration } else { 0 };
@@ -239,7 +238,7 @@ impl Search<'_> {
             };
             let timeline = self.timelines.of(want.fluent);
             let is_at_end = step.operator.write(want.fluent, Moment::End).is_some()
-                && !is_passing(&step.operator, want.fluent);
+                && !step.operator.is_passing(want.fluent);
             let since = want.from.max(if is_at_end { step.end() } else { step.start });
             let after = timeline.value_at(since);
             let lost = timeline.leaves(want.range, since).filter(|&time| time <= since + want.length);
@@ -248,6 +247,8 @@ impl Search<'_> {
             }
             self.take_back(mark);
             match lost {
+                // An earlier step of its kind has ended meanwhile, and taken the value away.
+                Some(time) if time < step.end() && step.operator.is_passing(want.fluent) => from = time + 1,
                 Some(time) if time < NEVER => from = (time + 1 - step.operator.duration).max(step.start + 1),
                 _ => break,
             }

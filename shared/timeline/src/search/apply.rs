@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use lamma_pddl::durative::Moment;
 use smallvec::SmallVec;
 
 use super::place::Blocked;
@@ -10,7 +9,7 @@ use super::{Search, Want};
 use crate::ground::operator::{Need, Operator};
 use crate::ground::variables::Shape;
 use crate::ids::Fluent;
-use crate::value::{Change, Ticks};
+use crate::value::Ticks;
 
 /// How often conditions are brought about anew for a later time, when they did not hold together.
 const MOST_ATTEMPTS: usize = 3;
@@ -29,6 +28,8 @@ impl Search<'_> {
     /// continuation of a path. Without success, nothing has changed.
     pub(super) fn apply(&mut self, operator: &Rc<Operator>, from: Ticks, source: Option<Fluent>) -> bool {
         let mark = self.trail.len();
+        let robots = operator.robots.iter().filter(|_| self.liberties.appends);
+        let from = robots.map(|&robot| self.timelines.free_from(robot)).fold(from, Ticks::max);
         let slot = match self.place(operator, from) {
             Ok(slot) => slot,
             Err(blocked) => return self.prepare(operator, from, source, blocked),
@@ -194,7 +195,7 @@ impl Search<'_> {
             let is_passing = ground
                 .sample_changers(need.fluent, is_up)
                 .iter()
-                .any(|changer| is_passing(changer, need.fluent));
+                .any(|changer| changer.is_passing(need.fluent));
             return (if is_passing { 5 } else { 1 }, 0);
         };
         let variable = &ground.variables.all[variable];
@@ -204,10 +205,4 @@ impl Search<'_> {
             Some(_) => (3, ground.variables.size(variable)),
         }
     }
-}
-
-/// Whether an operator takes back at its end what it does to a fact at its start.
-pub(super) fn is_passing(operator: &Operator, fluent: Fluent) -> bool {
-    let ends = [Moment::Start, Moment::End].map(|at| operator.write(fluent, at));
-    matches!(ends, [Some(Change::Set(first)), Some(Change::Set(second))] if first != second)
 }

@@ -24,6 +24,9 @@ impl Search<'_> {
     /// When a step that starts at or after `from` could end, plus its cost. At least `NEVER` if it cannot be done.
     pub(super) fn estimate(&mut self, operator: &Operator, from: Ticks, depth: usize) -> Ticks {
         self.model.ground.effort += 2 + operator.needs.len() as u64 / 4;
+        if self.disturbs_pattern(operator) {
+            return NEVER;
+        }
         let start = match self.slot(operator, from, None) {
             Ok(slot) => match slot.wait.filter(|(need, wait)| self.can_hasten(need, *wait)) {
                 Some((need, wait)) => slot.start - wait + self.model.shortest_change(need.fluent, true),
@@ -64,7 +67,14 @@ impl Search<'_> {
     }
 
     /// When a value that does not hold in the end could be brought about.
-    fn reach(&mut self, fluent: Fluent, range: Range, from: Ticks, agent: RobotId, depth: usize) -> Ticks {
+    pub(super) fn reach(
+        &mut self,
+        fluent: Fluent,
+        range: Range,
+        from: Ticks,
+        agent: RobotId,
+        depth: usize,
+    ) -> Ticks {
         self.note_window(fluent, range);
         let is_up = range.is_above(self.timelines.final_value(fluent));
         let shortest = self.model.shortest_change(fluent, is_up);

@@ -11,6 +11,7 @@
 mod achieve;
 mod apply;
 pub(crate) mod bid;
+pub(crate) mod cast;
 mod detour;
 mod estimate;
 mod expand;
@@ -19,17 +20,20 @@ mod graph;
 pub(crate) mod model;
 mod place;
 mod route;
+pub(crate) mod segment;
 
 use std::rc::Rc;
 
 use smallvec::{SmallVec, smallvec};
 
+use crate::ground::lifted::Arguments;
+use crate::ground::operator::{Need, Operator, Write};
 use crate::ids::{Fluent, JobId, Map, RobotId, StepId, VariableId};
 use crate::jobs::Job;
 use crate::plan::retime::Spacing;
 use crate::plan::timeline::Violation;
 use crate::plan::timelines::{Step, Timelines};
-use crate::value::{NEVER, Range, Ticks};
+use crate::value::{Change, NEVER, Range, Ticks};
 use graph::Graph;
 use model::{Actors, Model};
 
@@ -121,6 +125,8 @@ struct Liberties {
     /// Debts that were not repaid in time.
     bans: Vec<Debt>,
     borrows_nothing: bool,
+    /// Steps go behind all others of their robots, and into no gap.
+    appends: bool,
 }
 
 /// What has been in the way.
@@ -160,6 +166,10 @@ pub(crate) struct Search<'a> {
     /// How many of the aims are about a robot's own state.
     own_aims: usize,
     nested_detours: usize,
+    /// What the steps of a pattern hand on to later ones. Steps on demand leave it as it is.
+    handed_on: Vec<Fluent>,
+    /// The robots that carry something together to the step that is being placed, and their loads.
+    crew: Arguments,
 }
 
 impl<'a> Search<'a> {
@@ -177,6 +187,8 @@ impl<'a> Search<'a> {
             obstacles: Obstacles::default(),
             own_aims: 0,
             nested_detours: 0,
+            handed_on: Vec::new(),
+            crew: SmallVec::new(),
         }
     }
 
@@ -193,6 +205,26 @@ impl<'a> Search<'a> {
     fn is_routing(&self, variable: VariableId) -> bool {
         let overlaps = |other| self.model.ground.variables.overlap(variable, other);
         self.aims.iter().any(|aim| matches!(*aim, Aim::Variable(other) if overlaps(other)))
+    }
+
+    /// Whether a step on demand would give up what a pattern hands on, or needs a crew without its load.
+    fn disturbs_pattern(&self, operator: &Operator) -> bool {
+        if self.handed_on.is_empty() || self.aims.is_empty() {
+            return false;
+        }
+        let ground = &self.model.ground;
+        let is_lacking = |need: &Need| {
+            ground.robot_in(need.fluent).is_some_and(|robot| self.crew.contains(&ground.robots[robot]))
+                && !ground.is_number(need.fluent)
+                && !ground.is_place(need.fluent)
+                && !need.range.contains(self.timelines.final_value(need.fluent))
+        };
+        let gives_up = |write: &Write| {
+            write.change == Change::DELETE
+                && self.handed_on.contains(&write.fluent)
+                && !operator.is_passing(write.fluent)
+        };
+        operator.writes.iter().any(gives_up) || !self.crew.is_empty() && operator.needs.iter().any(is_lacking)
     }
 
     fn debts(&self) -> &[Debt] {
@@ -250,6 +282,9 @@ impl<'a> Search<'a> {
         let named = [from, to].map(|value| ground.robot_in(value));
         if self.liberties.uses_all_robots {
             return self.model.graph(variable, Actors::All);
+        }
+        if !self.crew.is_empty() && ground.is_moved_by_crews(variable) {
+            return self.model.graph(variable, Actors::Crew(self.crew.clone()));
         }
         let helper = self.helper_with(variable);
         let nearest = named.into_iter().flatten().chain([self.terms.lead]);

@@ -1,0 +1,131 @@
+//! The stages of one search, and the effort that each gets.
+
+use std::time::Duration;
+
+use crate::improve::{Editor, ListScheduler};
+use crate::task::{Failure, Options, PlannedStep, Start, Task};
+
+/// The normal effort is the least of: so much for each pair of jobs, for the square root of their number, for each pair of
+/// steps, and in all. Ten million take about a second.
+const PER_JOB_PAIR: f64 = 55_000.0;
+const PER_ROOT_OF_JOBS: f64 = 6_000_000.0;
+const PER_STEP_PAIR: f64 = 3_000.0;
+const MOST_EFFORT: f64 = 120_000_000.0;
+/// What a first plan may take for each job, and at least.
+const FIRST_PLAN_PER_JOB: u64 = 500_000;
+const FIRST_PLAN: u64 = 2_000_000;
+/// A limit counts so many times where robots without a job can take parts of the jobs, since that is likely to pay.
+const WITH_PARTS: u64 = 8;
+
+/// What calls of the general planner may take where insertion has found no plan.
+const PLANNER: u64 = 20_000_000;
+/// Where insertion has a plan, list scheduling gets these shares of the normal effort, one after the other: for its first
+/// passes, for the patterns of the edited plan, and to explore and to improve, if it is promising.
+const FIRST_PASSES: f64 = 0.08;
+const EXPLORATION: f64 = 0.2;
+const IMPROVEMENT: f64 = 0.5;
+/// Its plan may be so many times as long as the edited one to be explored, and then to be improved.
+const PROMISING: f64 = 1.25;
+const CLOSE: f64 = 1.08;
+/// The share of the normal effort for edits of its plan. Those of a first plan get no more if that is so many times as long.
+const POLISH: f64 = 0.25;
+const HOPELESS: f64 = 1.75;
+
+/// The best plan that the search finds, in the order of the steps' starts. It ends early, with the best so far, once no
+/// time is left.
+pub fn search(
+    task: &Task,
+    start: &Start,
+    options: Options,
+    time_left: &dyn Fn() -> Duration,
+) -> Result<Vec<PlannedStep>, Failure> {
+    let mut editor = Editor::new(task, options, time_left)?;
+    let mut limit = options.limit.unwrap_or(u64::MAX);
+    let first_plan = FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64;
+    editor.allow(first_plan.min(limit));
+    if let Start::Kept(steps) = start {
+        editor.import(steps, true)?;
+    }
+    let has_given_up = !editor.construct(true);
+    let mut is_solved = editor.score().missing == 0;
+    if let Start::Rival(steps) = start {
+        editor.consider(steps);
+    }
+    let has_idle_robots = editor.job_count() < task.robots.len();
+    if editor.subdivide() {
+        limit = limit.saturating_mul(if has_idle_robots { WITH_PARTS } else { 1 });
+        editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
+        editor.construct_anew();
+        is_solved |= editor.score().missing == 0 && !matches!(start, Start::Rival(_));
+    }
+    let effort = |editor: &Editor<'_>, jobs: usize, steps: usize| {
+        (normal_effort(jobs, steps) * options.share).min(limit.saturating_sub(editor.effort()) as f64)
+    };
+    if !is_solved {
+        let mut list = ListScheduler::new(&mut editor, options.seed);
+        editor.allow((first_plan + PLANNER).min(limit.saturating_mul(WITH_PARTS)));
+        editor.allow_time(0.75);
+        list.construct(&mut editor, true);
+        editor.allow_time(1.0);
+        if let Some(steps) = list.best.as_ref().map(|best| best.step_count()) {
+            // A total is one job, however many rounds it takes.
+            editor.allow(effort(&editor, editor.job_count().max(steps / 8), steps) as u64);
+            list.compare_patterns(&mut editor);
+            list.explore(&mut editor);
+            list.improve(&mut editor);
+            list.offer(&mut editor);
+            return editor.solution();
+        } else if has_given_up && editor.score().missing > 0 {
+            editor.allow(first_plan.min(limit));
+            editor.construct(false);
+        }
+    }
+    let effort = effort(&editor, editor.job_count(), editor.step_count());
+    if is_solved && editor.has_teamwork() {
+        edit_and_list(&mut editor, effort, options.seed);
+    } else {
+        editor.allow(effort as u64);
+        editor.improve();
+    }
+    editor.solution()
+}
+
+/// Edits the plan of insertion, and lets list scheduling compete with it for as long as that seems to pay.
+fn edit_and_list(editor: &mut Editor<'_>, effort: f64, seed: u64) {
+    let share = |share: f64| (share * effort) as u64;
+    let mut list = ListScheduler::new(editor, seed);
+    // A pass takes less than the first plan of insertion has.
+    let first_passes = share(FIRST_PASSES).max(editor.effort() / 2);
+    editor.allow(first_passes);
+    list.construct(editor, false);
+    let ratio = list.ratio(editor);
+    editor.allow(share(if ratio * HOPELESS < 1.0 { POLISH } else { 1.0 }));
+    editor.allow_time(if ratio < PROMISING { 0.6 } else { 1.0 });
+    editor.improve();
+    editor.allow_time(1.0);
+    if list.best.is_none() {
+        return;
+    }
+    editor.allow(share(FIRST_PASSES));
+    list.compare_patterns(editor);
+    if list.ratio(editor) < PROMISING {
+        editor.allow(share(EXPLORATION));
+        list.explore(editor);
+        list.improve(editor);
+    }
+    if list.ratio(editor) < CLOSE {
+        editor.allow(share(IMPROVEMENT));
+        list.improve(editor);
+    }
+    if list.offer(editor) {
+        editor.allow(share(POLISH));
+        editor.improve();
+    }
+}
+
+fn normal_effort(jobs: usize, steps: usize) -> f64 {
+    let (jobs, steps) = (jobs as f64, steps.max(jobs) as f64);
+    [PER_JOB_PAIR * jobs * jobs.max(4.0), PER_ROOT_OF_JOBS * jobs.sqrt(), PER_STEP_PAIR * steps * steps]
+        .into_iter()
+        .fold(MOST_EFFORT, f64::min)
+}
