@@ -1,6 +1,6 @@
 //! Carrying out the robot's part of the team's plan: one step after the other, each behind its gates.
 
-use lamma_protocol::message::{Ack, Gate, Refusal, RefusalKind, Request, Step, Verdict};
+use lamma_protocol::message::{Ack, Act, Gate, Refusal, RefusalKind, Request, Step, Verdict};
 use lamma_protocol::{AgentId, Awaits, Epoch, Frame, StepIndex};
 
 /// The steps of one epoch and how far they are.
@@ -14,11 +14,24 @@ pub(crate) struct Execution {
     /// Of the first step that was not asked for: a gate that was closed in the last frame.
     closed: Option<Gate>,
     refused: Option<Refusal>,
+    /// How many steps the robot has checked, and the first that it will not take.
+    checked: usize,
+    rejected: Option<Box<Refusal>>,
 }
 
 impl Execution {
     pub fn new(agent: AgentId, epoch: Epoch, steps: Vec<Step>) -> Self {
-        Execution { agent, epoch, steps, done: StepIndex(0), asked: None, closed: None, refused: None }
+        Execution {
+            agent,
+            epoch,
+            steps,
+            done: StepIndex(0),
+            asked: None,
+            closed: None,
+            refused: None,
+            checked: 0,
+            rejected: None,
+        }
     }
 
     /// Takes a longer list of the same steps. True if there are new ones.
@@ -26,6 +39,22 @@ impl Execution {
         let known = self.steps.len();
         self.steps.extend(steps.into_iter().skip(known));
         self.steps.len() > known
+    }
+
+    /// Checks the steps that are new. The first with an objection is refused when its turn comes, and never requested.
+    pub fn check(&mut self, objection: impl Fn(&Act) -> Option<String>) {
+        let mut new = self.steps.iter().enumerate().skip(self.checked);
+        self.rejected = self.rejected.take().or_else(|| {
+            new.find_map(|(index, Step { act, .. })| {
+                let (step, reason) = (StepIndex(index as u32), objection(act)?);
+                Some(Box::new(Refusal { step, act: act.clone(), kind: RefusalKind::NotAllowed, reason }))
+            })
+        });
+        self.checked = self.steps.len();
+    }
+
+    fn is_rejected(&self, index: StepIndex) -> bool {
+        self.rejected.as_ref().is_some_and(|rejected| rejected.step <= index)
     }
 
     pub fn epoch(&self) -> Epoch {
@@ -51,6 +80,10 @@ impl Execution {
             return None;
         }
         self.done = self.done.max(frame.progress(self.agent));
+        if self.is_rejected(self.done) {
+            self.refused = self.rejected.as_deref().cloned();
+            return None;
+        }
         let step = self.steps.get(self.done.index())?;
         let closed = |step: &Step| step.gates.iter().find(|gate| !frame.open(**gate)).copied();
         if self.asked != Some(self.done) {
@@ -85,7 +118,8 @@ impl Execution {
 
     /// The request for a step that follows an open one. The arbiter holds it until its gates are open.
     pub fn request_at(&self, index: StepIndex) -> Option<Request> {
-        let step = self.steps.get(index.index()).filter(|_| self.refused.is_none())?;
+        let step =
+            self.steps.get(index.index()).filter(|_| self.refused.is_none() && !self.is_rejected(index))?;
         Some(Request { step: index, ..self.request(step) })
     }
 

@@ -7,7 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
 use lamma_protocol::internal::{Input, Output, Payload, released_methods};
 use lamma_protocol::message::{
-    Ack, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
+    Ack, Act, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
 };
 use lamma_protocol::record::{Entry, Ordered};
 use lamma_protocol::status::Attempt;
@@ -52,6 +52,8 @@ pub struct Robot {
     name: Option<Name>,
     /// Its link to an executor makes and repeats its requests.
     is_linked: bool,
+    /// Whether it refuses steps that its domain does not have.
+    checks_steps: bool,
     epoch: Epoch,
     phase: Phase,
     /// The packages that it is planning, in any phase.
@@ -80,6 +82,7 @@ impl Robot {
             config,
             name: None,
             is_linked: false,
+            checks_steps: false,
             epoch: Epoch(0),
             phase: Phase::Idle,
             jobs: BTreeMap::new(),
@@ -102,6 +105,13 @@ impl Robot {
     #[must_use]
     pub fn only_as(self, name: &str) -> Self {
         Robot { name: Some(Name::new(name)), ..self }
+    }
+
+    /// Makes it refuse each step that is no action of its own domain, whoever has planned it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn checking_steps(self, checks_steps: bool) -> Self {
+        Robot { checks_steps, ..self }
     }
 
     /// Makes it repeat itself at most once in so many milliseconds.
@@ -248,6 +258,11 @@ impl Robot {
         } else {
             self.phase = Phase::Executing(Execution::new(self.config.id, self.epoch, steps));
         }
+        if let (true, Phase::Executing(execution), Ok(domain)) =
+            (self.checks_steps, &mut self.phase, &self.config.domain)
+        {
+            execution.check(|act| objection(domain, act));
+        }
         let seen = self.seen.as_mut().map(std::mem::take).unwrap_or_default();
         if let Ok(frame) = Frame::new(&seen) {
             self.frame(&frame);
@@ -274,9 +289,12 @@ impl Robot {
             Phase::Executing(execution) if execution.epoch() == frame.epoch() => execution,
             _ => return self.keep(frame),
         };
-        let before = execution.done();
+        let (before, was_refused) = (execution.done(), execution.refused().is_some());
         let request = execution.look(frame);
         let changed = execution.done() != before;
+        if !was_refused && execution.refused().is_some() {
+            return self.report();
+        }
         if let Some(request) = request {
             if !self.is_linked {
                 self.note_news();
@@ -345,6 +363,18 @@ impl Robot {
     }
 }
 
+/// Why a step is none of this domain. Its conditions are the arbiter's to check, since only that has the world's state.
+fn objection(domain: &Domain, act: &Act) -> Option<String> {
+    let Some(action) = domain.actions.iter().find(|action| action.name == act.action.as_str()) else {
+        return Some(format!("the robot's own domain has no action {}", act.action));
+    };
+    let (given, expected) = (act.plain().args.len(), action.params.len());
+    // MA-PDDL names the actor apart from the parameters.
+    let fits = given == expected || action.agent.is_some() && given == expected + 1;
+    (!fits)
+        .then(|| format!("{} has {expected} parameters in the robot's own domain, not {given}", act.action))
+}
+
 impl Machine for Robot {
     type Job = RobotJob;
     type Done = RobotDone;
@@ -388,6 +418,30 @@ impl Machine for Robot {
             Phase::Executing(execution) => execution.awaits(),
             // Directives come first.
             Phase::Idle | Phase::Left => Awaits::NoFrame,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::{Source, parse_domain};
+
+    use super::*;
+
+    #[test]
+    fn a_step_that_the_domain_does_not_have_is_never_requested() {
+        let text =
+            "(define (domain d) (:predicates (lit ?l)) (:action light :parameters (?r ?l) :effect (lit ?l)))";
+        let domain = parse_domain(&Source::new("d", text)).unwrap().value;
+        let step = |act| Step { act, gates: Vec::new() };
+        for foreign in [Act::new("weld", ["ada", "lamp"]), Act::new("light", ["ada"])] {
+            let mut execution =
+                Execution::new(AgentId(0), Epoch(1), vec![step(Act::new("LIGHT", ["ada", "lamp"]))]);
+            execution.check(|act| objection(&domain, act));
+            execution.extend(vec![step(foreign.clone()); 2]);
+            execution.check(|act| objection(&domain, act));
+            assert!(execution.request_at(StepIndex(0)).is_some());
+            assert!(execution.request_at(StepIndex(1)).is_none(), "{foreign}");
         }
     }
 }

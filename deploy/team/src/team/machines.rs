@@ -18,8 +18,8 @@ use lamma_coordinator::internal::{Interpreted, known_facts};
 use lamma_coordinator::shorten::household_limits;
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{
-    AllocationRule, Author, Coordinator, CoordinatorConfig, Mission, Objective, Responsive, ScoreGoal, Team,
-    Understanding, Understood, Work, WorkDone,
+    AllocationRule, Author, Coordinator, CoordinatorConfig, Mission, Objective, Responsive, ScoreGoal, Steps,
+    Team, Understanding, Understood, Work, WorkDone,
 };
 use lamma_domains::world::WorldSetup;
 use lamma_lm::{LanguageModel, Script};
@@ -89,6 +89,8 @@ pub fn robot_parts(
         share,
     });
     let machine = machine.repeating_after(spec.options.repeat_ms.unwrap_or(0));
+    // Executability counts the steps that the arbiter refuses, so a baseline's written steps have to get there.
+    let machine = machine.checking_steps(spec.method.steps == Steps::Planned);
     Ok(Parts { machine, workers: vec![planner_of(spec, folder, name)?] })
 }
 
