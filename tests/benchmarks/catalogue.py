@@ -38,6 +38,12 @@ twists = Benchmark(
     lower=("mean",),
     times=("most CPU, s",),
 )
+fresh = Benchmark(
+    "13 domains that are no deliveries, beside greedy list schedulers",
+    f"{FLEETS}/fresh.py",
+    lower=("mean",),
+    times=("most CPU, s",),
+)
 depot = Benchmark(
     "deliveries by 16 and 100 robot processes",
     f"{TEAMS}/measure.py depot",
@@ -67,6 +73,15 @@ BENCHMARKS = {
     "twists-40": variant(twists, "the same with 40 robots", "--robots=40"),
     "twists-further": variant(twists, "ten more twists", "--further"),
     "twists-unseen": variant(twists, "the ten twists that are kept for evaluation", "--unseen"),
+    "fresh": fresh,
+    "fresh-30": variant(fresh, "the same with 30 robots", "--robots=30"),
+    "fresh-rewritten": Benchmark("the same worlds in other encodings", f"{FLEETS}/fresh.py --rewritten"),
+    "failures": Benchmark(
+        "what one failed step costs, in the twists and those domains",
+        f"{FLEETS}/failures.py",
+        higher=("goal reached", "within 25 %"),
+        tolerance=VARYING,
+    ),
     "scaling": Benchmark(
         "growing teams on the same goals",
         f"{FLEETS}/scaling.py",

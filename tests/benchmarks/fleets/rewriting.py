@@ -42,7 +42,7 @@ def typed(words: Tree) -> Iterator[tuple[str, str]]:
 
 
 class Rewriting:
-    """`negated` are predicates of one argument, whose type has no subtypes. Each is replaced by its opposite."""
+    """`negated` are predicates of one argument. Each is replaced by its opposite."""
 
     def __init__(self, domain: str, problem: str, negated: list[str], seed: int) -> None:
         self.domain, self.problem, self.negated = parse(domain), parse(problem), negated
@@ -52,7 +52,8 @@ class Rewriting:
         self.parameters = {atom[0]: list(typed(atom[1:])) for atom in declared if isinstance(atom, list)}
         self.parameters |= {action[1]: list(typed(action[3])) for action in sections(self.domain, *ACTIONS)}
         self.orders = {name: self.shuffled(list(range(len(each)))) for name, each in self.parameters.items()}
-        types = typed(sections(self.domain, ":types")[0][1:])
+        types = list(typed(sections(self.domain, ":types")[0][1:]))
+        self.supertypes = dict(types)
         old = [*self.parameters, *(name for name, _ in [*types, *self.objects])]
         new: dict[str, None] = {}
         while len(new) < len(old):
@@ -77,17 +78,22 @@ class Rewriting:
         match node:
             case str():
                 return self.names.get(node, node)
+            case ["at", "start" | "end" as moment, list(inner)]:
+                return ["at", moment, self.formula(inner)]
             case ["not", [head, *_] as inner] if head in self.negated:
                 return self.atom(inner)
             case [str(head), *_] if head in self.orders:
                 return ["not", self.atom(node)] if head in self.negated else self.atom(node)
         return [self.formula(child) for child in node]
 
+    def is_of(self, kind: str, wanted: str) -> bool:
+        return kind == wanted or kind in self.supertypes and self.is_of(self.supertypes[kind], wanted)
+
     def initial(self, facts: Tree) -> Tree:
         kept = [self.formula(fact) for fact in facts if fact[0] not in self.negated]
         for head in self.negated:
             [(_, wanted)] = self.parameters[head]
-            every = [[head, name] for name, kind in self.objects if kind == wanted]
+            every = [[head, name] for name, kind in self.objects if self.is_of(kind, wanted)]
             kept += [self.atom(fact) for fact in every if fact not in facts]
         return self.shuffled(kept)
 
