@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
+use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::internal::{Input, Output, Payload, released_methods};
 use lamma_protocol::message::{
     Ack, Act, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
@@ -365,7 +366,10 @@ impl Robot {
 
 /// Why a step is none of this domain. Its conditions are the arbiter's to check, since only that has the world's state.
 fn objection(domain: &Domain, act: &Act) -> Option<String> {
-    let Some(action) = domain.actions.iter().find(|action| action.name == act.action.as_str()) else {
+    // Where domains use one name for different actions, the team's name for it says whose it is.
+    let own = own_name(&act.action, act.args.first().map_or("", String::as_str));
+    let named = |name: &str| domain.actions.iter().find(|action| action.name == name);
+    let Some(action) = named(&act.action).or_else(|| named(own)) else {
         return Some(format!("the robot's own domain has no action {}", act.action));
     };
     let (given, expected) = (act.plain().args.len(), action.params.len());
@@ -436,7 +440,7 @@ mod tests {
         let step = |act| Step { act, gates: Vec::new() };
         for foreign in [Act::new("weld", ["ada", "lamp"]), Act::new("light", ["ada"])] {
             let mut execution =
-                Execution::new(AgentId(0), Epoch(1), vec![step(Act::new("LIGHT", ["ada", "lamp"]))]);
+                Execution::new(AgentId(0), Epoch(1), vec![step(Act::new("LIGHT--ada", ["ada", "lamp"]))]);
             execution.check(|act| objection(&domain, act));
             execution.extend(vec![step(foreign.clone()); 2]);
             execution.check(|act| objection(&domain, act));
