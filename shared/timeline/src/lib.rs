@@ -4,6 +4,9 @@
 //! machines, cells and precedence are then one mechanism, and nothing has to be recognised. A plan is built by inserting
 //! one job after the other, and improved by removing a few jobs and bidding for them again.
 //!
+//! Where that finds no steps, or robots have to take turns within a job, the general planner solves one job of each kind,
+//! and list scheduling places the others by its pattern.
+//!
 //! The search is incomplete and proves nothing, and its plans are checked by the interpreter. Effort is counted, so the
 //! same task and seed give the same plan.
 #![doc(hidden)]

@@ -19,6 +19,10 @@ const WITH_PARTS: u64 = 8;
 
 /// What calls of the general planner may take where insertion has found no plan.
 const PLANNER: u64 = 20_000_000;
+/// List scheduling keeps nothing of the last plan, so there a repair needs at least this share of the normal effort.
+const LEAST_SHARE: f64 = 0.15;
+/// So many steps of a total count as one job.
+const STEPS_OF_A_ROUND: usize = 8;
 /// Where insertion has a plan, list scheduling gets these shares of the normal effort, one after the other: for its first
 /// passes, for the patterns of the edited plan, and to explore and to improve, if it is promising.
 const FIRST_PASSES: f64 = 0.08;
@@ -48,6 +52,7 @@ pub fn search(
     }
     let has_given_up = !editor.construct(true);
     let mut is_solved = editor.score().missing == 0;
+    let was_cut_short = editor.is_over();
     if let Start::Rival(steps) = start {
         editor.consider(steps);
     }
@@ -58,29 +63,29 @@ pub fn search(
         editor.construct_anew();
         is_solved |= editor.score().missing == 0 && !matches!(start, Start::Rival(_));
     }
-    let effort = |editor: &Editor<'_>, jobs: usize, steps: usize| {
-        (normal_effort(jobs, steps) * options.share).min(limit.saturating_sub(editor.effort()) as f64)
-    };
-    if !is_solved {
+    let left = |editor: &Editor<'_>| limit.saturating_sub(editor.effort()) as f64;
+    // Where only the effort has run out and a rival plan is at hand, nothing speaks against editing that.
+    if !is_solved && (!was_cut_short || editor.score().missing > 0) {
         let mut list = ListScheduler::new(&mut editor, options.seed);
         editor.allow((first_plan + PLANNER).min(limit.saturating_mul(WITH_PARTS)));
         editor.allow_time(0.75);
         list.construct(&mut editor, true);
         editor.allow_time(1.0);
         if let Some(steps) = list.best.as_ref().map(|best| best.step_count()) {
-            // A total is one job, however many rounds it takes.
-            editor.allow(effort(&editor, editor.job_count().max(steps / 8), steps) as u64);
+            let normal = normal_effort(editor.job_count().max(steps / STEPS_OF_A_ROUND), steps);
+            editor.allow((normal * options.share.max(LEAST_SHARE)).min(left(&editor)) as u64);
             list.compare_patterns(&mut editor);
             list.explore(&mut editor);
             list.improve(&mut editor);
-            list.offer(&mut editor);
-            return editor.solution();
+            if list.offer(&mut editor) {
+                return editor.solution();
+            }
         } else if has_given_up && editor.score().missing > 0 {
             editor.allow(first_plan.min(limit));
             editor.construct(false);
         }
     }
-    let effort = effort(&editor, editor.job_count(), editor.step_count());
+    let effort = (normal_effort(editor.job_count(), editor.step_count()) * options.share).min(left(&editor));
     if is_solved && editor.has_teamwork() {
         edit_and_list(&mut editor, effort, options.seed);
     } else {
@@ -94,9 +99,8 @@ pub fn search(
 fn edit_and_list(editor: &mut Editor<'_>, effort: f64, seed: u64) {
     let share = |share: f64| (share * effort) as u64;
     let mut list = ListScheduler::new(editor, seed);
-    // A pass takes less than the first plan of insertion has.
-    let first_passes = share(FIRST_PASSES).max(editor.effort() / 2);
-    editor.allow(first_passes);
+    // A pass seldom takes a quarter of what the first plans of insertion have taken.
+    editor.allow((editor.effort() / 4).clamp(share(FIRST_PASSES), share(IMPROVEMENT)));
     list.construct(editor, false);
     let ratio = list.ratio(editor);
     editor.allow(share(if ratio * HOPELESS < 1.0 { POLISH } else { 1.0 }));

@@ -490,6 +490,53 @@ fn several_robots_bring_what_one_step_needs() {
     assert_eq!(makespan(&Site::new(&[feed, start], 5, &[0, 0, 0], &facts, "(key p4)").plan()), 11.0);
 }
 
+#[test]
+fn a_total_of_what_robots_hold_is_shared_out_in_full_loads() {
+    let scoop = Action {
+        head: "scoop r a",
+        time: "1",
+        needs: "key ?a, < (charge ?r) 3",
+        holds: "at ?r ?a",
+        ends: "increase (charge ?r) 1",
+        ..NONE
+    };
+    let tip = Action {
+        head: "tip r a",
+        needs: "socket ?a",
+        ends: "increase (riders) (charge ?r), assign (charge ?r) 0",
+        ..scoop
+    };
+    let facts =
+        links("road", 0..2) + "(key p0) (socket p2) (= (riders) 0) (= (charge r0) 0) (= (charge r1) 0)";
+    let steps = Site::new(&[scoop, tip], 3, &[0, 0], &facts, "(>= (riders) 6)").plan();
+    assert_eq!((count(&steps, "tip"), makespan(&steps)), (2, 8.0), "{steps:?}");
+}
+
+#[test]
+fn rounds_are_repeated_until_each_job_has_the_amount_that_it_needs() {
+    let fill = Action {
+        head: "fill r a",
+        time: "1",
+        needs: "socket ?a",
+        holds: "at ?r ?a",
+        ends: "assign (charge ?r) 2",
+        ..NONE
+    };
+    let pour = Action {
+        head: "pour r a",
+        needs: "",
+        ends: "increase (stock ?a) (charge ?r), assign (charge ?r) 0",
+        ..fill
+    };
+    let seal = Action { head: "seal r a", needs: ">= (stock ?a) (pace ?r ?a)", ends: "key ?a", ..fill };
+    let numbers = "(= (charge r0) 0) (= (stock p0) 0) (= (stock p2) 0) (= (pace r0 p0) 4) (= (pace r0 p2) 7)";
+    let facts = links("road", 0..2) + "(socket p1)" + numbers;
+    assert_eq!(
+        count(&Site::new(&[fill, pour, seal], 3, &[1], &facts, "(key p0) (key p2)").plan(), "pour"),
+        6
+    );
+}
+
 /// Three rooms in a row. Between them is a road, a door or the lift.
 fn random_site(seed: u64) -> Site {
     let mut random = Random::new(seed);

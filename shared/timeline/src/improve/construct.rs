@@ -27,7 +27,7 @@ pub(super) const BY_BIDS: Style = Style {
 };
 
 impl Editor<'_> {
-    /// With `may_give_up`, nothing is inserted where the first jobs find no bids.
+    /// With `may_give_up`, nothing is inserted where the first jobs find no bids, and the result is `false`.
     pub fn construct(&mut self, may_give_up: bool) -> bool {
         let mut order = self.open_jobs();
         let Some(ends) = self.survey(&offers(&order), Style { keeps_reserve: false, ..BY_BIDS }, may_give_up)

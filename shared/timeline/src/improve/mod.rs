@@ -109,7 +109,7 @@ impl<'a> Editor<'a> {
         self.spared = (self.time_left)().min(Duration::from_secs(u64::from(u32::MAX))).mul_f64(1.0 - share);
     }
 
-    fn is_over(&self) -> bool {
+    pub fn is_over(&self) -> bool {
         self.effort() >= self.model.effort_limit || (self.time_left)() <= self.spared
     }
 

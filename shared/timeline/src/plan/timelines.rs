@@ -216,6 +216,6 @@ impl Timelines {
     }
 
     pub fn unprotect(&mut self, job: JobId, fluent: Fluent) {
-        self.fluents[fluent].remove_read(NEVER, Owner::Goal(job));
+        self.of_mut(fluent).remove_read(NEVER, Owner::Goal(job));
     }
 }

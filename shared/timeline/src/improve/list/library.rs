@@ -5,12 +5,14 @@ use std::rc::Rc;
 use super::policy::PatternId;
 use super::targets::{Form, Target};
 use crate::ground::condition::Condition;
-use crate::ids::{Id, JobId, Map, Object, RobotId, Set};
+use crate::ids::{Id, JobId, Map, Object, RobotId, Set, VariableId};
 use crate::improve::Editor;
 use crate::pattern::{Detail, Example, Pattern};
+use crate::plan::retime::Spacing;
 use crate::plan::timelines::Step;
 use crate::search::{Search, Terms};
 use crate::subtask::{Extent, Subtask};
+use crate::value::Ticks;
 
 /// The most patterns for one kind of job.
 const MOST_PATTERNS: usize = 24;
@@ -96,7 +98,7 @@ impl Library {
         let patterns =
             [Detail::Work, Detail::Preparation].map(|detail| example.pattern(ground, timelines, detail));
         steps.iter().rev().for_each(|step| timelines.remove(ground, step));
-        self.add(ground, target.kind, patterns.into_iter().flatten())
+        self.add(target.kind, patterns.into_iter().flatten())
     }
 
     /// Learns the most common ways in which the editor's plan does each kind of job.
@@ -122,16 +124,11 @@ impl Library {
         ways.sort_by_key(|&(kind, _, count)| (kind, std::cmp::Reverse(count)));
         for of_kind in ways.chunk_by(|a, b| a.0 == b.0) {
             let common = of_kind.iter().take(MOST_COMMON).map(|(_, pattern, _)| pattern.clone());
-            self.add(&editor.model.ground, of_kind[0].0, common);
+            self.add(of_kind[0].0, common);
         }
     }
 
-    fn add(
-        &mut self,
-        ground: &crate::ground::Grounder,
-        kind: usize,
-        patterns: impl Iterator<Item = Pattern>,
-    ) -> Vec<PatternId> {
+    fn add(&mut self, kind: usize, patterns: impl Iterator<Item = Pattern>) -> Vec<PatternId> {
         let known = self.by_kind.entry(kind).or_default();
         let mut ids = Set::default();
         for pattern in patterns {
@@ -200,15 +197,15 @@ impl Editor<'_> {
         &'s mut self,
         job: JobId,
         lead: RobotId,
-        claims: &'s Map<crate::ids::VariableId, JobId>,
-        noise: crate::value::Ticks,
+        claims: &'s Map<VariableId, JobId>,
+        noise: Ticks,
     ) -> Search<'s> {
         let terms = Terms {
             job,
             release: self.release(job).unwrap_or(0),
             may_call_all: true,
             keeps_reserve: true,
-            spacing: crate::plan::retime::Spacing::Tight,
+            spacing: Spacing::Tight,
             noise,
             budget: BUDGET,
             ..Terms::plain(&self.jobs[job], lead, claims)

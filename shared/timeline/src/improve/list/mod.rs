@@ -15,7 +15,7 @@ use lamma_schedule::Random;
 
 use super::construct::{BY_BIDS, offers};
 use super::{Editor, Incumbent};
-use crate::ids::{Map, Set};
+use crate::ids::{JobId, Map, Set};
 use crate::pattern::progress::Claims;
 use crate::plan::Work;
 use crate::plan::retime::Spacing;
@@ -29,6 +29,8 @@ use targets::{Target, targets};
 const MOST_FAILURES: usize = 6;
 /// So many patterns of each kind are tried before the rule is varied.
 const FIRST_PATTERNS: usize = 5;
+/// What a pass counts as, beside its searches.
+const PER_PASS: u64 = 1_000;
 /// The chance that a pass tries another pattern for a kind of job.
 const OTHER_PATTERN: f64 = 0.12;
 
@@ -190,6 +192,7 @@ impl ListScheduler {
             return None;
         }
         self.passes += 1;
+        editor.model.ground.effort += PER_PASS + 8 * editor.jobs.len() as u64;
         std::mem::swap(&mut self.random, &mut editor.model.random);
         for job in editor.clear() {
             if editor.jobs[job].is_part {
@@ -232,7 +235,7 @@ impl ListScheduler {
 
 impl Editor<'_> {
     /// Opens all jobs that are not fixed, and returns them.
-    fn clear(&mut self) -> Vec<crate::ids::JobId> {
+    fn clear(&mut self) -> Vec<JobId> {
         for job in self.jobs.ids().filter(|&job| !self.is_fixed[job]) {
             self.plan.set(&self.model.ground, job, None);
         }

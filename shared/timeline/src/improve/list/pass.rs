@@ -3,9 +3,9 @@
 use super::library::Teacher;
 use super::policy::{Lessons, PatternId};
 use super::run::{BROAD, NARROW, Run, Shop};
-use super::targets::{Form, missing, uses};
+use super::targets::{Form, Target, missing, uses};
 use crate::ground::condition::Condition;
-use crate::ids::{Fluent, Id, JobId, Map, Set};
+use crate::ids::{Fluent, Id, JobId, Map, Set, VariableId};
 use crate::plan::Work;
 use crate::plan::timelines::Step;
 use crate::search::segment::Priority;
@@ -102,6 +102,8 @@ impl<'s, 'a> Pass<'s, 'a> {
             undone.into_iter().for_each(|target| self.activate(target));
             is_complete = self.dispatch();
         }
+        let is_reached = |target: &Target| target.form != Form::Deferred || self.shop.holds(&target.goal);
+        is_complete &= self.shop.targets.iter().all(is_reached);
         let users = is_complete.then(|| self.find_users());
         (self.close_all(is_complete), users)
     }
@@ -404,7 +406,7 @@ impl<'s, 'a> Pass<'s, 'a> {
         let mut open = all;
         open.retain(|&target| plan.jobs()[targets[target].jobs[0]].is_none());
         let makespan = plan.makespan();
-        if is_complete && open.iter().all(|&target| self.shop.holds(&targets[target].goal)) {
+        if is_complete {
             open.chunk_by(|&a, &b| targets[a].jobs == targets[b].jobs).for_each(|of_job| self.close(of_job));
         } else {
             let editor = &mut *self.shop.editor;
@@ -419,7 +421,7 @@ impl<'s, 'a> Pass<'s, 'a> {
     fn find_users(&mut self) -> Users {
         let ground = &mut self.shop.editor.model.ground;
         // A step can only be at odds with a fact that it reads or writes, or with another value of such a fact's variable.
-        let mut steps: Map<Result<crate::ids::VariableId, Fluent>, Vec<(usize, &Step)>> = Map::default();
+        let mut steps: Map<Result<VariableId, Fluent>, Vec<(usize, &Step)>> = Map::default();
         let key = |fluent: Fluent| ground.fluents[fluent].variables.first().copied().ok_or(fluent);
         for (target, jobs) in self.done.iter().enumerate() {
             for step in jobs.values().flatten() {

@@ -11,7 +11,7 @@ use crate::pattern::{Cast, Pattern};
 use crate::plan::timelines::Step;
 use crate::search::cast::Casting;
 use crate::search::segment::{Order, Priority};
-use crate::value::{NEVER, Ticks};
+use crate::value::{NEVER, Range, Ticks};
 
 /// How many casts are tried for a step, and how many where nothing else can go on.
 pub(super) const NARROW: usize = 3;
@@ -103,9 +103,7 @@ impl Run {
         for &holding in self.progress.iter().flat_map(|progress| &progress.holdings) {
             let is_number = ground.is_number(holding.fluent);
             let is_untouched = timelines.of(holding.fluent).writes().is_empty();
-            if is_untouched && !is_number
-                || !is_number && self.held.iter().any(|it| it.fluent == holding.fluent)
-            {
+            if !is_number && (is_untouched || self.held.iter().any(|it| it.fluent == holding.fluent)) {
                 continue;
             }
             *shop.claims.entry(holding.fluent).or_default() += holding.consumed;
@@ -260,7 +258,7 @@ impl Shop<'_, '_> {
     }
 
     /// The final values that make a goal hold.
-    pub fn reasons(&self, goal: &Condition) -> Option<Vec<(Fluent, crate::value::Range)>> {
+    pub fn reasons(&self, goal: &Condition) -> Option<Vec<(Fluent, Range)>> {
         let mut reasons = Vec::new();
         goal.evaluate(&|fluent| self.editor.plan.timelines.of(fluent).value_at(NEVER), &mut reasons)
             .then_some(reasons)

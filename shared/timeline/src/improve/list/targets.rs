@@ -1,5 +1,7 @@
 //! What list scheduling works on: the open jobs, with the goals set apart that are best reached last.
 
+use lamma_pddl::ast::{ArithmeticOp, Comparison};
+
 use crate::ground::Grounder;
 use crate::ground::condition::{Condition, Number};
 use crate::ground::lifted::Formula;
@@ -8,7 +10,6 @@ use crate::ids::{Fluent, JobId, Map, Object, Set, Symbol, Table};
 use crate::jobs::Job;
 use crate::plan::timelines::Timelines;
 use crate::value::{Change, Range};
-use lamma_pddl::ast::{ArithmeticOp, Comparison};
 
 /// A goal without its objects: each predicate or function, whether it is to be high, and which objects it has.
 type Shape = Vec<(Symbol, bool, Vec<Option<usize>>)>;
