@@ -1,11 +1,12 @@
-//! The stages of planning: what they log, who is said to have planned, the benchmarks' switch, and repairs.
+//! The stages of planning: what they log, who is said to have planned, the benchmarks' switch, repairs, and worlds that
+//! are no deliveries.
 
-use std::process::Output;
+use std::process::{Command, Output};
 
 use serde_json::Value;
 
 use crate::timed_teams::entries;
-use crate::tools::{Folder, json, lamma, output};
+use crate::tools::{Folder, json, lamma, missing, output};
 use crate::worlds::shipped;
 
 fn case(name: &str) -> String {
@@ -36,6 +37,72 @@ fn the_terminal_says_who_planned_with_each_allocator_that_is_left() {
     let misspelt = solve_without(&folder, "sheduler");
     assert_eq!(misspelt.status.code(), Some(20));
     assert!(String::from_utf8_lossy(&misspelt.stderr).contains("choose from scheduler,"), "{misspelt:?}");
+}
+
+/// The plan for a case, which the validator accepts, and its makespan.
+fn solve(world: &str) -> (String, f64) {
+    let folder = Folder::new("planning-case");
+    let options =
+        ["--bus=inproc", "--effort=quick", "--time-limit=600", "--format=json", "--plan-file=team.plan"];
+    let (code, result) = json(&output(&folder, &[&["solve", "--world", world], &options[..]].concat()));
+    assert_eq!(code, 0, "{result}");
+    let [domain, problem] = ["domain", "problem"].map(|file| format!("{world}/{file}.pddl"));
+    let verdict = output(&folder, &["validate", &domain, &problem, "team.plan"]);
+    assert!(verdict.status.success(), "{verdict:?}");
+    (
+        std::fs::read_to_string(folder.0.join("team.plan")).unwrap(),
+        result["plan"]["makespan"].as_f64().unwrap(),
+    )
+}
+
+/// The bounds are 1.1 times the makespans of greedy list schedulers, and for the lifts one step above the best known.
+#[test]
+fn amounts_from_the_state_crews_like_lifts_and_envelopes_are_planned_well() {
+    for (name, bound) in [
+        ("amount-from-state", 125.4),
+        ("step-of-three-robots", 80.3),
+        ("booked-lifts", 12.0),
+        ("../equipment/paving", 88.0),
+    ] {
+        let (plan, makespan) = solve(&case(name));
+        assert!(makespan <= bound, "{name} takes {makespan}: {plan}");
+    }
+}
+
+#[test]
+fn what_must_be_gone_in_the_end_is_built_and_removed_once() {
+    let (plan, makespan) = solve(&case("temporary-structure"));
+    assert_eq!([plan.matches("(lay-mat").count(), plan.matches("(lift-mat").count()], [32, 32], "{plan}");
+    assert!(makespan <= 173.8, "{makespan}");
+}
+
+/// `LAMMA_SEEDS=FROM..TO` tries all domains of the benchmark with these seeds.
+#[test]
+fn beyond_deliveries_the_makespan_hardly_depends_on_the_encoding() {
+    if Command::new("python3").arg("--version").output().is_err() {
+        missing("python3");
+        return;
+    }
+    let benchmarks = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/benchmarks");
+    let mut script = Command::new("python3");
+    script.args([
+        "-B",
+        &format!("{benchmarks}/fleets/fresh.py"),
+        "--rewritten",
+        "--lamma",
+        env!("CARGO_BIN_EXE_lamma"),
+    ]);
+    if let Ok(seeds) = std::env::var("LAMMA_SEEDS") {
+        let (from, to) = seeds.split_once("..").unwrap();
+        let seeds =
+            Vec::from_iter((from.parse::<u64>().unwrap()..to.parse().unwrap()).map(|seed| seed.to_string()));
+        script.args(["--seeds", &seeds.join(","), "--"]);
+    } else {
+        script.args(["mine", "--seeds=1", "--", "--effort=quick"]);
+    }
+    let done =
+        script.args(["--bus=inproc", "--time-limit=600"]).env("PYTHONPATH", benchmarks).output().unwrap();
+    assert!(done.status.success(), "{done:?}");
 }
 
 /// The scheduler gives all of a total to one robot, in the first plan and in the repair.
