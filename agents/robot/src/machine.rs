@@ -373,9 +373,7 @@ fn objection(domain: &Domain, act: &Act) -> Option<String> {
         return Some(format!("the robot's own domain has no action {}", act.action));
     };
     let (given, expected) = (act.plain().args.len(), action.params.len());
-    // MA-PDDL names the actor apart from the parameters.
-    let fits = given == expected || action.agent.is_some() && given == expected + 1;
-    (!fits)
+    (given != expected)
         .then(|| format!("{} has {expected} parameters in the robot's own domain, not {given}", act.action))
 }
 

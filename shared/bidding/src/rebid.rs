@@ -2,7 +2,7 @@
 //! actions of the team.
 
 use std::fmt;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_pddl::ast::{Condition, Decimal, Init, Problem};
@@ -38,14 +38,8 @@ impl Rebid {
     /// The whole plan, each step with its time.
     pub fn answer(&self, cancel: &AtomicBool) -> PlanResult {
         let countdown = Countdown::from(self.time);
-        let time_left = || {
-            if cancel.load(Ordering::Relaxed) {
-                Duration::ZERO
-            } else {
-                countdown.left().unwrap_or(Duration::MAX)
-            }
-        };
-        match search(&self.task, &self.start, self.options, &time_left) {
+        let time_left = || countdown.left().unwrap_or(Duration::MAX);
+        match search(&self.task, &self.start, self.options, &time_left, cancel) {
             Ok(steps) => PlanResult::Found(steps.iter().enumerate().map(act).collect()),
             Err(failure) => PlanResult::GaveUp(failure.to_string()),
         }

@@ -8,7 +8,7 @@
 //! and list scheduling places the others by its pattern.
 //!
 //! The search is incomplete and proves nothing, and its plans are checked by the interpreter. Effort is counted, so the
-//! same task and seed give the same plan.
+//! same task and seed give the same plan, unless a time limit ends the search or a call of the planner.
 #![doc(hidden)]
 
 mod ground;

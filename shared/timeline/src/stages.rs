@@ -1,5 +1,6 @@
 //! The stages of one search, and the effort that each gets.
 
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use crate::improve::{Editor, ListScheduler};
@@ -19,6 +20,11 @@ const WITH_PARTS: u64 = 8;
 
 /// What calls of the general planner may take where insertion has found no plan.
 const PLANNER: u64 = 20_000_000;
+/// The same in a brief search: a repair, or one with less than this share of the normal effort, as in a standing team.
+const BRIEF_PLANNER: u64 = 4_000_000;
+const BRIEF_SHARE: f64 = 0.04;
+/// Where the edits get more effort than this, and there is no total, list scheduling goes on only if it is ahead.
+const SMALL_EFFORT: f64 = 3_000_000.0;
 /// List scheduling keeps nothing of the last plan, so there a repair needs at least this share of the normal effort.
 const LEAST_SHARE: f64 = 0.15;
 /// So many steps of a total count as one job.
@@ -36,26 +42,46 @@ const POLISH: f64 = 0.25;
 const HOPELESS: f64 = 1.75;
 
 /// The best plan that the search finds, in the order of the steps' starts. It ends early, with the best so far, once no
-/// time is left.
+/// time is left or `cancel` is set.
 pub fn search(
     task: &Task,
     start: &Start,
     options: Options,
     time_left: &dyn Fn() -> Duration,
+    cancel: &AtomicBool,
 ) -> Result<Vec<PlannedStep>, Failure> {
-    let mut editor = Editor::new(task, options, time_left)?;
+    let mut editor = Editor::new(task, options, time_left, cancel)?;
+    let is_brief = matches!(start, Start::Kept(_)) || options.share < BRIEF_SHARE;
     let mut limit = options.limit.unwrap_or(u64::MAX);
     let first_plan = FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64;
+    let planner = if is_brief { BRIEF_PLANNER } else { PLANNER };
+    let for_patterns = (first_plan + planner).min(limit.saturating_mul(WITH_PARTS));
     editor.allow(first_plan.min(limit));
     if let Start::Kept(steps) = start {
         editor.import(steps, true)?;
     }
     let has_given_up = !editor.construct(true);
+    let mut have_patterns_failed = false;
+    if has_given_up && !matches!(start, Start::Rival(_)) {
+        let before = editor.effort();
+        let list = first_passes(&mut editor, for_patterns, options.seed);
+        have_patterns_failed = list.best.is_none();
+        if !have_patterns_failed && list.has_planned() {
+            improve_and_offer(&mut editor, list, options);
+            return editor.solution();
+        }
+        // Nothing shows that the jobs need the planner, so insertion gets all its effort.
+        limit = limit.saturating_add(editor.effort() - before);
+        editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
+        editor.construct(false);
+    }
     let mut is_solved = editor.score().missing == 0;
     let was_cut_short = editor.is_over();
     if let Start::Rival(steps) = start {
         editor.consider(steps);
     }
+    // Where only the effort has run out and a rival plan is at hand, nothing speaks against insertion.
+    let suits_insertion = was_cut_short && editor.score().missing == 0;
     let has_idle_robots = editor.job_count() < task.robots.len();
     if editor.subdivide() {
         limit = limit.saturating_mul(if has_idle_robots { WITH_PARTS } else { 1 });
@@ -63,36 +89,50 @@ pub fn search(
         editor.construct_anew();
         is_solved |= editor.score().missing == 0 && !matches!(start, Start::Rival(_));
     }
-    let left = |editor: &Editor<'_>| limit.saturating_sub(editor.effort()) as f64;
-    // Where only the effort has run out and a rival plan is at hand, nothing speaks against editing that.
-    if !is_solved && (!was_cut_short || editor.score().missing > 0) {
-        let mut list = ListScheduler::new(&mut editor, options.seed);
-        editor.allow((first_plan + PLANNER).min(limit.saturating_mul(WITH_PARTS)));
-        editor.allow_time(0.75);
-        list.construct(&mut editor, true);
-        editor.allow_time(1.0);
-        if let Some(steps) = list.best.as_ref().map(|best| best.step_count()) {
-            let normal = normal_effort(editor.job_count().max(steps / STEPS_OF_A_ROUND), steps);
-            editor.allow((normal * options.share.max(LEAST_SHARE)).min(left(&editor)) as u64);
-            list.compare_patterns(&mut editor);
-            list.explore(&mut editor);
-            list.improve(&mut editor);
-            if list.offer(&mut editor) {
-                return editor.solution();
-            }
-        } else if has_given_up && editor.score().missing > 0 {
-            editor.allow(first_plan.min(limit));
-            editor.construct(false);
+    let left = limit.saturating_sub(editor.effort()) as f64;
+    let effort = (normal_effort(editor.job_count(), editor.step_count()) * options.share).min(left);
+    let may_compete = !is_brief || editor.has_totals();
+    if is_solved && may_compete && editor.has_teamwork() {
+        edit_and_list(&mut editor, effort, options.seed);
+        return editor.solution();
+    }
+    // Edits often insert what a first plan has missed, and list scheduling takes nothing from their effort.
+    editor.allow(effort as u64);
+    editor.improve();
+    let is_doubtful =
+        !is_solved && !suits_insertion && may_compete && (has_given_up || editor.has_teamwork());
+    if !have_patterns_failed && (editor.score().missing > 0 || is_doubtful) {
+        let list = first_passes(&mut editor, for_patterns, options.seed);
+        if editor.score().missing > 0
+            || has_given_up
+            || editor.has_totals()
+            || list.ratio(&editor) < PROMISING
+        {
+            improve_and_offer(&mut editor, list, options);
         }
     }
-    let effort = (normal_effort(editor.job_count(), editor.step_count()) * options.share).min(left(&editor));
-    if is_solved && editor.has_teamwork() {
-        edit_and_list(&mut editor, effort, options.seed);
-    } else {
-        editor.allow(effort as u64);
-        editor.improve();
-    }
     editor.solution()
+}
+
+/// The first plans of list scheduling, with examples from the planner where insertion has none.
+fn first_passes(editor: &mut Editor<'_>, effort: u64, seed: u64) -> ListScheduler {
+    let mut list = ListScheduler::new(editor, seed);
+    editor.allow(effort);
+    editor.allow_time(0.75);
+    list.construct(editor, true);
+    editor.allow_time(1.0);
+    list
+}
+
+/// Improves the plan of list scheduling, if it has one, and takes it if it is better than the editor's.
+fn improve_and_offer(editor: &mut Editor<'_>, mut list: ListScheduler, options: Options) {
+    let Some(steps) = list.best.as_ref().map(|best| best.step_count()) else { return };
+    let normal = normal_effort(editor.job_count().max(steps / STEPS_OF_A_ROUND), steps);
+    editor.allow(((normal * options.share.max(LEAST_SHARE)) as u64).min(options.limit.unwrap_or(u64::MAX)));
+    list.compare_patterns(editor);
+    list.explore(editor);
+    list.improve(editor);
+    list.offer(editor);
 }
 
 /// Edits the plan of insertion, and lets list scheduling compete with it for as long as that seems to pay.
@@ -104,7 +144,9 @@ fn edit_and_list(editor: &mut Editor<'_>, effort: f64, seed: u64) {
     list.construct(editor, false);
     let ratio = list.ratio(editor);
     editor.allow(share(if ratio * HOPELESS < 1.0 { POLISH } else { 1.0 }));
-    editor.allow_time(if ratio < PROMISING { 0.6 } else { 1.0 });
+    let has_totals = editor.has_totals();
+    let is_likely = if has_totals { ratio < PROMISING } else { ratio * PROMISING < 1.0 };
+    editor.allow_time(if is_likely { 0.6 } else { 1.0 });
     editor.improve();
     editor.allow_time(1.0);
     if list.best.is_none() {
@@ -112,6 +154,9 @@ fn edit_and_list(editor: &mut Editor<'_>, effort: f64, seed: u64) {
     }
     editor.allow(share(FIRST_PASSES));
     list.compare_patterns(editor);
+    if !has_totals && effort > SMALL_EFFORT && list.ratio(editor) >= 1.0 {
+        return;
+    }
     if list.ratio(editor) < PROMISING {
         editor.allow(share(EXPLORATION));
         list.explore(editor);

@@ -2,6 +2,7 @@
 //! in which the plan so far ends.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_pddl::ast::{
@@ -30,7 +31,7 @@ const MEMORY_BYTES: usize = 48 << 20;
 const LONGEST: Duration = Duration::from_secs(5);
 
 /// How much of the task the planner sees.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Extent {
     /// The same as `Narrow`, without the moves of robots and without enclosing steps. These make most of the states, and
     /// the search on timelines adds them well.
@@ -56,7 +57,7 @@ pub(crate) struct Subtask<'a> {
 
 impl Subtask<'_> {
     /// Steps in the order of their starts, which count from `now`.
-    pub fn solve(&self, extent: Extent, time: Duration) -> Option<Vec<PlannedStep>> {
+    pub fn solve(&self, extent: Extent, time: Duration, cancel: &AtomicBool) -> Option<Vec<PlannedStep>> {
         let mut state = self.state();
         let own = self.own_objects();
         let crew = self.crew(&state, &own, extent);
@@ -96,8 +97,7 @@ impl Subtask<'_> {
         let step =
             |act: GroundAct, start| PlannedStep { action: act.action, args: act.args, start, duration: None };
         if self.task.timing.is_empty() {
-            let Ok(Outcome::Found(plan)) = lamma_planner::plan(&domain, &problem, &limits, &false.into())
-            else {
+            let Ok(Outcome::Found(plan)) = lamma_planner::plan(&domain, &problem, &limits, cancel) else {
                 return None;
             };
             return Some(
@@ -109,7 +109,7 @@ impl Subtask<'_> {
         let planner = TemporalPlanner::new(&domain, &problem, &timing)
             .from_state(&state, now)
             .constraints(Constraints::default().actors(&occupied));
-        let Ok(TemporalOutcome::Found(plan)) = planner.plan(&limits, &false.into()) else { return None };
+        let Ok(TemporalOutcome::Found(plan)) = planner.plan(&limits, cancel) else { return None };
         Some(plan.steps.into_iter().map(|timed| step(timed.act, (timed.start - now).max(0.0))).collect())
     }
 

@@ -108,7 +108,7 @@ pub struct Options {
     pub seed: u64,
     /// The multiple of the task's normal effort that improves the first plan.
     pub share: f64,
-    /// The most effort in all, unless jobs turn out to have parts for idle robots.
+    /// The most effort of insertion, unless jobs turn out to have parts for idle robots. List scheduling comes on top.
     pub limit: Option<u64>,
     /// More work follows, so robots end where they can refill what they have used up.
     pub keeps_reserve: bool,

@@ -205,7 +205,7 @@ impl Site {
         }
         edit(&mut task);
         let options = Options { seed: 1, share: 1.0, limit: Some(1_000_000), keeps_reserve: false };
-        let steps = search(&task, start, options, &|| std::time::Duration::MAX)?;
+        let steps = search(&task, start, options, &|| std::time::Duration::MAX, &false.into())?;
         let timed = |step: &PlannedStep| {
             let act = GroundAct { action: step.action.clone(), args: step.args.clone() };
             TimedStep { start: step.start, act, duration: step.duration }

@@ -76,9 +76,18 @@ fn what_must_be_gone_in_the_end_is_built_and_removed_once() {
     assert!(makespan <= 173.8, "{makespan}");
 }
 
-/// `LAMMA_SEEDS=FROM..TO` tries all domains of the benchmark with these seeds.
 #[test]
+fn the_makespan_of_a_total_hardly_depends_on_the_encoding() {
+    compare_encodings(&["mine", "--seeds=1", "--", "--effort=quick"]);
+}
+
+#[test]
+#[ignore = "solves all domains of the benchmark in each encoding"]
 fn beyond_deliveries_the_makespan_hardly_depends_on_the_encoding() {
+    compare_encodings(&["--"]);
+}
+
+fn compare_encodings(arguments: &[&str]) {
     if Command::new("python3").arg("--version").output().is_err() {
         missing("python3");
         return;
@@ -92,14 +101,7 @@ fn beyond_deliveries_the_makespan_hardly_depends_on_the_encoding() {
         "--lamma",
         env!("CARGO_BIN_EXE_lamma"),
     ]);
-    if let Ok(seeds) = std::env::var("LAMMA_SEEDS") {
-        let (from, to) = seeds.split_once("..").unwrap();
-        let seeds =
-            Vec::from_iter((from.parse::<u64>().unwrap()..to.parse().unwrap()).map(|seed| seed.to_string()));
-        script.args(["--seeds", &seeds.join(","), "--"]);
-    } else {
-        script.args(["mine", "--seeds=1", "--", "--effort=quick"]);
-    }
+    script.args(arguments);
     let done =
         script.args(["--bus=inproc", "--time-limit=600"]).env("PYTHONPATH", benchmarks).output().unwrap();
     assert!(done.status.success(), "{done:?}");

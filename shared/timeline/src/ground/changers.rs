@@ -282,8 +282,11 @@ impl Grounder {
         let others = &schema.parameters[1..];
         let partners = Vec::from_iter(others.iter().filter(|parameter| self.is_for_robots(parameter)));
         let crews = partners.iter().map(|parameter| parameter.objects.len()).fold(1, usize::saturating_mul);
-        let is_limited =
-            if crew.is_empty() { partners.len() > 1 && crews > MANY_CREWS } else { !partners.is_empty() };
+        let is_limited = if crew.is_empty() {
+            partners.len() > 1 && crews > MANY_CREWS && !self.has_optional_goals
+        } else {
+            !partners.is_empty()
+        };
         let limited = |parameter: &Parameter| {
             let objects: Rc<[Object]> = crew
                 .iter()
@@ -297,9 +300,11 @@ impl Grounder {
     }
 
     /// Whether most objects of a parameter's type are robots. One that is lost has the type, but is no robot of the task.
+    /// A type that all objects have says nothing.
     pub fn is_for_robots(&self, parameter: &Parameter) -> bool {
-        2 * parameter.objects.iter().filter(|&&object| self.robot_of[object].is_some()).count()
-            > parameter.objects.len()
+        parameter.objects.len() < self.names.objects.len()
+            && 2 * parameter.objects.iter().filter(|&&object| self.robot_of[object].is_some()).count()
+                > parameter.objects.len()
     }
 
     /// Whether an action of several robots changes a variable.

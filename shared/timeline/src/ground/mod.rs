@@ -79,6 +79,8 @@ pub(crate) struct Grounder {
     pub robots: Table<RobotId, Object>,
     pub robot_of: Table<Object, Option<RobotId>>,
     partners_are_busy: bool,
+    /// Only insertion places optional goals, so it needs all crews listed.
+    has_optional_goals: bool,
     prices: Map<(Symbol, Arguments), f64>,
     pub scale: Scale,
     pub literals: Vec<Literal>,
@@ -124,6 +126,7 @@ impl Grounder {
             robots,
             robot_of,
             partners_are_busy: task.partners_are_busy,
+            has_optional_goals: task.goals.iter().any(|goal| goal.penalty.is_some()),
             scale: Scale::exact(!task.timing.is_empty()),
             literals: Vec::new(),
             goals: Vec::new(),

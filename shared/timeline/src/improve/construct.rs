@@ -72,6 +72,11 @@ impl Editor<'_> {
         true
     }
 
+    /// Whether a job that is not fixed is a share of a total.
+    pub fn has_totals(&self) -> bool {
+        self.jobs.iter().any(|(job, own)| !self.is_fixed[job] && own.increment.is_some())
+    }
+
     /// Whether robots wait for each other or for machines, share out a total, or jobs undo what others restore.
     pub fn has_teamwork(&self) -> bool {
         self.plan.jobs().iter().filter(|&(job, _)| !self.is_fixed[job]).any(|(job, work)| {

@@ -12,6 +12,7 @@ mod remove;
 mod score;
 mod subdivide;
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use crate::ground::Grounder;
@@ -42,6 +43,7 @@ pub(crate) struct Editor<'a> {
     /// Whether the first plan was better for letting second robots take over.
     hands_over: bool,
     time_left: &'a dyn Fn() -> Duration,
+    cancel: &'a AtomicBool,
     /// The time that is left to a later stage.
     spared: Duration,
 }
@@ -63,6 +65,7 @@ impl<'a> Editor<'a> {
         task: &'a Task,
         options: Options,
         time_left: &'a dyn Fn() -> Duration,
+        cancel: &'a AtomicBool,
     ) -> Result<Self, Failure> {
         let mut ground = Grounder::new(task)?;
         let jobs = cut(task, &mut ground);
@@ -83,6 +86,7 @@ impl<'a> Editor<'a> {
             hands_over: false,
             task,
             time_left,
+            cancel,
             spared: Duration::ZERO,
         })
     }
@@ -110,7 +114,9 @@ impl<'a> Editor<'a> {
     }
 
     pub fn is_over(&self) -> bool {
-        self.effort() >= self.model.effort_limit || (self.time_left)() <= self.spared
+        self.effort() >= self.model.effort_limit
+            || (self.time_left)() <= self.spared
+            || self.cancel.load(Ordering::Relaxed)
     }
 
     pub fn score(&self) -> Score {

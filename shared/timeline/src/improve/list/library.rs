@@ -25,6 +25,8 @@ const BUDGET: u64 = 400_000;
 /// What a call of the planner counts as, with and without a plan.
 const PLANNED: u64 = 500_000;
 const NOT_PLANNED: u64 = 3_000_000;
+/// What it counts as to know that a call would find nothing.
+const REMEMBERED: u64 = 10_000;
 
 /// Who gives examples.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -40,6 +42,9 @@ pub(super) struct Library {
     by_kind: Map<usize, Vec<PatternId>>,
     /// What the jobs' goals are about.
     objects: Set<Object>,
+    /// The calls of the planner that have found nothing, each with the end of the plan at that time.
+    refused: Set<(JobId, Extent, Ticks)>,
+    pub has_planned: bool,
 }
 
 impl Library {
@@ -52,7 +57,13 @@ impl Library {
 
     /// The same patterns, none of which is offered for a job.
     pub fn without_kinds(&self) -> Self {
-        Library { patterns: self.patterns.clone(), by_kind: Map::default(), objects: self.objects.clone() }
+        Library {
+            patterns: self.patterns.clone(),
+            by_kind: Map::default(),
+            objects: self.objects.clone(),
+            refused: self.refused.clone(),
+            has_planned: self.has_planned,
+        }
     }
 
     pub fn restore_kinds(&mut self, earlier: Library) {
@@ -67,7 +78,7 @@ impl Library {
 
     /// Steps for a goal, which are not on the timelines.
     pub fn example(
-        &self,
+        &mut self,
         editor: &mut Editor<'_>,
         job: JobId,
         goal: &Condition,
@@ -144,7 +155,7 @@ impl Library {
     }
 
     fn plan(
-        &self,
+        &mut self,
         editor: &mut Editor<'_>,
         job: JobId,
         goal: &Condition,
@@ -154,6 +165,10 @@ impl Library {
             return None;
         }
         let now = editor.plan.makespan();
+        if self.refused.contains(&(job, extent, now)) {
+            editor.model.ground.effort += REMEMBERED;
+            return None;
+        }
         let subtask = Subtask {
             task: editor.task,
             ground: &editor.model.ground,
@@ -163,7 +178,11 @@ impl Library {
             foreign: &self.objects,
             now,
         };
-        let plan = subtask.solve(extent, (editor.time_left)() / 2);
+        let plan = subtask.solve(extent, (editor.time_left)() / 2, editor.cancel);
+        self.has_planned |= plan.is_some();
+        if plan.is_none() {
+            self.refused.insert((job, extent, now));
+        }
         editor.model.ground.effort += if plan.is_some() { PLANNED } else { NOT_PLANNED };
         let mut steps = Vec::new();
         for step in plan? {

@@ -159,6 +159,11 @@ impl ListScheduler {
         }
     }
 
+    /// Whether the general planner has given an example.
+    pub fn has_planned(&self) -> bool {
+        self.library.has_planned
+    }
+
     /// How many times as much as the editor's plan its best one costs.
     pub fn ratio(&self, editor: &Editor<'_>) -> f64 {
         let objective = editor.score().objective.max(1) as f64;
