@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
+use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::internal::{Input, Output, Payload, released_methods};
 use lamma_protocol::message::{
-    Ack, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
+    Ack, Act, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
 };
 use lamma_protocol::record::{Entry, Ordered};
 use lamma_protocol::status::Attempt;
@@ -52,6 +53,8 @@ pub struct Robot {
     name: Option<Name>,
     /// Its link to an executor makes and repeats its requests.
     is_linked: bool,
+    /// Whether it refuses steps that its domain does not have.
+    checks_steps: bool,
     epoch: Epoch,
     phase: Phase,
     /// The packages that it is planning, in any phase.
@@ -80,6 +83,7 @@ impl Robot {
             config,
             name: None,
             is_linked: false,
+            checks_steps: false,
             epoch: Epoch(0),
             phase: Phase::Idle,
             jobs: BTreeMap::new(),
@@ -102,6 +106,13 @@ impl Robot {
     #[must_use]
     pub fn only_as(self, name: &str) -> Self {
         Robot { name: Some(Name::new(name)), ..self }
+    }
+
+    /// Makes it refuse each step that is no action of its own domain, whoever has planned it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn checking_steps(self, checks_steps: bool) -> Self {
+        Robot { checks_steps, ..self }
     }
 
     /// Makes it repeat itself at most once in so many milliseconds.
@@ -248,6 +259,11 @@ impl Robot {
         } else {
             self.phase = Phase::Executing(Execution::new(self.config.id, self.epoch, steps));
         }
+        if let (true, Phase::Executing(execution), Ok(domain)) =
+            (self.checks_steps, &mut self.phase, &self.config.domain)
+        {
+            execution.check(|act| objection(domain, act));
+        }
         let seen = self.seen.as_mut().map(std::mem::take).unwrap_or_default();
         if let Ok(frame) = Frame::new(&seen) {
             self.frame(&frame);
@@ -274,9 +290,12 @@ impl Robot {
             Phase::Executing(execution) if execution.epoch() == frame.epoch() => execution,
             _ => return self.keep(frame),
         };
-        let before = execution.done();
+        let (before, was_refused) = (execution.done(), execution.refused().is_some());
         let request = execution.look(frame);
         let changed = execution.done() != before;
+        if !was_refused && execution.refused().is_some() {
+            return self.report();
+        }
         if let Some(request) = request {
             if !self.is_linked {
                 self.note_news();
@@ -345,6 +364,19 @@ impl Robot {
     }
 }
 
+/// Why a step is none of this domain. Its conditions are the arbiter's to check, since only that has the world's state.
+fn objection(domain: &Domain, act: &Act) -> Option<String> {
+    // Where domains use one name for different actions, the team's name for it says whose it is.
+    let own = own_name(&act.action, act.args.first().map_or("", String::as_str));
+    let named = |name: &str| domain.actions.iter().find(|action| action.name == name);
+    let Some(action) = named(&act.action).or_else(|| named(own)) else {
+        return Some(format!("the robot's own domain has no action {}", act.action));
+    };
+    let (given, expected) = (act.plain().args.len(), action.params.len());
+    (given != expected)
+        .then(|| format!("{} has {expected} parameters in the robot's own domain, not {given}", act.action))
+}
+
 impl Machine for Robot {
     type Job = RobotJob;
     type Done = RobotDone;
@@ -388,6 +420,30 @@ impl Machine for Robot {
             Phase::Executing(execution) => execution.awaits(),
             // Directives come first.
             Phase::Idle | Phase::Left => Awaits::NoFrame,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::{Source, parse_domain};
+
+    use super::*;
+
+    #[test]
+    fn a_step_that_the_domain_does_not_have_is_never_requested() {
+        let text =
+            "(define (domain d) (:predicates (lit ?l)) (:action light :parameters (?r ?l) :effect (lit ?l)))";
+        let domain = parse_domain(&Source::new("d", text)).unwrap().value;
+        let step = |act| Step { act, gates: Vec::new() };
+        for foreign in [Act::new("weld", ["ada", "lamp"]), Act::new("light", ["ada"])] {
+            let mut execution =
+                Execution::new(AgentId(0), Epoch(1), vec![step(Act::new("LIGHT--ada", ["ada", "lamp"]))]);
+            execution.check(|act| objection(&domain, act));
+            execution.extend(vec![step(foreign.clone()); 2]);
+            execution.check(|act| objection(&domain, act));
+            assert!(execution.request_at(StepIndex(0)).is_some());
+            assert!(execution.request_at(StepIndex(1)).is_none(), "{foreign}");
         }
     }
 }
