@@ -8,7 +8,7 @@ import threading
 from itertools import pairwise
 from pathlib import Path
 
-from lamma import Executor, Step
+from lamma import Executor, Step, Unknown
 from support import HANG, InFolder, eventually
 
 LAYOUTS = Path(__file__).resolve().parent / "layouts"
@@ -199,6 +199,27 @@ class NobodyStopsTheFleet(OnMap):
 
         self.start(reverse)
         self.serve_without_stopping()
+
+    def test_a_rule_holds_whatever_a_step_in_doubt_has_done(self):
+        def drive(step, _origin, target):
+            if (step.robot, target) == ("r0", "p0-0"):
+                raise Unknown("no answer")
+
+        self.build(GRID, 0, 0)
+        self.starts = {"r0": "p1-0", "r1": "p6-2"}
+        executor = Executor()
+        executor.action("drive")(drive)
+        self.start(options=[self.serve(executor)])
+        self.team.add_rule(constraint="(always (not (and (robot-at r0 p0-0) (robot-at r1 p6-4))))")
+        first = self.team.submit(goal="(robot-at r0 p0-0)")
+        eventually(lambda: self.team.mission(first.id).state == "blocked")
+        second = self.team.submit(goal="(robot-at r1 p6-4)")
+        eventually(lambda: self.team.mission(second.id).state == "blocked")
+        self.team.cancel(first.id)
+        self.team.resolve(self.team.status().robots[0].attempt, False)
+        self.done(second)
+        self.steps()
+        self.assertEqual([entry for entry in self.record("refused") if "rule" in entry["reason"]], [])
 
     def test_a_door_with_opening_hours(self):
         """It is the short way, and closes while the orders are under way."""
