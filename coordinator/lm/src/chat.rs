@@ -9,7 +9,6 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 
 use crate::answer::{LEFT_OUT, json_part};
-use crate::completeness::{Checked, REMEDY};
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::modules::format::Format;
 use crate::modules::order_of_plans;
@@ -21,6 +20,7 @@ pub use crate::usage::Usage;
 use crate::usage::{Ledger, Spent};
 use crate::world::chat::glossary;
 use crate::world::chat::prompt::Prompt;
+use crate::world::completeness::{Checked, REMEDY};
 use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{

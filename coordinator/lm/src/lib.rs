@@ -26,7 +26,6 @@
 pub mod answer;
 pub mod cassette;
 pub mod chat;
-mod completeness;
 pub mod decode;
 mod endpoint;
 pub mod fallback;

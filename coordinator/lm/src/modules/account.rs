@@ -7,10 +7,10 @@ use lamma_pddl::Name;
 
 use super::facts::Facts;
 use crate::Decomposition;
-use crate::completeness::{Account, Role};
 use crate::household::Supplement;
 use crate::offline::room::Room;
 use crate::offline::states::in_words;
+use crate::world::completeness::{Account, Role};
 
 /// The type of an object. To people, a sink is its basin, and a stove its burners and knobs.
 pub fn kind(name: &str, room: &Room<'_>) -> Name {

@@ -8,11 +8,11 @@ use lamma_pddl::Name;
 
 use super::account::{self, kind};
 use super::facts::Facts;
-use crate::completeness::not_used;
 use crate::household::Supplement;
 use crate::offline::nouns::{Noun, nouns};
 use crate::offline::robots::named_robots;
 use crate::offline::room::Room;
+use crate::world::completeness::not_used;
 use crate::{Answer, Decomposition, Offline, Request};
 
 /// What an answer leaves out, each as a sentence. `reading` is what its `facts` come to. This fills in what the

@@ -10,7 +10,6 @@ use super::numbers;
 use super::parts::Part;
 use super::prohibitions::{self, ANYTHING, Never};
 use crate::Request;
-use crate::completeness::negations;
 use crate::decode::{MOST_SUBTASKS, spelt};
 use crate::offline::commands::for_each_visitor;
 use crate::offline::instruments;
@@ -20,6 +19,7 @@ use crate::offline::room::{Room, spaced};
 use crate::offline::sequence::{Stage, join};
 use crate::offline::states::{FURTHER_STATES, STATES, States, states_of};
 use crate::schema::object;
+use crate::world::completeness::negations;
 
 /// The largest count that is read.
 const MOST: usize = 1000;

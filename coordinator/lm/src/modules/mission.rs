@@ -6,7 +6,6 @@ use super::facts::Facts;
 use super::format::Format;
 use super::{coverage, v4};
 use crate::answer::{GUESSED, LEFT_OUT, incomplete};
-use crate::completeness::Checked;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::answer::{UNUSED, answer};
 use crate::offline::parsed::Constraints;
@@ -14,6 +13,7 @@ use crate::offline::reading::Reading;
 use crate::offline::room::Room;
 use crate::offline::states::states_of;
 use crate::offline::subtasks::deadlines;
+use crate::world::completeness::Checked;
 use crate::{Answer, Ban, Clarification, Decomposition, Request};
 
 pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> Checked<HouseholdAnswer> {

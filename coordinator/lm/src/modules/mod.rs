@@ -30,10 +30,10 @@ pub use prompts::{Prompts, Question};
 use std::sync::atomic::AtomicBool;
 
 use crate::chat::{Deadline, FAILED_ALLOCATION, Said, Transport};
-use crate::completeness::Checked;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::room::Room;
 use crate::offline::states::{FURTHER_STATES, STATES};
+use crate::world::completeness::Checked;
 use crate::{Answer, ChatModel, Clarification, Decomposition, LmError, Request, decode};
 use format::Format;
 use numbers::{numbered, object};

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use super::coverage::complete;
 use super::prompt::Prompt;
 use crate::answer::{LEFT_OUT, OPEN_CHOICE, WIDENED, incomplete, json_part};
-use crate::completeness::{Account, Checked, Role, negations};
+use crate::world::completeness::{Account, Checked, Role, negations};
 use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
 use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};

@@ -2,7 +2,7 @@
 
 use lamma_pddl::Name;
 
-use crate::completeness::{Account, not_used};
+use crate::world::completeness::{Account, not_used};
 use crate::world::dialogue::answers::{is_at_once, split};
 use crate::world::dialogue::follow_up::only_names;
 use crate::world::dialogue::reader::understood;

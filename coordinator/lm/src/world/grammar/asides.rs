@@ -18,7 +18,7 @@ use crate::answer::GUESSED;
 use crate::world::effects::{is_feasible, literals, mentions};
 use crate::world::words::Word;
 
-pub const TIMED_PROHIBITION: &str = "the time may be a deadline for the work, or the end of the prohibition";
+const TIMED_PROHIBITION: &str = "the time may be a deadline for the work, or the end of the prohibition";
 
 impl Walk<'_> {
     pub fn aside(&mut self, part: &Rc<Node>) -> Result<(), Unread> {
@@ -96,6 +96,16 @@ impl Walk<'_> {
         }
         if is_attached && reading.has("by") {
             self.doubt(span, "the robots may be meant for the work: name them before the prohibition", false);
+        }
+    }
+
+    /// Asks about a leading deadline that only prohibitions follow: "within 9 steps, do not enter the hall".
+    pub fn check_due(&mut self) {
+        let own = &self.mission.clauses[self.start..];
+        let is_lost = own.iter().any(Clause::is_prohibition) && !own.iter().any(Clause::is_work);
+        if self.due.is_some() && is_lost && !self.world.vocabulary.is_household() {
+            self.mission.deadline = self.mission.deadline.or(self.due);
+            self.doubt(&(0..self.sentence.tokens.len()), TIMED_PROHIBITION, false);
         }
     }
 

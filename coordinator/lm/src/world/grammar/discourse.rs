@@ -7,7 +7,6 @@ use std::rc::Rc;
 use lamma_pddl::ast::{Comparison, Condition};
 
 use super::acts::Act;
-use super::asides::TIMED_PROHIBITION;
 use super::chart::Edge;
 use super::group::{Count, Group};
 use super::mission::{Clause, Doubt, Mission};
@@ -41,7 +40,7 @@ pub struct Walk<'a> {
     /// The clauses of the other branch of the conditional that is being read.
     other_branch: Range<usize>,
     /// A deadline that leads the clauses.
-    due: Option<f64>,
+    pub due: Option<f64>,
     /// The token up to which islands have been taken.
     pub scanned: usize,
     /// The marks that the sentence has had.
@@ -642,16 +641,6 @@ impl<'a> Walk<'a> {
             clause.deadline =
                 clause.deadline.or(last.deadline.filter(|_| !clause.has("anytime") && self.due.is_none()));
             robots.iter().for_each(|robots| clause.assign(robots));
-        }
-    }
-
-    /// Asks about a leading deadline that only prohibitions follow: "within 9 steps, do not enter the hall".
-    fn check_due(&mut self) {
-        let own = &self.mission.clauses[self.start..];
-        let is_lost = own.iter().any(Clause::is_prohibition) && !own.iter().any(Clause::is_work);
-        if self.due.is_some() && is_lost && !self.world.vocabulary.is_household() {
-            self.mission.deadline = self.mission.deadline.or(self.due);
-            self.doubt(&(0..self.sentence.tokens.len()), TIMED_PROHIBITION, false);
         }
     }
 
