@@ -106,7 +106,7 @@ class Teams(Case):
 
     def test_a_vehicle_of_3_0_delivers_charges_and_is_moved_by_hand(self):
         rig = self.rig()
-        c1, c2 = mocks(rig, charge=40)
+        c1, c2 = mocks(rig, charge=65)
         team = rig.up()
 
         def achieve(goal):
