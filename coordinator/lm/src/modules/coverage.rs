@@ -53,8 +53,10 @@ pub fn omissions(
         let mut used = account.used.iter().flat_map(|name| room.all(name.as_str()));
         let is_source = used.any(|object| candidates.iter().any(|place| room.lies_in(object, place)));
         let is_fixed = !candidates.iter().any(|it| room.affords(it, "pickupable"));
-        let is_in_doubt = is_fixed && (is_source || !noun.is_exact());
-        if is_in_doubt && built_in.as_ref().map_or(!noun.is_exact(), |used| used.is_disjoint(&meant)) {
+        // A "microwave oven" has the type's own name in it.
+        let is_plain = noun.is_exact() || candidates.iter().any(|it| noun.name.contains(&it.to_lowercase()));
+        let is_in_doubt = is_fixed && (is_source || !is_plain);
+        if is_in_doubt && built_in.as_ref().map_or(!is_plain, |used| used.is_disjoint(&meant)) {
             continue;
         }
         let meant = Vec::from_iter(meant.iter().map(Name::as_str)).join(" or ");
