@@ -34,12 +34,21 @@ pub(super) async fn plan(
         return delays::plan(written, exchange, cancel).await;
     }
     let countdown = Countdown::from(written.time);
+    // A count of steps makes every action change a number, which slows the search greatly. Most plans keep the bound anyway.
+    if let Some(mut request) = written.with_hints_but_step_counts(Hints::Reserving).map_err(gave_up)? {
+        request.time = written.time / 4;
+        let planned = attempt(&written, request, exchange, cancel).await;
+        if planned.as_ref().is_ok_and(|it| it.left_out.is_empty()) {
+            return planned;
+        }
+    }
     let mut request = written.with_hints(Hints::Reserving).map_err(gave_up)?;
+    request.time = countdown.left().unwrap_or(written.time);
     if !request.hinted.as_ref().is_some_and(|hinted| hinted.compiled.reserves) {
         return attempt(&written, request, exchange, cancel).await;
     }
     // Reserving a place before it is reached is stricter than the constraint.
-    request.time = written.time / 4 * 3;
+    request.time = request.time / 4 * 3;
     let reserving = attempt(&written, request, exchange, cancel).await;
     let left_out =
         |planned: &Result<Planned, NoAllocation>| planned.as_ref().map_or(usize::MAX, |it| it.left_out.len());

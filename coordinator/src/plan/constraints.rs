@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lamma_pddl::ast::{Condition, Domain, Init, Problem};
 use lamma_pddl::internal::{
-    Clock, Compiled, Constraint, Formula, Hints, Task, TaskConstraints, Tracked, all, compile,
+    Clock, Compiled, Constraint, Formula, Hints, Phase, Task, TaskConstraints, Tracked, all, compile,
 };
 use lamma_pddl::{Name, Timing};
 use lamma_planner::internal::{Judgement, PROBLEM, PlanSteps, Snapshot, Validator};
@@ -62,6 +62,24 @@ impl Request {
 
     /// The request with its constraints compiled in. What they ask for at the end is part of its last lasting sub-goal.
     pub fn with_hints(&self, hints: Hints) -> Result<Request, InterpretError> {
+        Ok(self.compiled(&self.tracked(hints)?, hints))
+    }
+
+    /// The same with each `always-within` as a `sometime-after`. `None` unless one counts steps.
+    pub fn with_hints_but_step_counts(&self, hints: Hints) -> Result<Option<Request>, InterpretError> {
+        let mut tracked = if self.timing.is_empty() { self.tracked(hints)? } else { Vec::new() };
+        let mut is_relaxed = false;
+        for Tracked { constraint, phase } in tracked.iter_mut().filter(|it| it.phase != Phase::Broken) {
+            if let Constraint::AlwaysWithin(_, trigger, response) = constraint {
+                *constraint = Constraint::SometimeAfter(trigger.clone(), response.clone());
+                *phase = if *phase == Phase::Idle { Phase::Idle } else { Phase::Pending(None) };
+                is_relaxed = true;
+            }
+        }
+        Ok(is_relaxed.then(|| self.compiled(&tracked, hints)))
+    }
+
+    fn compiled(&self, tracked: &[Tracked], hints: Hints) -> Request {
         let (mut domain, mut timing) = (Domain::clone(&self.team.domain), Timing::clone(&self.timing));
         let clock =
             if timing.is_empty() { Clock::Steps(self.constraints.clock) } else { Clock::Time(self.now) };
@@ -72,7 +90,7 @@ impl Request {
             facts: &self.state.facts,
             clock,
         };
-        let compiled = compile(&self.tracked(hints)?, hints, task);
+        let compiled = compile(tracked, hints, task);
         let mut request = self.clone();
         for item in &compiled.init {
             match item {
@@ -88,7 +106,7 @@ impl Request {
         request.hinted = Some(Arc::new(Hinted::new(self, compiled, &domain)));
         request.team = Arc::new(with_domain(&self.team, domain));
         request.timing = Arc::new(timing);
-        Ok(request)
+        request
     }
 }
 
