@@ -15,6 +15,7 @@ mod rolling;
 mod rules;
 mod scope;
 mod site;
+mod time_bounds;
 mod timed_plan;
 mod whole_plan;
 

@@ -19,10 +19,14 @@ use lamma_structure::{Clock, Statics, World};
 
 use super::order::{Order, latest};
 use super::rules::{Obligations, Restraints, Rules};
+use super::time_bounds::{Room, TimeBounds};
 use crate::mission::bans::Ban;
 use crate::plan::team_plan::ground_act;
 use crate::team::Team;
 use crate::team::equipment::Channels;
+
+/// Up to so many combinations of steps in doubt are judged.
+const MOST_COMBINATIONS: usize = 16;
 
 /// What the actions of a team mean, among its present objects.
 #[derive(Clone, Copy)]
@@ -36,8 +40,17 @@ pub(crate) struct Semantics<'a> {
 }
 
 impl<'a> Semantics<'a> {
-    /// Every projected state counts as the present one. That is safe, since no step is committed after which a constraint
-    /// asks for something by some time.
+    /// Whether time is the number of steps that all robots have taken, as in a world without durations.
+    pub fn counts_steps(self) -> bool {
+        self.timing.is_empty()
+    }
+
+    pub fn after_steps(self, steps: usize) -> Semantics<'a> {
+        if self.counts_steps() { Semantics { now: self.now + steps as f64, ..self } } else { self }
+    }
+
+    /// Every projected state counts as the present one. That is safe, since only a whole plan may start a time bound, and it
+    /// keeps count of the time itself.
     pub fn snapshot(self, state: &'a WorldState) -> Snapshot<'a> {
         Snapshot { interpreter: self.interpreter, state, time: self.now }
     }
@@ -96,11 +109,17 @@ pub(super) struct Trial {
     pub has_breach: bool,
     /// Its steps are a plan to the end, so one may ask for something that a later one does.
     is_whole_plan: bool,
+    /// If a time bound that counts steps runs during them: how many other steps it has room for.
+    spare_steps: Option<usize>,
 }
 
 impl Trial {
     pub fn of_whole_plan() -> Trial {
         Trial { is_whole_plan: true, ..Trial::default() }
+    }
+
+    pub fn note_spare_steps(&mut self, spare: usize) {
+        self.spare_steps = Some(self.spare_steps.map_or(spare, |known| known.min(spare)));
     }
 
     /// The facts that it has changed.
@@ -118,6 +137,9 @@ pub(super) struct Projection {
     /// How many steps keep to the clock, and when the last of them ends.
     clocked: u32,
     pub clocked_until: f64,
+    /// When the last step of an earlier epoch ends, which goes on in this one.
+    pub carried_until: f64,
+    pub time_bounds: TimeBounds,
     /// What steps use that hang or are in doubt. A step that clashed with it would only wait at the arbiter.
     pub reserved: Footprint,
     /// Those steps.
@@ -187,6 +209,7 @@ impl Projection {
         (0..).map(AgentId).zip(&mut self.done).for_each(|(agent, own)| *own = done(agent).index());
         self.pending.retain(|step| step.index.index() >= self.done[step.agent.index()]);
         self.rules.follow(&self.done);
+        self.time_bounds.follow(&self.done);
     }
 
     /// Applies the steps that have not `begun` to an observed state, and goes on from there. Gives the state as it was
@@ -268,13 +291,20 @@ impl Projection {
         self.footprint_in(semantics, state, act).filter(|footprint| !clash(footprint, &self.reserved))
     }
 
-    /// The projection after each of those steps in turn. They may have ended, so the rules have to hold there too.
+    /// The projection after any of those steps. They may have ended, so the rules have to hold there too.
     pub fn states_in_doubt(&self, semantics: Semantics<'_>) -> Vec<WorldState> {
+        let is_read = |act: &&GroundAct| {
+            self.footprint(semantics, act).is_some_and(|it| self.writes_what_rules_read(&it))
+        };
         let mut states: Vec<WorldState> = Vec::new();
-        for act in &self.stuck {
-            let mut state = states.last().unwrap_or(&self.state).clone();
-            semantics.force(&mut state, act, 0.0);
-            states.push(state);
+        for act in self.stuck.iter().filter(is_read) {
+            // Each step doubles the combinations. Past the limit, it is tried alone and with all the others.
+            let skipped = if states.len() < MOST_COMBINATIONS { 0 } else { states.len() - 1 };
+            let mut further = Vec::from_iter([&self.state].into_iter().chain(&states[skipped..]).cloned());
+            for state in &mut further {
+                semantics.force(state, act, 0.0);
+            }
+            states.append(&mut further);
         }
         states
     }
@@ -303,7 +333,7 @@ impl Projection {
                 return None;
             }
         }
-        if self.is_watched(written(&footprint))
+        if self.writes_what_rules_read(&footprint)
             && (self.start_breaks_rule(semantics, action, &footprint, duration)
                 || self.breaks_rule_in_doubt(semantics, &action.act, duration))
         {
@@ -315,11 +345,15 @@ impl Projection {
         Some(())
     }
 
+    pub fn writes_what_rules_read(&self, footprint: &Footprint) -> bool {
+        self.is_watched(written(footprint))
+    }
+
     fn is_watched<'a>(&self, atoms: impl Iterator<Item = &'a GroundAtom>) -> bool {
         self.rules.has_monitors() && !self.rules.occurrences(atoms, &self.state).is_empty()
     }
 
-    /// Whether the state between a step's start and its end does.
+    /// Whether the state between a step's start and its end does, or starts a time bound.
     fn start_breaks_rule(
         &mut self,
         semantics: Semantics<'_>,
@@ -339,9 +373,9 @@ impl Projection {
         let change =
             semantics.timed.force(&mut self.state, &timed, Moment::Start, duration).unwrap_or_default();
         undo.note_facts(&change);
-        let breaks = self
-            .rules
-            .are_broken_by(semantics.snapshot(&self.state), &Vec::from_iter(atoms(&change).cloned()));
+        let new = Vec::from_iter(atoms(&change).cloned());
+        let breaks = self.rules.are_broken_by(semantics.snapshot(&self.state), &new)
+            || self.rules.has_time_bound && self.obligations_after(semantics, &change).is_timed;
         undo.revert(&mut self.state);
         breaks
     }
@@ -390,10 +424,18 @@ impl Projection {
         if !self.rules.may_oblige {
             return false;
         }
+        let after = self.obligations_after(semantics, change);
+        if trial.is_whole_plan {
+            after.is_timed && !semantics.counts_steps()
+        } else {
+            after.is_timed || after.count > self.rules.obligations().count
+        }
+    }
+
+    fn obligations_after(&self, semantics: Semantics<'_>, change: &Change) -> Obligations {
         let mut monitors = self.rules.restraints.monitors.clone();
         monitors.advance_excused(semantics.snapshot(&self.state), change);
-        let after = Obligations::of(&monitors);
-        after.is_timed || !trial.is_whole_plan && after.count > self.rules.obligations().count
+        Obligations::of(&monitors)
     }
 
     /// Gives a number another value until the trial is taken back.
@@ -419,6 +461,15 @@ impl Projection {
         kind_of: impl Fn(&GroundAct) -> Kind,
     ) -> Vec<Committed> {
         let mut committed = Vec::new();
+        // Under a time bound that counts steps, each waits for the one before it, so that the count is the planned one.
+        // The first waits for all pending steps if the bound has no room for them.
+        let mut before = Vec::new();
+        let room = trial.spare_steps.map(|spare| {
+            spare.checked_sub(self.pending.len()).unwrap_or_else(|| {
+                before.extend((0..self.ends.len()).map(|member| self.last_step(AgentId(member as u16))));
+                spare
+            })
+        });
         for (act, footprint, duration) in trial.steps {
             let mut robots = act.args.iter().filter_map(|arg| team.member(arg)).map(|it| AgentId(it as u16));
             let Some(robot) = robots.next() else { continue };
@@ -429,7 +480,13 @@ impl Projection {
             // A door opens, and a lift comes, while the robot takes its last step before it, and no sooner.
             let done = StepIndex(self.ends[robot.index()].len().saturating_sub(1) as u32);
             let approach = channel.map(|_| Gate { agent: robot, done });
-            let gates = self.gates(Gate { agent, done: index.next() }, &footprint, &partners, approach);
+            let own = Gate { agent, done: index.next() };
+            let mut gates = self.gates(own, &footprint, &partners);
+            gates.extend(approach);
+            if room.is_some() {
+                gates.extend(std::mem::replace(&mut before, vec![own]));
+            }
+            let gates = self.within_time_bounds(agent, gates, duration);
             let start = self.last_end(gates.iter().copied().chain([self.last_step(agent)]));
             self.ends[agent.index()].push(start + duration);
             committed.push(Committed {
@@ -443,6 +500,9 @@ impl Projection {
                 kind: kind_of(&act),
             });
         }
+        if let Some(room) = room {
+            self.time_bounds.add(Room::Steps(room), before);
+        }
         self.pending.extend(committed.iter().cloned());
         committed
     }
@@ -453,16 +513,9 @@ impl Projection {
         channels.choose(0, pending).map(|channel| AgentId(channel as u16))
     }
 
-    /// What a step waits for, which opens the gate `own`.
-    fn gates(
-        &mut self,
-        own: Gate,
-        footprint: &Footprint,
-        partners: &[AgentId],
-        extra: Option<Gate>,
-    ) -> Vec<Gate> {
+    /// The steps that a step depends on, which opens the gate `own`.
+    fn gates(&mut self, own: Gate, footprint: &Footprint, partners: &[AgentId]) -> Vec<Gate> {
         let mut gates = self.order.append(footprint, own);
-        gates.extend(extra);
         let occurrences = self.rules.occurrences(written(footprint), &self.state);
         gates.extend(self.rules.related(&occurrences, &self.state));
         self.rules.note(own, occurrences);
@@ -471,7 +524,16 @@ impl Projection {
         for &agent in partners {
             gates.extend(self.joined.insert(agent, own).into_iter().chain([self.last_step(agent)]));
         }
-        latest(gates.into_iter().filter(|gate| gate.agent != own.agent))
+        gates
+    }
+
+    /// All that a member's next step waits for.
+    fn within_time_bounds(&mut self, agent: AgentId, mut gates: Vec<Gate>, duration: f64) -> Vec<Gate> {
+        gates.push(self.last_step(agent));
+        let mut bounds = std::mem::take(&mut self.time_bounds);
+        bounds.admit(&mut gates, |gates| self.end_of(gates) + duration);
+        self.time_bounds = bounds;
+        latest(gates.into_iter().filter(|gate| gate.agent != agent))
     }
 
     /// The gate that opens once a member has done all its steps so far.
@@ -508,6 +570,12 @@ impl Projection {
     /// The logical time at which these gates are open.
     pub fn end_of(&self, gates: &[Gate]) -> f64 {
         self.began + self.last_end(gates.iter().copied())
+    }
+
+    /// The logical time at which the last of these steps ends, or of those that were carried over.
+    pub fn latest_end(&self, is_counted: impl Fn(&Committed) -> bool) -> f64 {
+        let counted = self.pending.iter().filter(|step| is_counted(step));
+        counted.map(|step| self.began + step.start + step.duration).fold(self.carried_until, f64::max)
     }
 
     /// Takes the state after such a plan. The timed literals on its way have not happened for the other steps.

@@ -387,6 +387,11 @@ impl RollingPlan {
         self.projection.rules.obligations().count > 0
     }
 
+    /// The same, by some time.
+    pub fn has_timed_obligations(&self) -> bool {
+        self.projection.rules.obligations().is_timed
+    }
+
     /// When the next timed literal happens, which ends the epoch.
     pub fn next_literal(&self) -> Option<f64> {
         self.projection.next_literal()
@@ -604,6 +609,7 @@ impl RollingPlan {
     ) -> BTreeSet<Name> {
         let has_same_rules = self.projection.rules.are_those_of(&restraints);
         let old = std::mem::replace(&mut self.projection, Projection::new(semantics, state, restraints));
+        self.projection.carried_until = old.latest_end(&begun);
         self.dispatcher.forget_steps();
         self.forgotten.clear();
         self.note_disturbance();

@@ -49,12 +49,17 @@ impl Obligations {
     }
 }
 
+/// The earliest time by which a hard constraint asks for something.
+pub(super) fn next_due(monitors: &Monitors) -> Option<f64> {
+    monitors.clone().pass_time(f64::MAX).iter().filter_map(|breach| breach.time).reduce(f64::min)
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Rules {
     pub restraints: Restraints,
     /// A constraint may ask for something to be done.
     pub may_oblige: bool,
-    /// A constraint speaks of times, so that it needs one clock for all robots.
+    /// A constraint speaks of times.
     pub has_time_bound: bool,
     scope: Scope,
     /// The steps that have not ended and that change what a rule reads, each as the gate that it opens.
@@ -79,6 +84,10 @@ impl Rules {
 
     pub fn obligations(&self) -> Obligations {
         Obligations::of(&self.restraints.monitors)
+    }
+
+    pub fn next_due(&self) -> Option<f64> {
+        self.has_time_bound.then(|| next_due(&self.restraints.monitors)).flatten()
     }
 
     /// The monitors that the arbiter has too.

@@ -1,11 +1,13 @@
-//! A whole plan that relies on its times, as a part of the rolling plan: its steps overlap, or wait for a timed literal.
+//! A whole plan that relies on its times, as a part of the rolling plan: its steps overlap, wait for a timed literal, or
+//! meet the time bound of a constraint.
 //!
-//! It begins once all committed steps that it depends on have ended, and keeps its own schedule from then on. Later steps of
+//! It is placed so late that no committed step holds it up in logical time, and keeps its own schedule. Later steps of
 //! other robots wait only for those of its steps that they clash with.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::TimedLiteral;
+use lamma_pddl::durative::Moment;
 use lamma_pddl::internal::TaskConstraints;
 use lamma_planner::internal::{Invalid, PlanSteps, Validator};
 use lamma_planner::timed::{Footprint, SEPARATION};
@@ -15,7 +17,10 @@ use lamma_protocol::message::{Gate, Step};
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
 
+use super::order::latest;
 use super::projection::{Committed, Kind, Projection, Semantics};
+use super::rules::next_due;
+use super::time_bounds::Room;
 use super::whole_plan::{Bans, Misfit, WholePlan, is_banned};
 use crate::plan::constraints::without_goal;
 use crate::plan::team_plan::ground_act;
@@ -32,6 +37,8 @@ struct Scheduled<'a> {
     act: GroundAct,
     footprint: Footprint,
     slot: Slot,
+    /// The committed steps that it waits for.
+    awaited: Vec<Gate>,
 }
 
 impl Scheduled<'_> {
@@ -53,11 +60,11 @@ pub(super) struct TimedPlan<'a> {
     steps: Vec<Scheduled<'a>>,
     /// For each member of the plan, the one that takes its steps. They differ for channels of the equipment.
     agents: BTreeMap<usize, AgentId>,
-    /// The committed steps that it depends on.
-    awaited: Vec<Gate>,
     /// The time from which it is judged, and the earliest at which it can begin.
     now: f64,
     earliest: f64,
+    /// The earliest time by which a constraint asks for something while it runs.
+    bound: Option<f64>,
 }
 
 impl<'a> TimedPlan<'a> {
@@ -67,9 +74,6 @@ impl<'a> TimedPlan<'a> {
         projection: &Projection,
         channels: &Channels,
     ) -> Result<TimedPlan<'a>, Misfit> {
-        if projection.rules.has_time_bound {
-            return Err(Misfit::TimeBound);
-        }
         let agents = agents_for(plan, semantics, projection, channels).ok_or(Misfit::Outdated)?;
         let mut steps = Vec::new();
         // Which conditional effects a step has depends on the steps before it.
@@ -79,32 +83,64 @@ impl<'a> TimedPlan<'a> {
             let footprint = projection.free_footprint(semantics, &state, &act).ok_or(Misfit::Outdated)?;
             let slot = step.act.slot().ok_or(Misfit::Outdated)?;
             semantics.force(&mut state, &act, slot.duration.units());
-            steps.push(Scheduled { agent: agents[member], step, act, footprint, slot });
+            steps.push(Scheduled { agent: agents[member], step, act, footprint, slot, awaited: Vec::new() });
         }
         steps.sort_by_key(|step| step.slot.rank);
 
         let robots = plan.members(semantics.team).into_iter().map(|member| AgentId(member as u16));
         let members = BTreeSet::from_iter(robots.chain(agents.values().copied()));
-        let awaited = projection.predecessors(&members, steps.iter().map(|step| &step.footprint));
-        // Without timed literals, each robot has its own logical time, as its other steps do.
-        let has_literals = projection.next_literal().is_some();
-        let now = if has_literals { semantics.now } else { projection.began };
-        let mut earliest = projection.end_of(&awaited).max(now);
+        await_predecessors(&mut steps, &members, projection);
+        // Unless something speaks of times, each robot has its own logical time, as its other steps do.
+        let has_fixed_times = projection.next_literal().is_some() || projection.rules.has_time_bound;
+        let now = if has_fixed_times { semantics.now } else { projection.began };
+        let mut earliest = earliest_start(&steps, projection).max(now);
         if !steps.iter().all(|step| step.slot.flexible) {
             earliest = earliest.max(projection.clocked_until);
         }
-        let mut timed = TimedPlan { steps, agents, awaited, now, earliest };
-        timed.shift(has_literals);
+        let mut timed = TimedPlan { steps, agents, now, earliest, bound: None };
+        timed.shift(has_fixed_times);
+        timed.bound = timed.first_bound(semantics, projection);
+        // A committed step that ends after the bound would take the arbiter's clock past it. So a plan that starts the
+        // bound itself is moved to a later logical time, which makes no robot wait.
+        let lag = timed.bound.map_or(0.0, |bound| projection.latest_end(|_| true) - bound);
+        if lag > 0.0 && projection.rules.next_due().is_none() {
+            timed.earliest += lag;
+            timed.shift(has_fixed_times);
+            timed.bound = timed.first_bound(semantics, projection);
+        }
         Ok(timed)
     }
 
+    fn first_bound(&self, semantics: Semantics<'_>, projection: &Projection) -> Option<f64> {
+        if !projection.rules.has_time_bound {
+            return None;
+        }
+        let mut happenings = Vec::new();
+        for step in &self.steps {
+            happenings.push((step.slot.start.units(), Moment::Start, step));
+            happenings.push((step.end(), Moment::End, step));
+        }
+        happenings.sort_by(|a, b| a.0.total_cmp(&b.0));
+        let (mut state, mut monitors) =
+            (projection.state.clone(), projection.rules.restraints.monitors.clone());
+        let mut bounds = Vec::from_iter(next_due(&monitors));
+        for (time, moment, step) in happenings {
+            let Ok(action) = semantics.timed.action(&step.act) else { continue };
+            let duration = step.slot.duration.units();
+            let change = semantics.timed.force(&mut state, &action, moment, duration).unwrap_or_default();
+            monitors.advance_excused(Semantics { now: time, ..semantics }.snapshot(&state), &change);
+            bounds.extend(next_due(&monitors));
+        }
+        bounds.into_iter().reduce(f64::min)
+    }
+
     /// Moves the steps to the earliest time. Timed literals keep theirs, so a wait for one takes up the delay.
-    fn shift(&mut self, has_literals: bool) {
+    fn shift(&mut self, has_fixed_times: bool) {
         let Some(first) = self.steps.first().map(|step| step.slot.start.units()) else { return };
         let mut delay = self.earliest + SEPARATION - first;
         let mut busy_until = first;
         for Scheduled { slot, .. } in &mut self.steps {
-            if has_literals {
+            if has_fixed_times {
                 let wait = (slot.start.units() - busy_until - SEPARATION).max(0.0);
                 delay = (delay - wait).max(0.0);
             }
@@ -182,27 +218,30 @@ impl<'a> TimedPlan<'a> {
             Awaited::Literal(_) => Some(awaited),
         };
 
-        let mut has_begun = BTreeSet::new();
         let mut committed = Vec::new();
-        for (position, Scheduled { agent, step, act, footprint, slot }) in self.steps.iter().enumerate() {
+        let mut meeting_bound = Vec::new();
+        for (position, Scheduled { agent, step, act, footprint, slot, awaited }) in
+            self.steps.iter().enumerate()
+        {
             let mut gates = Vec::from_iter(step.gates.iter().copied().filter_map(moved));
-            if has_begun.insert(*agent) {
-                gates.extend(self.awaited.iter().filter(|gate| gate.agent != *agent));
-            }
+            gates.extend(awaited);
+            projection.time_bounds.admit(&mut gates, |_| (slot.start + slot.duration).units());
+            let gates = latest(gates.into_iter().filter(|gate| gate.agent != *agent));
             let Waits { begin, end } = step.act.waits();
             let waits = Waits {
                 begin: begin.into_iter().filter_map(moved_wait).collect(),
                 end: end.into_iter().filter_map(moved_wait).collect(),
             };
             // The gate of a step that its robot's next one overlaps with opens at its begin.
-            let later = Vec::from_iter(self.steps[position + 1..].iter().filter(|it| it.agent == *agent));
-            let slot = &Slot { overlapped: slot.overlapped && !later.is_empty(), ..*slot };
-            let overlapping = match slot.overlapped {
-                true => later.iter().position(|it| !it.slot.overlapped).map_or(later.len(), |at| at + 1),
-                false => 0,
-            };
+            let mut later = self.steps[position + 1..].iter().filter(|it| it.agent == *agent);
+            let (mut overlapping, mut is_overlapped) = (0, slot.overlapped);
+            while is_overlapped && let Some(next) = later.next() {
+                overlapping += 1;
+                is_overlapped = next.slot.overlapped;
+            }
+            let slot = &Slot { overlapped: overlapping > 0, ..*slot };
             let index = projection.last_step(*agent).done;
-            let own = Gate { agent: *agent, done: StepIndex(index.0 + 1 + overlapping as u32) };
+            let own = Gate { agent: *agent, done: StepIndex(index.0 + 1 + overlapping) };
             let slot = match slot.flexible {
                 true => Slot { rank: UNRANKED, next: None, ..*slot },
                 false => {
@@ -222,9 +261,46 @@ impl<'a> TimedPlan<'a> {
             };
             projection.commit_timed(semantics.team, &step, own, footprint);
             committed.push(step);
+            if self.bound.is_some() && projection.writes_what_rules_read(footprint) {
+                meeting_bound.push(own);
+            }
+        }
+        if let Some(bound) = self.bound {
+            projection.time_bounds.add(Room::Until(bound), latest(meeting_bound));
         }
         committed
     }
+}
+
+/// Each step waits for the committed steps that it depends on. If steps have to overlap, the first ones wait for all of
+/// those: an oven should not run while its robot is held up.
+fn await_predecessors(steps: &mut [Scheduled<'_>], members: &BTreeSet<AgentId>, projection: &Projection) {
+    let has_overlaps = steps.iter().any(|it| !it.slot.flexible || !it.step.act.waits().end.is_empty());
+    let footprints = steps.iter().filter(|_| has_overlaps).map(|step| &step.footprint);
+    let before_all = projection.predecessors(members, footprints);
+    let mut has_begun = BTreeSet::new();
+    for step in steps {
+        if !has_overlaps {
+            step.awaited = projection.predecessors(&BTreeSet::new(), std::iter::once(&step.footprint));
+        }
+        if has_begun.insert(step.agent) {
+            step.awaited.extend(&before_all);
+        }
+    }
+}
+
+/// The earliest time for the first step at which each step comes after those that it waits for.
+fn earliest_start(steps: &[Scheduled<'_>], projection: &Projection) -> f64 {
+    let (mut earliest, mut worked, mut busy_until) = (0.0, 0.0, 0.0);
+    for step in steps {
+        // The time that the plan stands still does not count, since it may shrink.
+        let start = step.slot.start.units();
+        let lead = worked - f64::max(busy_until - start, 0.0);
+        earliest = f64::max(earliest, projection.end_of(&step.awaited) - lead);
+        worked += f64::max(step.end() - start.max(busy_until), 0.0);
+        busy_until = step.end().max(busy_until);
+    }
+    earliest
 }
 
 /// Each robot takes its own steps. The plan's channels become those with the least to do, each another one.

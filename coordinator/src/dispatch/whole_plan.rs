@@ -42,8 +42,6 @@ pub(crate) enum Misfit {
     Breach,
     /// A step is impossible in the projection.
     Outdated,
-    /// A constraint with a time bound needs one schedule for the whole team.
-    TimeBound,
 }
 
 fn members_in(team: &Team, act: &GroundAct) -> Vec<usize> {
@@ -82,12 +80,18 @@ impl WholePlan {
         projection: &mut Projection,
         bans: &Bans,
     ) -> Result<Trial, Misfit> {
-        if projection.rules.obligations().is_timed {
-            return Err(Misfit::Breach);
-        }
         let mut trial = Trial::of_whole_plan();
         let mut left = Vec::from_iter(&self.acts);
         while !left.is_empty() {
+            let semantics = semantics.after_steps(trial.steps.len() + 1);
+            if let Some(due) = projection.rules.next_due() {
+                // With durations, only a plan that keeps its times can meet a time bound.
+                if !semantics.counts_steps() || due < semantics.now {
+                    projection.take_back(trial);
+                    return Err(Misfit::Breach);
+                }
+                trial.note_spare_steps((due - semantics.now) as usize);
+            }
             let mut waiting = BTreeSet::new();
             let applied = left.iter().position(|act| {
                 let members = members_in(semantics.team, act);

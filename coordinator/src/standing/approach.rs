@@ -16,7 +16,7 @@ pub(super) enum Approach {
     PlannedWork,
     /// A plan is committed as it is.
     WholePlan,
-    /// The whole team stops to plan, since a constraint with a time bound needs one schedule for all.
+    /// It has an order and has begun in a round, so it ends in one, even if the team could be dispatched by now.
     Round,
 }
 

@@ -6,6 +6,7 @@ use super::Standing;
 use super::admission::independent;
 use super::api::State;
 use super::store::{Hold, Key, Open};
+use crate::dispatch::RollingPlan;
 
 impl Standing {
     /// Whether other missions are under way or being planned, or are put off and due sooner.
@@ -48,11 +49,13 @@ impl Standing {
         });
     }
 
-    /// Whether simulated robots have to wait for the plan of a mission that has become due. Their clock would otherwise
-    /// run past its time, since their steps need not take any longer than a search.
+    /// Whether simulated robots have to wait for the plan of a mission that has become due, or that has to meet a running
+    /// time bound. Their clock would otherwise run past its time, since their steps need not take any longer than a search.
     pub(super) fn holds_logical_clock(&self) -> bool {
-        let is_awaited =
-            |it: &Open| it.competes() && it.not_before.is_some() && it.hold == Some(Hold::Planning);
+        let is_pressed = self.dispatching.plan.as_ref().is_some_and(RollingPlan::has_timed_obligations);
+        let is_awaited = |it: &Open| {
+            it.competes() && it.hold == Some(Hold::Planning) && (is_pressed || it.not_before.is_some())
+        };
         !self.core.view().status().has_executors && self.store.submitted().any(is_awaited)
     }
 

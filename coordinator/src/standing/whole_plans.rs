@@ -121,9 +121,7 @@ impl Standing {
         let key = whole.mission;
         let guarding = BTreeSet::from_iter(self.guarding().map(|it| it.key).filter(|other| *other != key));
         self.store.edit_in_memory(key, |mission| mission.prepared = None);
-        if misfit == Misfit::TimeBound {
-            self.set_approach(key, Approach::Round);
-        } else if let Some(doubt) = self.core.doubt(|_| true).filter(|_| misfit == Misfit::Breach) {
+        if let Some(doubt) = self.core.doubt(|_| true).filter(|_| misfit == Misfit::Breach) {
             let why = format!("its plan may break a rule, since {doubt}");
             self.block(key, OutcomeKind::GaveUp, why, self.scheduling.generation);
         } else if misfit == Misfit::Breach && !guarding.is_empty() {

@@ -12,9 +12,6 @@ from floor import Floor, Layout
 from lamma import Mission, Step
 from support import HANG, InFolder, eventually
 
-# It counts the steps of the whole team, so the delivery of i from c0-0 is planned in a round.
-CONSTRAINT = "(:constraints (always-within 999 (lies i c0-0) (or (lies i c2-0) (lies i c12-0))))"
-
 
 class InHall(InFolder):
     """`rows` draw the hall: c3-0 is column 3 of the top row."""
@@ -39,11 +36,9 @@ class InHall(InFolder):
             gate.wait(HANG)
         time.sleep(self.step_seconds)
 
-    def start(self, constraint: bool = False) -> None:
-        if constraint:
-            problem = Path("world/problem.pddl")
-            problem.write_text(f"{problem.read_text().rstrip()[:-1]}\n(:goal (and)) {CONSTRAINT})")
-        self.team = self.up("world", "--run-dir=run", self.serve(self.floor.executor))
+    def start(self, in_rounds: bool = False) -> None:
+        method = ["--allocator=lm"] * in_rounds
+        self.team = self.up("world", "--run-dir=run", self.serve(self.floor.executor), *method)
 
     def hold(self, cell: str, *robots: str) -> threading.Event:
         """Their moves out of the cell last until the event is set. `{}` in it stands for a robot's row."""
@@ -155,14 +150,13 @@ class Choice(InHall):
 class Rounds(InHall):
     def test_status_says_why_the_team_plans_in_rounds(self) -> None:
         self.build(["." * 13], {"r0": "c0-0"}, {"i": "c0-0"})
-        self.start(constraint=True)
+        self.start(in_rounds=True)
         go = self.hold("c0-0", "r0")
         mission = self.order("i", "c2-0")
         self.await_held()
-        self.assertEqual(self.team.status().rounds, "i needs a plan for the whole team")
+        self.assertEqual(self.team.status().rounds, "the team's method or recovery policy is defined on whole plans")
         go.set()
         self.done(mission)
-        self.assertIsNone(self.team.status().rounds)
 
     def test_the_deadline_of_an_ordered_mission_counts_all_its_parts(self) -> None:
         self.build(["." * 20] * 2, {"r0": "c0-0"}, {"i1": "c0-0", "i2": "c19-0"})
@@ -266,10 +260,10 @@ class LocalTrouble(InHall):
         self.team.observe("(lane c11-2 c12-2)")
         eventually(lambda: self.team.mission("i2").state == "done")
 
-    def on_a_ring(self, before: str | None, meanwhile: str, constraint: bool) -> int:
+    def on_a_ring(self, before: str | None, meanwhile: str, in_rounds: bool) -> int:
         """The moves of a delivery over 12 cells, or 16 the other way round, if something is observed after the first."""
         self.build(["." * 13, "." + "#" * 11 + ".", "." * 13], {"r0": "c0-0"}, {"i": "c0-0"})
-        self.start(constraint)
+        self.start(in_rounds)
         # At this pace a robot has four committed steps. Faster ones have up to eight.
         self.step_seconds = 0.07
         if before:
@@ -284,13 +278,13 @@ class LocalTrouble(InHall):
         return self.count("drive")
 
     def test_a_robot_turns_when_a_lane_far_ahead_closes(self) -> None:
-        self.assertLess(self.on_a_ring(None, "(not (lane c11-0 c12-0))", constraint=False), 30)
+        self.assertLess(self.on_a_ring(None, "(not (lane c11-0 c12-0))", in_rounds=False), 30)
 
     def test_it_does_so_in_a_round_too(self) -> None:
-        self.assertLess(self.on_a_ring(None, "(not (lane c11-0 c12-0))", constraint=True), 30)
+        self.assertLess(self.on_a_ring(None, "(not (lane c11-0 c12-0))", in_rounds=True), 30)
 
     def test_a_robot_turns_back_when_the_short_way_reopens(self) -> None:
-        self.assertLess(self.on_a_ring("(not (lane c1-0 c2-0))", "(lane c1-0 c2-0)", constraint=False), 18)
+        self.assertLess(self.on_a_ring("(not (lane c1-0 c2-0))", "(lane c1-0 c2-0)", in_rounds=False), 18)
 
     def test_it_turns_back_in_a_round_too(self) -> None:
-        self.assertLess(self.on_a_ring("(not (lane c1-0 c2-0))", "(lane c1-0 c2-0)", constraint=True), 18)
+        self.assertLess(self.on_a_ring("(not (lane c1-0 c2-0))", "(lane c1-0 c2-0)", in_rounds=True), 18)

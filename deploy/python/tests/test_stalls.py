@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import re
 import subprocess
 import threading
 from itertools import pairwise
@@ -377,6 +378,59 @@ class MissionsThatNeedAPlanner(OnMap):
         self.build(GRID, 5, 0)
         self.start_with_errands()
         self.among_errands(goal=f"(and {' '.join(f'(robot-at r{row} p3-{row})' for row in range(5))})")
+
+
+def without_durations(text):
+    text = re.sub(r":duration \(= \?duration \d+\)| :durative-actions", "", text)
+    text = text.replace(":durative-action", ":action").replace(":condition", ":precondition")
+    return re.sub(r"\((at start|at end|over all) ", "(and ", text)
+
+
+class TimeBounds(OnMap):
+    def start_with_bound(self, time, totes, **arguments):
+        """These totes may be carried for only so long."""
+        is_carried, lies = "(exists (?r - carrier) (carries ?r t{}))", "(exists (?p - place) (tote-at t{} ?p))"
+        bounds = " ".join(f"(always-within {time} {is_carried.format(n)} {lies.format(n)})" for n in totes)
+        self.start(constraint=f"(and {bounds})", **arguments)
+
+    def test_loads_with_a_time_bound_among_others(self):
+        self.build(GRID, 5, 8)
+        self.start_with_bound(16, range(0, 8, 2))
+        self.serve_without_stopping()
+        self.assertEqual(self.record("fault"), [])
+
+    def test_a_bound_that_counts_the_steps_of_all_robots(self):
+        self.build(GRID, 5, 8)
+        self.start_with_bound(24, range(0, 8, 2), rewrite=without_durations)
+        self.serve_without_stopping()
+        self.assertEqual(self.record("fault"), [])
+
+    def test_the_others_drive_on_as_far_as_the_bound_has_room(self):
+        self.build([*pairwise(["a0", "a1", "a2"]), *pairwise(f"b{n}" for n in range(40))], 0, 0)
+        self.starts, self.objects = {"r0": "a0", "r1": "b0"}, ["t0 t1 - tote"]
+        self.facts = ["(tote-at t0 a0)", "(tote-at t1 b0)"]
+        is_held, may_go, executor = threading.Event(), threading.Event(), Executor()
+        self.addCleanup(may_go.set)
+
+        def perform(_step, *args):
+            if args == ("a1", "a2"):
+                is_held.set()
+                may_go.wait(HANG)
+
+        for name in ("drive", "pick-up", "put-down"):
+            executor.action(name)(perform)
+        self.start_with_bound(12, [0], options=[self.serve(executor)])
+        bounded = self.team.submit(goal="(tote-at t0 a2)")
+        self.assertTrue(is_held.wait(HANG))
+        self.done(self.team.submit(goal="(tote-at t1 b2)"))
+        far = self.team.submit(goal="(tote-at t1 b39)")
+        eventually(lambda: any(step["args"] == ["b5", "b6"] for step in self.record("applied")))
+        may_go.set()
+        self.done(bounded, far)
+        steps = [step["args"] for step in self.steps()]
+        self.assertLess(steps.index(["t0", "a2"]), steps.index(["b15", "b16"]))
+        self.assertEqual(self.record("fault"), [])
+        self.assert_no_round()
 
 
 class Corridors(OnMap):
