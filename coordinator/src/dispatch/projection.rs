@@ -25,7 +25,7 @@ use crate::plan::team_plan::ground_act;
 use crate::team::Team;
 use crate::team::equipment::Channels;
 
-/// Up to so many combinations of steps in doubt are judged.
+/// From so many combinations of steps in doubt on, a further step no longer doubles them.
 const MOST_COMBINATIONS: usize = 16;
 
 /// What the actions of a team mean, among its present objects.
@@ -137,8 +137,8 @@ pub(super) struct Projection {
     /// How many steps keep to the clock, and when the last of them ends.
     clocked: u32,
     pub clocked_until: f64,
-    /// When the last step of an earlier epoch ends, which goes on in this one.
-    pub carried_until: f64,
+    /// The ends of the steps that were running when the epoch began.
+    pub carried: Vec<f64>,
     pub time_bounds: TimeBounds,
     /// What steps use that hang or are in doubt. A step that clashed with it would only wait at the arbiter.
     pub reserved: Footprint,
@@ -228,8 +228,12 @@ impl Projection {
             let action = semantics.interpreter.instantiate(&ground_act(&committed.step.act)).ok()?;
             if committed.timing.is_some() {
                 // It may rely on a step that it overlaps with, so only the arbiter can tell whether it still works.
-                for change in semantics.force(&mut state, &action.act, committed.duration) {
-                    restraints.monitors.advance_excused(semantics.snapshot(&state), &change);
+                let end = self.end_of_step(committed);
+                let changes = semantics.force(&mut state, &action.act, committed.duration);
+                for (change, now) in changes.iter().zip([end - committed.duration, end]) {
+                    restraints
+                        .monitors
+                        .advance_excused(Semantics { now, ..semantics }.snapshot(&state), change);
                 }
                 continue;
             }
@@ -345,7 +349,7 @@ impl Projection {
         Some(())
     }
 
-    pub fn writes_what_rules_read(&self, footprint: &Footprint) -> bool {
+    fn writes_what_rules_read(&self, footprint: &Footprint) -> bool {
         self.is_watched(written(footprint))
     }
 
@@ -465,6 +469,7 @@ impl Projection {
         // The first waits for all pending steps if the bound has no room for them.
         let mut before = Vec::new();
         let room = trial.spare_steps.map(|spare| {
+            let spare = spare.saturating_sub(self.carried.len());
             spare.checked_sub(self.pending.len()).unwrap_or_else(|| {
                 before.extend((0..self.ends.len()).map(|member| self.last_step(AgentId(member as u16))));
                 spare
@@ -500,8 +505,8 @@ impl Projection {
                 kind: kind_of(&act),
             });
         }
-        if let Some(room) = room {
-            self.time_bounds.add(Room::Steps(room), before);
+        if let Some((room, last)) = room.zip(before.pop()) {
+            self.time_bounds.add(Room::Steps(room), last);
         }
         self.pending.extend(committed.iter().cloned());
         committed
@@ -572,10 +577,20 @@ impl Projection {
         self.began + self.last_end(gates.iter().copied())
     }
 
-    /// The logical time at which the last of these steps ends, or of those that were carried over.
-    pub fn latest_end(&self, is_counted: impl Fn(&Committed) -> bool) -> f64 {
-        let counted = self.pending.iter().filter(|step| is_counted(step));
-        counted.map(|step| self.began + step.start + step.duration).fold(self.carried_until, f64::max)
+    /// The logical time at which the last step ends that has not ended.
+    pub fn latest_end(&self) -> f64 {
+        let pending = self.pending.iter().map(|step| self.end_of_step(step));
+        pending.chain(self.carried.iter().copied()).fold(0.0, f64::max)
+    }
+
+    pub fn end_of_step(&self, step: &Committed) -> f64 {
+        self.began + step.start + step.duration
+    }
+
+    /// The gates of the pending steps that end after a logical time.
+    pub fn ending_after(&self, time: f64) -> Vec<Gate> {
+        let late = self.pending.iter().filter(|step| self.end_of_step(step) > time);
+        latest(late.map(|step| Gate { agent: step.agent, done: step.index.next() }))
     }
 
     /// Takes the state after such a plan. The timed literals on its way have not happened for the other steps.

@@ -407,8 +407,10 @@ impl RollingPlan {
         self.projection.time_left(|step| step.agent.index() == member) + agenda
     }
 
-    pub fn follow(&mut self, done: impl Fn(AgentId) -> StepIndex) {
+    pub fn follow(&mut self, now: f64, done: impl Fn(AgentId) -> StepIndex) {
         self.projection.follow(done);
+        // A bound that has been missed asks for nothing any more.
+        self.projection.rules.restraints.monitors.pass_time(now);
     }
 
     fn floor<'a>(
@@ -609,7 +611,8 @@ impl RollingPlan {
     ) -> BTreeSet<Name> {
         let has_same_rules = self.projection.rules.are_those_of(&restraints);
         let old = std::mem::replace(&mut self.projection, Projection::new(semantics, state, restraints));
-        self.projection.carried_until = old.latest_end(&begun);
+        self.projection.carried =
+            old.pending.iter().filter(|it| begun(it)).map(|it| old.end_of_step(it)).collect();
         self.dispatcher.forget_steps();
         self.forgotten.clear();
         self.note_disturbance();

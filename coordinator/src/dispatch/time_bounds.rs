@@ -1,7 +1,7 @@
-//! Committed plans during which the time bound of a constraint, such as `always-within`, runs.
+//! Committed steps during which the time bound of a constraint, such as `always-within`, runs.
 //!
 //! The arbiter has one clock for constraints, and a step of any robot moves it. So the other robots drive on only as far as
-//! the bound has room for. A step beyond that waits until the plan has done what the constraint asks for.
+//! the bound has room for. A step beyond that waits for the one that the bound is about.
 
 use lamma_protocol::message::Gate;
 
@@ -17,19 +17,19 @@ pub(super) enum Room {
 #[derive(Debug)]
 struct Running {
     room: Room,
-    /// The bound is met once these are open.
-    gates: Vec<Gate>,
+    /// It no longer matters once this is open.
+    gate: Gate,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct TimeBounds(Vec<Running>);
 
 impl TimeBounds {
-    pub fn add(&mut self, room: Room, gates: Vec<Gate>) {
+    pub fn add(&mut self, room: Room, gate: Gate) {
         // The earliest comes first: a step that waits for it ends later, and may then pass the next one.
         let time = |room: Room| if let Room::Until(time) = room { time } else { 0.0 };
         let position = self.0.partition_point(|earlier| time(earlier.room) <= time(room));
-        self.0.insert(position, Running { room, gates });
+        self.0.insert(position, Running { room, gate });
     }
 
     /// Adds to the gates of a new step those of the bounds that have no room for it. `end_behind` gives its end.
@@ -38,15 +38,14 @@ impl TimeBounds {
             match &mut running.room {
                 Room::Until(time) if end_behind(gates) <= *time => {}
                 Room::Steps(left) if *left > 0 => *left -= 1,
-                _ => gates.extend(&running.gates),
+                _ => gates.push(running.gate),
             }
         }
     }
 
     /// Forgets the bounds that are met, given how many steps each member has done.
     pub fn follow(&mut self, done: &[usize]) {
-        let is_closed = |gate: &Gate| gate.done.index() > done[gate.agent.index()];
-        self.0.retain(|running| running.gates.iter().any(is_closed));
+        self.0.retain(|Running { gate, .. }| gate.done.index() > done[gate.agent.index()]);
     }
 }
 
@@ -71,8 +70,8 @@ mod tests {
     #[test]
     fn a_step_that_waits_for_one_bound_may_have_to_wait_for_the_next() {
         let mut bounds = TimeBounds::default();
-        bounds.add(Room::Until(45.0), vec![gate(1, 4)]);
-        bounds.add(Room::Until(35.0), vec![gate(0, 3)]);
+        bounds.add(Room::Until(45.0), gate(1, 4));
+        bounds.add(Room::Until(35.0), gate(0, 3));
         assert_eq!(gates_of(&mut bounds, 15.0, 20.0), []);
         assert_eq!(gates_of(&mut bounds, 34.0, 2.0), [gate(0, 3)]);
         assert_eq!(gates_of(&mut bounds, 16.0, 20.0), [gate(0, 3), gate(1, 4)]);
@@ -83,7 +82,7 @@ mod tests {
     #[test]
     fn without_durations_each_step_uses_up_room() {
         let mut bounds = TimeBounds::default();
-        bounds.add(Room::Steps(2), vec![gate(0, 5)]);
+        bounds.add(Room::Steps(2), gate(0, 5));
         let waits = [(); 4].map(|()| !gates_of(&mut bounds, 0.0, 1.0).is_empty());
         assert_eq!(waits, [false, false, true, true]);
     }

@@ -39,6 +39,8 @@ struct Scheduled<'a> {
     slot: Slot,
     /// The committed steps that it waits for.
     awaited: Vec<Gate>,
+    /// If a time bound runs meanwhile: until it has ended, no other step may end later than this.
+    limit: Option<f64>,
 }
 
 impl Scheduled<'_> {
@@ -63,8 +65,6 @@ pub(super) struct TimedPlan<'a> {
     /// The time from which it is judged, and the earliest at which it can begin.
     now: f64,
     earliest: f64,
-    /// The earliest time by which a constraint asks for something while it runs.
-    bound: Option<f64>,
 }
 
 impl<'a> TimedPlan<'a> {
@@ -81,9 +81,19 @@ impl<'a> TimedPlan<'a> {
         for (member, step) in &plan.steps {
             let act = ground_act(&step.act.plain());
             let footprint = projection.free_footprint(semantics, &state, &act).ok_or(Misfit::Outdated)?;
-            let slot = step.act.slot().ok_or(Misfit::Outdated)?;
+            let mut slot = step.act.slot().ok_or(Misfit::Outdated)?;
+            // Otherwise one of its robots could take the arbiter's clock past a bound that another has yet to meet.
+            slot.flexible &= !projection.rules.has_time_bound || agents.len() == 1;
             semantics.force(&mut state, &act, slot.duration.units());
-            steps.push(Scheduled { agent: agents[member], step, act, footprint, slot, awaited: Vec::new() });
+            steps.push(Scheduled {
+                agent: agents[member],
+                step,
+                act,
+                footprint,
+                slot,
+                awaited: Vec::new(),
+                limit: None,
+            });
         }
         steps.sort_by_key(|step| step.slot.rank);
 
@@ -97,41 +107,68 @@ impl<'a> TimedPlan<'a> {
         if !steps.iter().all(|step| step.slot.flexible) {
             earliest = earliest.max(projection.clocked_until);
         }
-        let mut timed = TimedPlan { steps, agents, now, earliest, bound: None };
+        let mut timed = TimedPlan { steps, agents, now, earliest };
         timed.shift(has_fixed_times);
-        timed.bound = timed.first_bound(semantics, projection);
-        // A committed step that ends after the bound would take the arbiter's clock past it. So a plan that starts the
-        // bound itself is moved to a later logical time, which makes no robot wait.
-        let lag = timed.bound.map_or(0.0, |bound| projection.latest_end(|_| true) - bound);
-        if lag > 0.0 && projection.rules.next_due().is_none() {
-            timed.earliest += lag;
-            timed.shift(has_fixed_times);
-            timed.bound = timed.first_bound(semantics, projection);
+        if projection.rules.has_time_bound {
+            timed.keep_time_bounds(semantics, projection);
         }
         Ok(timed)
     }
 
-    fn first_bound(&self, semantics: Semantics<'_>, projection: &Projection) -> Option<f64> {
-        if !projection.rules.has_time_bound {
-            return None;
+    /// Sees to it that no committed step takes the arbiter's clock past a limit while a bound runs.
+    fn keep_time_bounds(&mut self, semantics: Semantics<'_>, projection: &Projection) {
+        let Some(limit) = self.set_limits(semantics, projection) else { return };
+        let latest_end = projection.latest_end();
+        if latest_end <= limit || projection.rules.next_due().is_some() {
+            return;
         }
+        // A later logical time makes no robot wait. It is no help if the bound or a timed literal is at a fixed time.
+        if projection.next_literal().is_none() {
+            let lag = Time::from_units(latest_end - limit + SEPARATION);
+            let before = Vec::from_iter(self.steps.iter().map(|step| step.slot));
+            self.steps.iter_mut().for_each(|step| step.slot.start = step.slot.start + lag);
+            if self.set_limits(semantics, projection).is_some_and(|limit| latest_end <= limit) {
+                self.earliest += lag.units();
+                return;
+            }
+            self.steps.iter_mut().zip(before).for_each(|(step, slot)| step.slot = slot);
+            self.set_limits(semantics, projection);
+        }
+        let late = projection.ending_after(limit);
+        for step in self.steps.iter_mut().filter(|step| step.limit.is_some()) {
+            step.awaited.extend(&late);
+        }
+    }
+
+    /// Gives a limit to the steps during which a bound runs, and returns the earliest.
+    ///
+    /// A new epoch starts every robot at the latest time that any has reached. So the others may be ahead of such a step by only
+    /// half of the time that the plan has to spare. The rest is for a new plan's detours.
+    fn set_limits(&mut self, semantics: Semantics<'_>, projection: &Projection) -> Option<f64> {
         let mut happenings = Vec::new();
-        for step in &self.steps {
-            happenings.push((step.slot.start.units(), Moment::Start, step));
-            happenings.push((step.end(), Moment::End, step));
+        for (position, step) in self.steps.iter().enumerate() {
+            happenings.push((step.slot.start.units(), Moment::Start, position));
+            happenings.push((step.end(), Moment::End, position));
         }
         happenings.sort_by(|a, b| a.0.total_cmp(&b.0));
-        let (mut state, mut monitors) =
-            (projection.state.clone(), projection.rules.restraints.monitors.clone());
-        let mut bounds = Vec::from_iter(next_due(&monitors));
-        for (time, moment, step) in happenings {
-            let Ok(action) = semantics.timed.action(&step.act) else { continue };
-            let duration = step.slot.duration.units();
-            let change = semantics.timed.force(&mut state, &action, moment, duration).unwrap_or_default();
-            monitors.advance_excused(Semantics { now: time, ..semantics }.snapshot(&state), &change);
-            bounds.extend(next_due(&monitors));
+        let mut state = projection.state.clone();
+        let mut monitors = projection.rules.restraints.monitors.clone();
+        let (mut spare, mut bounded) = (f64::INFINITY, BTreeSet::new());
+        for (time, moment, position) in happenings {
+            if let Some(due) = next_due(&monitors) {
+                spare = spare.min(due - time);
+                bounded.insert(position);
+            }
+            let Scheduled { act, slot, .. } = &self.steps[position];
+            let action = semantics.timed.action(act).ok()?;
+            let change = semantics.timed.force(&mut state, &action, moment, slot.duration.units());
+            let now = Semantics { now: time, ..semantics }.snapshot(&state);
+            monitors.advance_excused(now, &change.unwrap_or_default());
         }
-        bounds.into_iter().reduce(f64::min)
+        for (position, step) in self.steps.iter_mut().enumerate() {
+            step.limit = bounded.contains(&position).then(|| step.slot.start.units() + spare / 2.0);
+        }
+        self.steps.iter().find_map(|step| step.limit)
     }
 
     /// Moves the steps to the earliest time. Timed literals keep theirs, so a wait for one takes up the delay.
@@ -218,16 +255,15 @@ impl<'a> TimedPlan<'a> {
             Awaited::Literal(_) => Some(awaited),
         };
 
-        let mut committed = Vec::new();
-        let mut meeting_bound = Vec::new();
-        for (position, Scheduled { agent, step, act, footprint, slot, awaited }) in
+        let (mut committed, mut limits) = (Vec::new(), Vec::new());
+        for (position, Scheduled { agent, step, act, footprint, slot, awaited, limit }) in
             self.steps.iter().enumerate()
         {
             let mut gates = Vec::from_iter(step.gates.iter().copied().filter_map(moved));
             gates.extend(awaited);
             projection.time_bounds.admit(&mut gates, |_| (slot.start + slot.duration).units());
             let gates = latest(gates.into_iter().filter(|gate| gate.agent != *agent));
-            let Waits { begin, end } = step.act.waits();
+            let Waits { begin, end } = if slot.flexible { step.act.waits() } else { Waits::default() };
             let waits = Waits {
                 begin: begin.into_iter().filter_map(moved_wait).collect(),
                 end: end.into_iter().filter_map(moved_wait).collect(),
@@ -261,13 +297,9 @@ impl<'a> TimedPlan<'a> {
             };
             projection.commit_timed(semantics.team, &step, own, footprint);
             committed.push(step);
-            if self.bound.is_some() && projection.writes_what_rules_read(footprint) {
-                meeting_bound.push(own);
-            }
+            limits.extend(limit.map(|time| (Room::Until(time), own)));
         }
-        if let Some(bound) = self.bound {
-            projection.time_bounds.add(Room::Until(bound), latest(meeting_bound));
-        }
+        limits.into_iter().for_each(|(room, gate)| projection.time_bounds.add(room, gate));
         committed
     }
 }

@@ -83,7 +83,8 @@ impl WholePlan {
         let mut trial = Trial::of_whole_plan();
         let mut left = Vec::from_iter(&self.acts);
         while !left.is_empty() {
-            let semantics = semantics.after_steps(trial.steps.len() + 1);
+            // All pending steps may come first.
+            let semantics = semantics.after_steps(projection.pending.len() + trial.steps.len() + 1);
             if let Some(due) = projection.rules.next_due() {
                 // With durations, only a plan that keeps its times can meet a time bound.
                 if !semantics.counts_steps() || due < semantics.now {

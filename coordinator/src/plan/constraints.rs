@@ -67,7 +67,9 @@ impl Request {
 
     /// The same with each `always-within` as a `sometime-after`. `None` unless one counts steps.
     pub fn with_hints_but_step_counts(&self, hints: Hints) -> Result<Option<Request>, InterpretError> {
-        let mut tracked = if self.timing.is_empty() { self.tracked(hints)? } else { Vec::new() };
+        // Only hard constraints are judged afterwards.
+        let may_relax = self.timing.is_empty() && self.constraints.preferred.is_empty();
+        let mut tracked = if may_relax { self.tracked(hints)? } else { Vec::new() };
         let mut is_relaxed = false;
         for Tracked { constraint, phase } in tracked.iter_mut().filter(|it| it.phase != Phase::Broken) {
             if let Constraint::AlwaysWithin(_, trigger, response) = constraint {

@@ -49,14 +49,19 @@ impl Standing {
         });
     }
 
-    /// Whether simulated robots have to wait for the plan of a mission that has become due, or that has to meet a running
-    /// time bound. Their clock would otherwise run past its time, since their steps need not take any longer than a search.
+    /// Whether the robots have to wait for a mission's plan, since their steps would take the logical clock past its time.
     pub(super) fn holds_logical_clock(&self) -> bool {
-        let is_pressed = self.dispatching.plan.as_ref().is_some_and(RollingPlan::has_timed_obligations);
-        let is_awaited = |it: &Open| {
-            it.competes() && it.hold == Some(Hold::Planning) && (is_pressed || it.not_before.is_some())
-        };
-        !self.core.view().status().has_executors && self.store.submitted().any(is_awaited)
+        let is_planned = |it: &Open| it.competes() && it.hold == Some(Hold::Planning);
+        if self.dispatching.plan.as_ref().is_some_and(RollingPlan::has_timed_obligations) {
+            let is_next =
+                |it: &Open| it.escalation.approach.is_whole() && self.dispatching.eligible.contains(&it.key);
+            // A step that hangs may keep that plan waiting for good.
+            return self.dispatching.stuck.is_empty()
+                && self.store.submitted().any(|it| is_planned(it) || is_next(it));
+        }
+        // Simulated steps need not take any longer than a search.
+        let is_due = |it: &Open| is_planned(it) && it.not_before.is_some();
+        !self.core.view().status().has_executors && self.store.submitted().any(is_due)
     }
 
     pub(super) fn end_deferral(&mut self, key: Key) {

@@ -209,7 +209,9 @@ impl Standing {
         }
         let view = self.core.view();
         let Some(plan) = &mut self.dispatching.plan else { return true };
-        plan.follow(|agent| view.progress(agent));
+        plan.follow(self.core.semantics().map_or(0.0, |semantics| semantics.now), |agent| {
+            view.progress(agent)
+        });
         if self.dispatching.disturbances == Some(view.status().disturbances) {
             return true;
         }

@@ -48,6 +48,7 @@ struct LongPlan {
     is_restricted: bool,
     /// Other robots were in the middle of their jobs.
     is_in_company: bool,
+    has_stuck_steps: bool,
 }
 
 impl Standing {
@@ -107,6 +108,7 @@ impl Standing {
             avoided: self.core.avoided().collect(),
             is_restricted: self.is_restricted(),
             is_in_company: self.dispatching.eligible.iter().any(|other| *other != key),
+            has_stuck_steps: !self.dispatching.stuck.is_empty(),
         });
         self.outputs
             .push_back(Output::Spawn(job, StandingJob::Core(Work(WorkKind::Alone(Box::new(request))))));
@@ -134,10 +136,14 @@ impl Standing {
             }
         }
         let (team, reserved) = (self.core.team(), &mission.escalation.reserved);
-        let mut excluded =
-            BTreeSet::from_iter(self.leaving.iter().map(|agent| agent.index()).filter(|&member| {
+        // A whole plan would wait for a robot whose step hangs, so the first search is without those.
+        let avoids_stuck = is_whole && mission.escalation.outdated == 0;
+        let stuck = self.core.tempo().overdue(self.core.now()).filter(|_| avoids_stuck).map(|it| it.agent);
+        let mut excluded = BTreeSet::from_iter(
+            self.leaving.iter().copied().chain(stuck).map(|agent| agent.index()).filter(|&member| {
                 !mission.status.robots.iter().any(|name| team.members[member].name == name.as_str())
-            }));
+            }),
+        );
         if !reserved.is_empty() && !mission.is_idle_job() {
             excluded
                 .extend(request.available.iter().filter(|&&it| !reserved.contains(&team.members[it].name)));
@@ -150,8 +156,16 @@ impl Standing {
 
     /// The plan is dispatched, or is kept by the next round as far as it still works then.
     pub(super) fn planned_alone(&mut self, job: JobId, planned: Result<Box<Planned>, NoAllocation>) {
-        let Some(LongPlan { key, generation, state, avoided, is_restricted, is_in_company, .. }) =
-            self.long_plans.running.take_if(|long| long.job == job)
+        let Some(LongPlan {
+            key,
+            generation,
+            state,
+            avoided,
+            is_restricted,
+            is_in_company,
+            has_stuck_steps,
+            ..
+        }) = self.long_plans.running.take_if(|long| long.job == job)
         else {
             return;
         };
@@ -171,8 +185,10 @@ impl Standing {
             Err(NoAllocation::Infeasible(why)) => (OutcomeKind::Infeasible, why),
             Err(NoAllocation::GaveUp(why) | NoAllocation::NotThisWay(why)) => (OutcomeKind::GaveUp, why),
         };
-        if !mission.escalation.reserved.is_empty() {
-            // Only the reserved robots were allowed to work on it.
+        let escalation = &mission.escalation;
+        let has_avoided_stuck = has_stuck_steps && escalation.approach.is_whole() && escalation.outdated == 0;
+        if has_avoided_stuck || !escalation.reserved.is_empty() {
+            // Not all robots were allowed to work on it.
             self.store.edit_in_memory(key, |mission| mission.escalation.reserved.clear());
             return self.count_outdated_plan(key);
         }

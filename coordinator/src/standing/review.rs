@@ -112,7 +112,7 @@ impl Standing {
             .then(|| format!("waits for {}, which needs {robot} first", other.id()))
     }
 
-    fn wait(&mut self, key: Key, why: String) {
+    pub(super) fn wait(&mut self, key: Key, why: String) {
         if let Some(mission) = self.store.get(key).filter(|mission| mission.competes()) {
             let why = missed_deadline(mission).unwrap_or(why);
             self.store.set(key, State::Queued, Some(why), self.core.now());

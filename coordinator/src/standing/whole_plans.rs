@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use lamma_bidding::schema::named_objects;
 use lamma_pddl::Name;
 use lamma_planner::GroundCondition;
+use lamma_protocol::message::Act;
 
 use super::Standing;
 use super::approach::Approach;
@@ -42,12 +43,19 @@ impl Standing {
                 }
                 appended => appended,
             };
-            match appended {
-                Ok(()) | Err(Misfit::NotYet) => {}
-                Err(misfit) => self.plan_again(&whole, misfit),
+            match (appended, self.stuck_step_before(&whole)) {
+                (Ok(()) | Err(Misfit::NotYet), _) => {}
+                (Err(Misfit::Outdated), Some(step)) => self.wait(whole.mission, format!("waits for {step}")),
+                (Err(misfit), _) => self.plan_again(&whole, misfit),
             }
             self.dispatching.advanced_at = None;
         }
+    }
+
+    /// A step that hangs or is in doubt, and has a robot or place of the plan.
+    fn stuck_step_before(&self, whole: &WholePlan) -> Option<String> {
+        let is_needed = |act: &&Act| whole.objects().any(|it| act.args.iter().any(|arg| *it == arg.as_str()));
+        self.stuck_steps().map(|(_, act)| act).find(is_needed).map(|act| self.core.team().describe(act))
     }
 
     fn append(&mut self, whole: &WholePlan, ordering: Ordering) -> Result<(), Misfit> {

@@ -405,32 +405,65 @@ class TimeBounds(OnMap):
         self.serve_without_stopping()
         self.assertEqual(self.record("fault"), [])
 
-    def test_the_others_drive_on_as_far_as_the_bound_has_room(self):
+    def build_two_corridors(self):
         self.build([*pairwise(["a0", "a1", "a2"]), *pairwise(f"b{n}" for n in range(40))], 0, 0)
         self.starts, self.objects = {"r0": "a0", "r1": "b0"}, ["t0 t1 - tote"]
         self.facts = ["(tote-at t0 a0)", "(tote-at t1 b0)"]
-        is_held, may_go, executor = threading.Event(), threading.Event(), Executor()
-        self.addCleanup(may_go.set)
 
-        def perform(_step, *args):
-            if args == ("a1", "a2"):
-                is_held.set()
-                may_go.wait(HANG)
+    def test_one_mission_for_two_robots(self):
+        self.build_two_corridors()
+        self.start_with_bound(4, [0])
+        self.done(self.team.submit(goal="(and (tote-at t0 a2) (tote-at t1 b39))"))
+        self.steps()
+        self.assertEqual(self.record("fault"), [])
 
-        for name in ("drive", "pick-up", "put-down"):
+    def test_a_window_of_time_in_which_a_place_is_kept_clear(self):
+        self.build(GRID, 4, 8)
+        self.start(constraint="(hold-during 10 30 (free p3-2))")
+        self.serve_without_stopping()
+        self.assertEqual(self.record("fault"), [])
+
+    def hold(self, *held):
+        """Gives the options for an executor whose step with these arguments lasts until `may_go` is set."""
+        self.is_held, self.may_go, executor = threading.Event(), threading.Event(), Executor()
+        self.addCleanup(self.may_go.set)
+
+        def perform(step, *args):
+            if (step.action, *args) == held:
+                self.is_held.set()
+                self.may_go.wait(HANG)
+
+        for name in ("drive", "pick-up", "put-down", "wrap"):
             executor.action(name)(perform)
-        self.start_with_bound(12, [0], options=[self.serve(executor)])
-        bounded = self.team.submit(goal="(tote-at t0 a2)")
-        self.assertTrue(is_held.wait(HANG))
+        return [self.serve(executor)]
+
+    def test_the_others_drive_on_and_leave_time_for_a_new_epoch(self):
+        self.build_two_corridors()
+        # A step this long is never overdue.
+        self.actions.append(WRAP.replace("?duration 3", "?duration 100000"))
+        self.facts.append("(wrapper a1)")
+        self.start_with_bound(100_024, [0], options=self.hold("wrap", "t0", "a1"))
+        bounded = self.team.submit(goal="(and (wrapped t0) (tote-at t0 a2))")
+        self.assertTrue(self.is_held.wait(HANG))
         self.done(self.team.submit(goal="(tote-at t1 b2)"))
         far = self.team.submit(goal="(tote-at t1 b39)")
         eventually(lambda: any(step["args"] == ["b5", "b6"] for step in self.record("applied")))
-        may_go.set()
+        self.team.pause()
+        self.may_go.set()
+        self.team.resume()
         self.done(bounded, far)
-        steps = [step["args"] for step in self.steps()]
-        self.assertLess(steps.index(["t0", "a2"]), steps.index(["b15", "b16"]))
+        self.steps()
         self.assertEqual(self.record("fault"), [])
         self.assert_no_round()
+
+    def test_a_whole_plan_waits_for_its_overdue_step_while_the_others_drive_on(self):
+        self.build_two_corridors()
+        self.start_with_bound(100, [0], options=self.hold("drive", "a1", "a2"))
+        bounded = self.team.submit(goal="(tote-at t0 a2)")
+        eventually(lambda: "waits for" in (self.team.mission(bounded.id).reason or ""))
+        self.done(self.team.submit(goal="(tote-at t1 b2)"))
+        self.may_go.set()
+        self.done(bounded)
 
 
 class Corridors(OnMap):
