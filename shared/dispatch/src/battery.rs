@@ -195,10 +195,13 @@ impl Dispatcher {
         let reserve = |place: Option<Place>| place.map_or(0.0, |place| battery.reserves[place]);
         let first = stops.iter().find_map(|stop| stop.place);
         let (way, last_reserve) = self.energies(robot, first, stops.iter());
-        let can_recharge = robot.charge + TOLERANCE >= reserve(robot.place);
+        let energy_to = |place: Option<Place>| self.roadmap.energy(robot.graph, robot.place, place);
+        let has_charger = battery.chargers.iter().any(|&place| energy_to(place).is_finite());
+        let can_recharge = has_charger && robot.charge + TOLERANCE >= reserve(robot.place);
+        // A robot that is out of service bars the way to the charger, and will have to be let out.
+        let margin = if !has_charger && last_reserve > 0.0 { self.margin(robot) } else { 0.0 };
         can_recharge && reserve(first) + way + last_reserve <= battery.range + TOLERANCE
-            || self.roadmap.energy(robot.graph, robot.place, first) + way + last_reserve
-                <= robot.charge + TOLERANCE
+            || energy_to(first) + way + last_reserve + margin <= robot.charge + TOLERANCE
     }
 
     /// Of the chargers within a robot's range, the one that delays it least. Other robots on their way there count.

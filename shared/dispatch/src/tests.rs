@@ -214,6 +214,19 @@ fn a_robot_without_work_recharges_while_it_can_still_make_way() {
 }
 
 #[test]
+fn a_robot_without_a_way_to_a_charger_gets_no_job_beyond_its_charge() {
+    let battery = Battery { chargers: vec![Some(0)], reserves: vec![0.0; 12], range: 80.0, duration: 3.0 };
+    let mut simulation = Simulation::new(grid_with(&[".#.........."], Some(battery)), &[2]);
+    simulation.site.robots[0].charge = 5.0;
+    simulation.order(0, 3, 11, ORDINARY);
+    simulation.order(1, 3, 4, ORDINARY);
+    simulation.run_until(1e3);
+    assert!(simulation.delivered(1).is_some());
+    assert_eq!(simulation.dispatcher.prospect(JobId(0)), Prospect::OutOfRange);
+    assert_eq!(simulation.site.robots[0].charge, 3.0);
+}
+
+#[test]
 fn a_charger_that_gives_less_than_is_wanted_is_used_once() {
     let reserves = (0..24).map(|place| f64::from(place % 12 + place / 12)).collect();
     let battery = Battery { chargers: vec![Some(0)], reserves, range: 80.0, duration: 3.0 };
