@@ -52,6 +52,8 @@ const LONGEST_ABSENCE_US: u64 = 2_000_000;
 const UNIT_US: f64 = 15_000.0;
 /// When every mission must be done.
 const DEADLINE: Tick = Tick(120_000_000);
+/// The same on a drawn site, where steps are counted, and one step may take 30 s.
+const DEADLINE_ON_SITE: Tick = Tick(600_000_000);
 
 /// Runs schedules, and remembers plans between them.
 pub struct Schedules {
@@ -311,7 +313,8 @@ impl<'a> Run<'a> {
             self.after(kill.at_us, Event::Doom(kill.node, kill.back));
         }
         self.after(0, Event::Visit);
-        while let Some(((now, _), event)) = self.agenda.pop_first().filter(|((at, _), _)| *at < DEADLINE) {
+        let deadline = if self.shift.is_some() { DEADLINE_ON_SITE } else { DEADLINE };
+        while let Some(((now, _), event)) = self.agenda.pop_first().filter(|((at, _), _)| *at < deadline) {
             self.now = now;
             match event {
                 Event::Input(node, incarnation, _) if incarnation != self.host(node).revision.incarnation => {
