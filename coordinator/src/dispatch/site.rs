@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lamma_dispatch::{self as dispatch, Dispatcher, Link, Roadmap, RobotId, Stop, Zone};
+use lamma_dispatch::{self as dispatch, Dispatcher, Link, Roadmap, RobotId, Stop};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
@@ -15,7 +15,7 @@ use crate::operations::{Errand, Stage, Survey};
 pub(super) struct Site {
     pub survey: Arc<Survey>,
     /// For each place of the map: the dispatcher's.
-    cells: Vec<Place>,
+    cells: Vec<dispatch::Place>,
     /// By member.
     robots: BTreeMap<usize, RobotId>,
     /// By graph of the map.
@@ -64,7 +64,7 @@ impl Site {
     }
 
     pub fn cell_of(&self, place: Place) -> dispatch::Place {
-        self.cells[place].0
+        self.cells[place]
     }
 
     /// For a message.
@@ -75,17 +75,9 @@ impl Site {
     /// A dispatcher for this map, without jobs.
     pub fn dispatcher(&self) -> Dispatcher {
         let map = self.map();
-        let mut capacity = vec![u32::MAX; self.cells.len()];
-        map.room.iter().for_each(|(&place, (_, room))| capacity[self.cells[place]] = *room);
-        for &start in map.starts.iter().flatten() {
-            capacity[self.cells[start]] = capacity[self.cells[start]].saturating_add(1);
-        }
-        let zones = map.zones.iter().map(|zone| Zone {
-            places: zone.places.iter().map(|&place| self.cells[place].0).collect(),
-            capacity: (zone.room + map.robots_in(zone)) as usize,
-        });
-        let mut graphs = Vec::from_iter(map.graphs.iter().map(|graph| self.links(graph, |_| true)));
-        for (graph, restrictions) in map.graphs.iter().zip(&self.restrictions) {
+        let (capacity, zones) = map.capacities(&self.cells);
+        let mut graphs = Vec::from_iter((0..map.graphs.len()).map(|graph| self.links(graph, |_| true)));
+        for (graph, restrictions) in self.restrictions.iter().enumerate() {
             graphs.extend(
                 restrictions.cases().map(|case| self.links(graph, |edge| restrictions.allows(case, edge))),
             );
@@ -102,19 +94,15 @@ impl Site {
         self.restrictions[self.map().graph_of[robot.0]].graph(self.name(robot), state)
     }
 
-    fn links(&self, graph: &Graph, is_open: impl Fn(&Edge) -> bool) -> dispatch::Graph {
-        let vehicles = self.map().vehicles.len();
-        let link = |(id, edge): (usize, &Edge)| Link {
-            from: self.cells[edge.from].0,
-            to: self.cells[edge.to].0,
-            duration: self.units(edge.time + edge.preparation),
-            energy: edge.energy,
-            lane: edge.ride.map(|ride| ride.vehicle).or(edge.lane.map(|lane| vehicles + lane as usize)),
-            id,
-        };
-        let edges = graph.edges.iter().enumerate().filter(|(_, edge)| is_open(edge));
-        let links = Vec::from_iter(edges.map(link).filter(|link| link.from != link.to));
-        dispatch::Graph::new(self.cells.len(), &links, graph.battery.as_ref().map(|it| self.battery(it)))
+    fn links(&self, graph: usize, is_open: impl Fn(&Edge) -> bool) -> dispatch::Graph {
+        let map = self.map();
+        let vehicles = map.vehicles.len() as u32;
+        // A vehicle carries one robot at a time, so it counts as a lane.
+        let lane = |edge: &Edge| edge.ride.map(|it| it.vehicle as u32).or(edge.lane.map(|it| vehicles + it));
+        let moves = map.moves(graph, &self.cells, |ticks| self.units(ticks));
+        let links = moves.filter(|(edge, _)| is_open(edge)).map(|(edge, it)| Link { lane: lane(edge), ..it });
+        let battery = map.graphs[graph].battery.as_ref().map(|it| self.battery(it));
+        dispatch::Graph::new(self.cells.len(), &Vec::from_iter(links), battery)
     }
 
     fn battery(&self, battery: &Battery) -> dispatch::Battery {
@@ -171,7 +159,7 @@ impl Site {
     /// Whether a place holds one robot at most.
     pub fn is_exclusive(&self, cell: dispatch::Place) -> bool {
         let map = self.map();
-        let occupants = map.starts.iter().flatten().filter(|&&start| self.cells[start].0 == cell).count();
+        let occupants = map.starts.iter().flatten().filter(|&&start| self.cells[start] == cell).count();
         map.room.get(&Place(cell)).is_some_and(|(_, room)| *room as usize + occupants <= 1)
     }
 
@@ -180,6 +168,6 @@ impl Site {
         let map = self.map();
         let is_named =
             |place: &Place| !objects.is_empty() && map.objects(*place).all(|it| objects.contains(it));
-        map.all_places().filter(is_named).map(|place| self.cells[place].0).collect()
+        map.all_places().filter(is_named).map(|place| self.cells[place]).collect()
     }
 }

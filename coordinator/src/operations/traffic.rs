@@ -1,9 +1,7 @@
 //! The moves between the stops, where places, lanes or zones hold only so many robots.
 
-use std::collections::BTreeSet;
-
 use lamma_schedule::NEVER;
-use lamma_structure::{Edge, Place, RobotId, Zone};
+use lamma_structure::{Edge, Place, RobotId};
 use lamma_traffic as traffic;
 
 use super::analysis::Analysis;
@@ -18,9 +16,7 @@ pub(super) struct Traffic<'a> {
     analysis: &'a Analysis<'a>,
     problem: traffic::Problem,
     /// For each place: the router's.
-    cells: Vec<Place>,
-    /// By graph and cell. Rides are stops instead, so that vehicles serve robots in the planned order.
-    leaving: Vec<Vec<Vec<&'a Edge>>>,
+    cells: Vec<traffic::Place>,
 }
 
 impl<'a> Traffic<'a> {
@@ -32,30 +28,15 @@ impl<'a> Traffic<'a> {
     ) -> Self {
         let map = &analysis.map;
         let cells = map.cells();
-        let leaving = map.graphs.iter().map(|graph| {
-            let mut leaving: Vec<Vec<&Edge>> = vec![Vec::new(); cells.len() + 1];
-            let edges =
-                graph.edges.iter().filter(|edge| edge.ride.is_none() && cells[edge.from] != cells[edge.to]);
-            for edge in edges {
-                leaving[cells[edge.from]].push(edge);
-            }
-            leaving
-        });
+        let (mut capacity, zones) = map.capacities(&cells);
+        capacity.push(traffic::UNLIMITED);
         let objective = match analysis.model.objective.is_makespan() {
             true if analysis.delays.is_empty() => traffic::Objective::Makespan,
             true => traffic::Objective::Arrivals,
             false => traffic::Objective::Cost,
         };
-        let problem = traffic::Problem {
-            capacity: Vec::new(),
-            zones: Vec::new(),
-            graphs: Vec::new(),
-            robots: Vec::new(),
-            objective,
-        };
-        let mut this = Traffic { analysis, problem, leaving: leaving.collect(), cells };
-        this.problem.capacity = this.capacity();
-        this.problem.zones = map.zones.iter().map(|zone| this.zone(zone)).collect();
+        let problem = traffic::Problem { capacity, zones, graphs: Vec::new(), robots: Vec::new(), objective };
+        let mut this = Traffic { analysis, problem, cells };
         this.problem.graphs = this.graphs(frame);
         let routed = RobotId::each(robots).map(|(robot, spec)| this.robot(robot, spec, &stops[robot], frame));
         this.problem.robots = routed.collect();
@@ -98,9 +79,7 @@ impl<'a> Traffic<'a> {
         if self.problem.objective != traffic::Objective::Makespan {
             return None;
         }
-        let place = |robot: usize, cell: traffic::Place| {
-            Some(self.leaving[self.analysis.map.graph_of[robot]][cell as usize].first()?.from)
-        };
+        let place = |robot: usize, cell| Some(self.edge(RobotId(robot), cell, 0)?.from);
         let is_possible = |trip: &traffic::Trip, cell| {
             hands_over
                 && place(trip.robot, cell)
@@ -123,13 +102,12 @@ impl<'a> Traffic<'a> {
     {
         let mut starts = Vec::new();
         for (robot, (stops, steps)) in RobotId::each(stops.iter().zip(&routes.steps)) {
-            let leaving = &self.leaving[self.analysis.map.graph_of[robot]];
-            starts.extend(steps.iter().map(|step| match *step {
+            starts.extend(steps.iter().filter_map(|step| match *step {
                 traffic::Step::Move { from, edge, start } => {
-                    Start { time: start, robot, what: Doing::Move(leaving[from as usize][edge]) }
+                    Some(Start { time: start, robot, what: Doing::Move(self.edge(robot, from, edge)?) })
                 }
                 traffic::Step::Stop { index, start } => {
-                    Start { time: start, robot, what: Doing::Stop(&stops[index]) }
+                    Some(Start { time: start, robot, what: Doing::Stop(&stops[index]) })
                 }
             }));
         }
@@ -138,49 +116,32 @@ impl<'a> Traffic<'a> {
 
     /// Robots that have no place are at an extra one.
     fn cell(&self, place: Option<Place>) -> traffic::Place {
-        place.map_or(self.cells.len(), |place| self.cells[place].0) as traffic::Place
+        place.map_or(self.cells.len(), |place| self.cells[place])
     }
 
-    fn capacity(&self) -> Vec<u32> {
+    /// The map's edge for one of the moves that a robot has from a cell.
+    fn edge(&self, robot: RobotId, from: traffic::Place, index: usize) -> Option<&'a Edge> {
         let map = &self.analysis.map;
-        let mut capacity = vec![traffic::UNLIMITED; self.cells.len() + 1];
-        for (&place, (_, room)) in &map.room {
-            capacity[self.cells[place]] = *room;
-        }
-        for start in map.starts.iter().map(|&start| self.cell(start) as usize) {
-            capacity[start] = capacity[start].saturating_add(1);
-        }
-        capacity
-    }
-
-    fn zone(&self, zone: &Zone) -> traffic::Zone {
-        let cells = BTreeSet::from_iter(zone.places.iter().map(|&place| self.cell(Some(place))));
-        traffic::Zone {
-            places: Vec::from_iter(cells),
-            capacity: zone.room + self.analysis.map.robots_in(zone),
-        }
+        let id = self.problem.graphs[map.graph_of[robot]].edges[from].get(index)?.id;
+        Some(&map.graph(robot).edges[id])
     }
 
     /// A robot whose reserve is binding is routed with the charge that it has beyond its reserve, on a copy of its graph.
     fn graphs(&self, frame: &Frame) -> Vec<traffic::Graph> {
-        let edge = |edge: &Edge, reserve: &dyn Fn(Place) -> f64| traffic::Edge {
-            to: self.cell(Some(edge.to)),
-            duration: edge.time + edge.preparation,
-            vacates: edge.preparation + if edge.vacates_at_start { 1 } else { edge.time },
-            lane: edge.lane,
-            cost: edge.cost,
-            energy: edge.energy + reserve(edge.to) - reserve(edge.from),
-        };
+        let map = &self.analysis.map;
         let graph = |graph: usize, reserve: &dyn Fn(Place) -> f64| {
-            let edges =
-                self.leaving[graph].iter().map(|edges| edges.iter().map(|it| edge(it, reserve)).collect());
-            traffic::Graph { edges: edges.collect() }
+            // Rides are stops instead, so that vehicles serve robots in the planned order.
+            let moves = map.moves(graph, &self.cells, |ticks| ticks).filter(|(edge, _)| edge.ride.is_none());
+            let moves = moves.map(|(edge, it)| traffic::Edge {
+                energy: it.energy + reserve(edge.to) - reserve(edge.from),
+                ..it
+            });
+            traffic::Graph::new(self.problem.capacity.len(), moves)
         };
-        let count = self.leaving.len();
+        let count = map.graphs.len();
         let mut graphs = Vec::from_iter((0..count).map(|at| graph(at, &|_| 0.0)));
         if frame.reserves.robots.iter().any(|reserve| reserve.is_binding) {
-            graphs
-                .extend((0..count).map(|at| graph(at, &|place| self.analysis.map.reserve(at, Some(place)))));
+            graphs.extend((0..count).map(|at| graph(at, &|place| map.reserve(at, Some(place)))));
         }
         graphs
     }
@@ -216,7 +177,7 @@ impl<'a> Traffic<'a> {
             refill: stop.refill.map(|charge| charge - reserve(stop.place) - missing + rounding),
         };
         traffic::Robot {
-            graph: if is_binding { self.leaving.len() + graph } else { graph },
+            graph: if is_binding { map.graphs.len() + graph } else { graph },
             start: self.cell(map.starts[robot]),
             ready: spec.ready,
             stops: stops.iter().map(stop).collect(),
@@ -239,21 +200,13 @@ impl<'a> Traffic<'a> {
 /// Keeps the origin and the lane of a move that still runs taken for a while, by a stand-in that drives off the map.
 fn block(problem: &mut traffic::Problem, origin: traffic::Place, lane: Option<u32>, duration: traffic::Time) {
     let places = problem.capacity.len();
-    let to = (places - 1) as traffic::Place;
+    let to = places - 1;
     // A move that frees its origin at once may have let another robot in.
     let starters = problem.robots.iter().filter(|robot| robot.start == origin).count();
-    if starters >= problem.capacity[origin as usize] as usize {
+    if starters >= problem.capacity[origin] as usize {
         return;
     }
-    let mut edges = vec![Vec::new(); places];
-    edges[origin as usize].push(traffic::Edge {
-        to,
-        duration,
-        vacates: duration,
-        lane,
-        cost: 0.0,
-        energy: 0.0,
-    });
+    let away = traffic::Edge { from: origin, to, duration, vacates: duration, lane, ..Default::default() };
     problem.robots.push(traffic::Robot {
         graph: problem.graphs.len(),
         start: origin,
@@ -262,5 +215,5 @@ fn block(problem: &mut traffic::Problem, origin: traffic::Place, lane: Option<u3
         end: Some(to),
         charge: f64::INFINITY,
     });
-    problem.graphs.push(traffic::Graph { edges });
+    problem.graphs.push(traffic::Graph::new(places, [away]));
 }

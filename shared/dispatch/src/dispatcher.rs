@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::floor::{Floor, Refusal};
 use crate::ids::{JobId, Place, RobotId};

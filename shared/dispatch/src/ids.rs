@@ -1,7 +1,6 @@
 //! The numbers that name places, robots and jobs.
 
-/// A place, counted from 0.
-pub type Place = usize;
+pub use lamma_roadmap::Place;
 
 /// A robot's position in the team.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

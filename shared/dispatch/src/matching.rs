@@ -65,7 +65,7 @@ fn solve(rows: usize, columns: usize, cost: impl Fn(usize, usize) -> f64) -> Vec
 
 #[cfg(test)]
 mod tests {
-    use lamma_schedule::Random;
+    use lamma_roadmap::Random;
 
     use super::*;
 

@@ -1,10 +1,10 @@
 //! Places, the moves between them, and distances.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use crate::ids::Place;
+pub use lamma_roadmap::Zone;
+use lamma_roadmap::{Dijkstra, Place, UNLIMITED};
 
 /// In the world's own unit.
 pub type Time = f64;
@@ -16,21 +16,7 @@ pub(crate) type Resource = usize;
 const CACHED_ENTRIES: usize = 1 << 23;
 
 /// A move.
-#[derive(Clone, Copy, Debug)]
-pub struct Link {
-    /// Its origin.
-    pub from: Place,
-    /// Its target.
-    pub to: Place,
-    /// How long it takes.
-    pub duration: Time,
-    /// What it uses of the battery.
-    pub energy: f64,
-    /// A number for what only one move at a time can use, such as a lift or a crossing.
-    pub lane: Option<usize>,
-    /// The caller's number for it.
-    pub id: usize,
-}
+pub type Link = lamma_roadmap::Edge<Time>;
 
 /// Where some robots recharge.
 #[derive(Clone, Debug, Default)]
@@ -45,20 +31,11 @@ pub struct Battery {
     pub duration: Time,
 }
 
-/// Places that together hold only so many robots.
-#[derive(Clone, Debug)]
-pub struct Zone {
-    /// The places.
-    pub places: BTreeSet<Place>,
-    /// The robots.
-    pub capacity: usize,
-}
-
 /// The moves of some robots.
 #[derive(Debug)]
 pub struct Graph {
-    outgoing: Vec<Vec<Link>>,
-    incoming: Vec<Vec<Link>>,
+    moves: lamma_roadmap::Graph<Time>,
+    reversed: lamma_roadmap::Graph<Time>,
     pub(crate) battery: Option<Battery>,
     /// The median of what its moves use.
     pub(crate) typical_energy: f64,
@@ -67,14 +44,9 @@ pub struct Graph {
 impl Graph {
     /// The graph of these moves among so many places.
     pub fn new(places: usize, links: &[Link], battery: Option<Battery>) -> Graph {
-        let mut outgoing = vec![Vec::new(); places];
-        let mut incoming = vec![Vec::new(); places];
-        for link in links {
-            outgoing[link.from].push(*link);
-            incoming[link.to].push(*link);
-        }
+        let moves = lamma_roadmap::Graph::new(places, links.iter().copied());
         let typical_energy = median(links.iter().map(|link| link.energy)).unwrap_or(0.0);
-        Graph { outgoing, incoming, battery, typical_energy }
+        Graph { reversed: moves.reversed(), moves, battery, typical_energy }
     }
 }
 
@@ -125,9 +97,9 @@ pub struct Roadmap {
 }
 
 impl Roadmap {
-    /// `capacity` says for each place how many robots it holds, with `u32::MAX` for any number.
+    /// `capacity` says for each place how many robots it holds, up to [`UNLIMITED`].
     pub fn new(mut capacity: Vec<u32>, graphs: Vec<Graph>) -> Roadmap {
-        let links = || graphs.iter().flat_map(|graph| graph.outgoing.iter().flatten());
+        let links = || graphs.iter().flat_map(|graph| graph.moves.edges.iter().flatten());
         let step = median(links().map(|link| link.duration)).unwrap_or(1.0);
         let mut neighbours = vec![Vec::new(); capacity.len()];
         for link in links() {
@@ -138,9 +110,9 @@ impl Roadmap {
             own.sort_unstable();
             own.dedup();
         }
-        let own = |(place, &room): (Place, &u32)| if room < u32::MAX { vec![place] } else { Vec::new() };
+        let own = |(place, &room): (Place, &u32)| if room < UNLIMITED { vec![place] } else { Vec::new() };
         let resources = capacity.iter().enumerate().map(own).collect();
-        let lanes = links().filter_map(|link| link.lane).max().map_or(0, |last| last + 1);
+        let lanes = links().filter_map(|link| link.lane).max().map_or(0, |last| last as usize + 1);
         capacity.resize(capacity.len() + lanes, 1);
         Roadmap {
             longest_dead_end: longest_dead_end(&neighbours),
@@ -189,7 +161,7 @@ impl Roadmap {
     }
 
     pub(crate) fn lane(&self, link: &Link) -> Option<Resource> {
-        link.lane.map(|lane| self.places() + lane)
+        link.lane.map(|lane| self.places() + lane as usize)
     }
 
     /// The resources that a move takes at its start.
@@ -224,7 +196,7 @@ impl Roadmap {
     }
 
     pub(crate) fn moves(&self, graph: usize, place: Place) -> impl Iterator<Item = &Link> {
-        self.graphs[graph].outgoing[place].iter().filter(|link| !self.closed.contains(&link.to))
+        self.graphs[graph].moves.edges[place].iter().filter(|link| !self.closed.contains(&link.to))
     }
 
     /// The time from one place to another without traffic. Without a target it is 0.
@@ -255,6 +227,7 @@ impl Roadmap {
 
     fn ways(&self, graph: usize, to: Place) -> Ways {
         let mut tables = self.tables();
+        // Only a new table can exceed the bound, and one that is dropped costs a single search to get back.
         if tables.len() * self.places() > CACHED_ENTRIES && !tables.contains_key(&(graph, to)) {
             tables.clear();
         }
@@ -293,29 +266,23 @@ impl Roadmap {
 
     /// Dijkstra's algorithm, backwards from the target.
     fn search(&self, graph: usize, to: Place, closed: &BTreeSet<Place>) -> Ways {
-        let mut best = vec![Time::INFINITY; self.places()];
-        let mut energies = best.clone();
-        best[to] = 0.0;
-        energies[to] = 0.0;
-        // The bits of numbers that are not negative are ordered as the numbers are.
-        let mut open = BinaryHeap::from([Reverse((0_u64, to))]);
-        while let Some(Reverse((bits, place))) = open.pop() {
-            if bits != best[place].to_bits() || closed.contains(&place) {
+        let mut search = Dijkstra::new(self.places(), [to]);
+        let mut energies = search.distances.clone();
+        while let Some((place, time)) = search.settle() {
+            // A closed place gets its distance, so that a robot there can leave, but no way leads through it.
+            if closed.contains(&place) {
                 continue;
             }
-            for link in &self.graphs[graph].incoming[place] {
-                let total = best[place] + link.duration;
-                if total < best[link.from] {
-                    best[link.from] = total;
-                    energies[link.from] = energies[place] + link.energy;
-                    open.push(Reverse((total.to_bits(), link.from)));
+            for back in &self.graphs[graph].reversed.edges[place] {
+                if search.relax(back.to, time + back.duration) {
+                    energies[back.to] = energies[place] + back.energy;
                 }
             }
         }
         if self.graphs[graph].battery.is_none() {
             energies.clear();
         }
-        Ways { times: best.into(), energies: energies.into() }
+        Ways { times: search.distances.into(), energies: energies.into() }
     }
 }
 
@@ -325,7 +292,7 @@ mod tests {
 
     #[test]
     fn a_closed_place_can_be_left_but_not_entered() {
-        let link = |from, to| Link { from, to, duration: 2.0, energy: 0.0, lane: None, id: 0 };
+        let link = |from, to| Link { from, to, duration: 2.0, ..Link::default() };
         let graph = Graph::new(3, &[link(0, 1), link(1, 2)], None);
         let mut roadmap = Roadmap::new(vec![1; 3], vec![graph]);
         assert_eq!(*roadmap.distances(0, 2), [4.0, 2.0, 0.0]);

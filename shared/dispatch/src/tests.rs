@@ -5,7 +5,7 @@ mod traffic;
 
 use std::collections::BTreeSet;
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 use simulation::{Deed, Simulation, grid, grid_links, grid_with};
 
 use crate::{

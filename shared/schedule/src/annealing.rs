@@ -1,11 +1,11 @@
 //! Simulated annealing on the timeline, with changes along the critical path (van Laarhoven, Aarts & Lenstra, "Job shop
 //! scheduling by simulated annealing", Oper. Res. 40, 1992).
 
+use crate::Random;
 use crate::edit::Edit;
 use crate::effort::Effort;
 use crate::model::Model;
 use crate::neighbourhood::Neighbourhood;
-use crate::random::Random;
 use crate::timeline::{Clock, Timeline, Times};
 
 /// The first and last temperature, as shares of the time that a robot spends on an operation.

@@ -1,10 +1,10 @@
 //! The best place for a job in the routes.
 
+use crate::Random;
 use crate::classes::Classes;
 use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 use crate::model::{FlatMode, Model, Outcome};
 use crate::problem::{NEVER, Network, Robot, Time};
-use crate::random::Random;
 use crate::route::{Progress, Route, evaluate};
 
 /// The share of positions that are overlooked, so that the same jobs are not always put back in the same way.

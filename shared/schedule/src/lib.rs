@@ -17,7 +17,6 @@ mod insertion;
 mod model;
 mod neighbourhood;
 mod problem;
-mod random;
 mod recharging;
 mod route;
 mod ruin_recreate;
@@ -29,8 +28,8 @@ mod timeline;
 pub use effort::Effort;
 pub use events::Kind;
 pub use ids::{ANYWHERE, JobId, RobotId, Site};
+pub use lamma_roadmap::Random;
 pub use problem::*;
-pub use random::Random;
 pub use schedule::{Activity, ActivityId, NoSchedule, Schedule};
 
 use model::Model;

@@ -1,11 +1,11 @@
 //! The changes that annealing tries on a timeline.
 
+use crate::Random;
 use crate::edit::{Edit, Turn};
 use crate::events::{Action, Kind};
 use crate::ids::{ANYWHERE, RobotId};
 use crate::model::Model;
 use crate::problem::{Load, Time};
-use crate::random::Random;
 use crate::timeline::{EventId, Timeline};
 
 /// How often each kind of change is tried.

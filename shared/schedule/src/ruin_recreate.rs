@@ -6,13 +6,13 @@
 
 use std::cell::OnceCell;
 
+use crate::Random;
 use crate::classes::Classes;
 use crate::effort::Effort;
 use crate::ids::{JobId, RobotId};
 use crate::insertion::{Inserter, Insertion, Weighing};
 use crate::model::Model;
 use crate::problem::{NEVER, Operation, Time};
-use crate::random::Random;
 use crate::route::Route;
 
 /// The weights and limits of the search.

@@ -11,9 +11,9 @@
 pub mod actions;
 mod battery;
 mod cabins;
+mod cells;
 mod clock;
 mod consumption;
-mod dijkstra;
 mod domain;
 mod enablers;
 mod ids;

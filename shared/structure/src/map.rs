@@ -149,16 +149,6 @@ impl Map {
         self.places[place].args.iter().filter(|arg| !arg.as_str().is_empty())
     }
 
-    /// For each place: the first that is the same spot. Kinds of robot may have different facts for one spot; what counts the
-    /// room says that it is the same.
-    pub fn cells(&self) -> Vec<Place> {
-        let mut first = BTreeMap::new();
-        let cell = |place| {
-            self.room.get(&place).map_or(place, |(counter, _)| *first.entry(counter).or_insert(place))
-        };
-        self.all_places().map(cell).collect()
-    }
-
     /// Where each of these robots is in a state.
     pub fn locate(&self, robots: &[&Name], state: &WorldState) -> Vec<Option<Place>> {
         let mut places = BTreeMap::new();

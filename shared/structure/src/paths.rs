@@ -1,7 +1,8 @@
 //! Best ways on a map, by Dijkstra's algorithm from each target that is asked for.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_roadmap::Dijkstra;
 
 use crate::clock::Time;
 use crate::ids::Place;
@@ -136,13 +137,11 @@ struct Search<'a> {
     graph: usize,
     edges: &'a [Edge],
     ways: Vec<PathTotals>,
-    weights: Vec<f64>,
+    weights: Dijkstra,
     /// The sum of the preferences after the place; empty if there are none.
     passed: Vec<f64>,
     /// Empty if no edge is doubtful.
     open_ways: Vec<OpenWays>,
-    /// By the bits of the weight: those of floats that are not negative are ordered as their values.
-    queue: BinaryHeap<Reverse<(u64, Place)>>,
 }
 
 impl<'a> Search<'a> {
@@ -150,8 +149,6 @@ impl<'a> Search<'a> {
         let no_way = PathTotals { time: u32::MAX, cost: 0.0, energy: 0.0, first: NO_EDGE };
         let mut ways = vec![no_way; map.places.len()];
         ways[target].time = 0;
-        let mut weights = vec![f64::INFINITY; ways.len()];
-        weights[target] = 0.0;
         let mut open_ways = Vec::new();
         if !criteria.doubtful.is_empty() {
             open_ways.resize(ways.len(), OpenWays::default());
@@ -161,27 +158,23 @@ impl<'a> Search<'a> {
             criteria,
             graph,
             edges: &map.graphs[graph].edges,
+            weights: Dijkstra::new(ways.len(), [target.0]),
             ways,
-            weights,
             passed: vec![0.0; criteria.preferences.len()],
             open_ways,
-            queue: BinaryHeap::from([Reverse((0, target))]),
         }
     }
 
     fn run(mut self, incoming: &[Vec<Arc>]) -> Vec<PathTotals> {
-        while let Some(Reverse((bits, place))) = self.queue.pop() {
-            if bits <= self.weights[place].to_bits() {
-                self.relax(place, &incoming[place]);
-            }
+        while let Some((place, weight)) = self.weights.settle() {
+            self.relax(Place(place), weight, &incoming[place]);
         }
         self.ways
     }
 
     /// Offers the way from a place to the origins of the edges that end there.
-    fn relax(&mut self, place: Place, arcs: &[Arc]) {
+    fn relax(&mut self, place: Place, rest_weight: f64, arcs: &[Arc]) {
         let rest = self.ways[place];
-        let rest_weight = self.weights[place];
         let per_tick = self.criteria.per_tick;
         let preferred =
             self.passed.get(place.0).map_or(0.0, |later| later + self.criteria.preferences[place]);
@@ -192,10 +185,10 @@ impl<'a> Search<'a> {
             let weight = cost + per_tick * (time as f64 - PREFERENCE * preferred);
             // A move that takes no time must not make a way better.
             let weight = weight.max(rest_weight);
-            if weight > self.weights[from] || time >= Time::from(u32::MAX) {
+            if weight > self.weights.distances[from] || time >= Time::from(u32::MAX) {
                 continue;
             }
-            let is_shorter = weight < self.weights[from];
+            let is_shorter = self.weights.relax(from.0, weight);
             let mut is_safer = false;
             // A tie by a move that takes no time may lead in a circle.
             if !self.open_ways.is_empty() && (is_shorter || weight > rest_weight) {
@@ -205,13 +198,9 @@ impl<'a> Search<'a> {
                 let energy = self.edges[arc.edge as usize].energy as f32 + rest.energy;
                 self.ways[from] =
                     PathTotals { time: time as u32, cost: cost as f32, energy, first: arc.edge };
-                self.weights[from] = weight;
                 if let Some(passed) = self.passed.get_mut(from.0) {
                     *passed = preferred;
                 }
-            }
-            if is_shorter {
-                self.queue.push(Reverse((weight.to_bits(), from)));
             }
         }
     }

@@ -1,6 +1,7 @@
 //! The energy that gets a robot to a refill.
 
-use crate::dijkstra::distances;
+use lamma_roadmap::distances;
+
 use crate::map::{Graph, Map};
 
 /// The values of `Battery::reserves` on a graph.

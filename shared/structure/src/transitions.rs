@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, GroundAtom, NumericExpr};
 use lamma_planner::interpreter::GroundExpr;
+use lamma_roadmap::distances;
 
 use crate::actions::{has_actor, own_changes};
-use crate::dijkstra::distances;
 use crate::join::{Binding, Join};
 use crate::world::{Robot, World, anonymous};
 

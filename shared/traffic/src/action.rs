@@ -1,6 +1,6 @@
 //! The parts of a route, and a robot's state between them.
 
-use crate::problem::{Place, Robot, Routes, Step, Time};
+use crate::problem::{Robot, Routes, Step, Time};
 
 /// Later than any step, and small enough to add to.
 pub(crate) const FOREVER: Time = 1 << 60;
@@ -46,7 +46,7 @@ impl Action<'_> {
 
     pub fn step(&self) -> Step {
         match self.link.kind {
-            Kind::Move { edge } => Step::Move { from: self.link.from as Place, edge, start: self.start },
+            Kind::Move { edge } => Step::Move { from: self.link.from, edge, start: self.start },
             Kind::Stop { index, .. } => Step::Stop { index, start: self.start },
         }
     }
@@ -83,7 +83,7 @@ pub(crate) struct State {
 
 impl State {
     pub fn initial(robot: &Robot) -> State {
-        State { place: robot.start as usize, time: robot.ready.max(0), charge: robot.charge.max(0.0), leg: 0 }
+        State { place: robot.start, time: robot.ready.max(0), charge: robot.charge.max(0.0), leg: 0 }
     }
 
     pub fn after(&self, action: &Action) -> State {

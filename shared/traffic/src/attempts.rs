@@ -1,6 +1,6 @@
 //! Repeats the planners with other priorities, until there are routes and then for shorter ones.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{self, Route};
 use crate::model::Model;

@@ -4,7 +4,7 @@
 //! the trip itself, or the rest of it. So trips are routed one after the other, each by the robots that are near when its
 //! turn comes. Retiming lets them overlap. The search then routes the end of the order again, with other random choices.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action;
 use crate::model::Model;

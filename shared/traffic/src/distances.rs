@@ -1,7 +1,6 @@
 //! Distances to the places that are stops or ends, by Dijkstra's algorithm on the reversed graph.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 use crate::action::Link;
@@ -76,21 +75,18 @@ impl Reversed {
     }
 
     fn distances_to(&self, target: usize) -> Vec<f64> {
-        let mut distances = vec![f64::INFINITY; self.origins.len()];
+        let count = self.origins.len();
+        if !self.uniform {
+            return lamma_roadmap::distances(count, [target], |place| self.origins[place].iter().copied());
+        }
+        let mut distances = vec![f64::INFINITY; count];
         distances[target] = 0.0;
         let mut queue = VecDeque::from([target]);
-        // Floats that are not negative are ordered like their bits.
-        let mut heap: BinaryHeap<(Reverse<u64>, usize)> = BinaryHeap::new();
-        while let Some(place) = queue.pop_front().or_else(|| heap.pop().map(|(_, place)| place)) {
+        while let Some(place) = queue.pop_front() {
             for &(origin, length) in &self.origins[place] {
-                let distance = distances[place] + length;
-                if distance < distances[origin] {
-                    distances[origin] = distance;
-                    if self.uniform {
-                        queue.push_back(origin);
-                    } else {
-                        heap.push((Reverse(distance.to_bits()), origin));
-                    }
+                if distances[place] + length < distances[origin] {
+                    distances[origin] = distances[place] + length;
+                    queue.push_back(origin);
                 }
             }
         }

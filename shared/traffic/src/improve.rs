@@ -1,7 +1,7 @@
 //! Large neighbourhood search: replans a few robots at a time, and keeps the result unless it is worse (Li et al.,
 //! IJCAI 2021).
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{self, Action, FOREVER, Route};
 use crate::model::Model;

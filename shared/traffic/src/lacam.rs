@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{Link, Route, State};
 use crate::model::Model;

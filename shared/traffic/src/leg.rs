@@ -55,7 +55,7 @@ pub(crate) fn legs_of(
         let stop = robot.stops.get(index);
         let mut table = |metric| match stop.map(|stop| stop.place).or(robot.end) {
             Some(target) if has_battery || metric != Metric::Energy => {
-                distances.to(robot.graph, metric, target as usize, work)
+                distances.to(robot.graph, metric, target, work)
             }
             _ => distances.zero.clone(),
         };
@@ -65,11 +65,11 @@ pub(crate) fn legs_of(
             ((stop.energy + onward).max(0.0), next.cost.from(next.origin) + next.later_cost)
         });
         legs.push(Leg {
-            origin: robot.stops[..index].last().map_or(robot.start, |stop| stop.exit) as usize,
+            origin: robot.stops[..index].last().map_or(robot.start, |stop| stop.exit),
             stop: stop.map(|stop| Link {
                 kind: Kind::Stop { index, refill: stop.refill },
-                from: stop.place as usize,
-                to: stop.exit as usize,
+                from: stop.place,
+                to: stop.exit,
                 duration: stop.duration,
                 vacates: stop.duration,
                 lane: None,

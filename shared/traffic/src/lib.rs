@@ -4,7 +4,7 @@
 //!
 //! # Rules
 //!
-//! - A move takes its target at its start, and frees its origin [`Edge::vacates`] later. Intervals are half-open.
+//! - A move takes its target at its start, and frees its origin [`vacates`](lamma_roadmap::Edge::vacates) later. Intervals are half-open.
 //!   So a robot never enters a place at the moment another starts to leave it: no following, swaps or rotations.
 //! - A robot occupies its start from time 0 and its last place for ever. Robots with nothing left to do make way,
 //!   and return to their [`Robot::end`].
@@ -49,7 +49,7 @@ pub use problem::{
 };
 pub use trips::{CanHandOver, Dispatched, Trip, Visit};
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 use model::Model;
 use work::Work;
 

@@ -40,9 +40,9 @@ impl<'p> Model<'p> {
         capacity.resize(places + lanes, 1);
         let mut zones = vec![None; places];
         for zone in &problem.zones {
-            let inside = zone.places.iter().map(|&place| starters[place as usize]).sum();
-            zone.places.iter().for_each(|&place| zones[place as usize] = Some(capacity.len()));
-            capacity.push(limited((&zone.capacity, &inside)));
+            let inside = zone.places.iter().map(|&place| starters[place]).sum();
+            zone.places.iter().for_each(|&place| zones[place] = Some(capacity.len()));
+            capacity.push(limited((&(zone.capacity as u32), &inside)));
         }
 
         let mut distances = Distances::new(&graphs, places);
@@ -52,8 +52,7 @@ impl<'p> Model<'p> {
                 return Err(NoRoutes::Cancelled);
             }
             let own = legs_of(robot, problem.objective, &mut distances, work);
-            let rides_are_open =
-                robot.stops.iter().all(|stop| stop.exit == stop.place || open[stop.exit as usize]);
+            let rides_are_open = robot.stops.iter().all(|stop| stop.exit == stop.place || open[stop.exit]);
             if !rides_are_open || !is_feasible_alone(robot, &own) {
                 return Err(NoRoutes::Unreachable { robot: index });
             }
@@ -90,9 +89,7 @@ impl<'p> Model<'p> {
 
     /// The link of an edge of the problem, unless it leads to a closed place.
     pub fn edge(&self, robot: usize, from: Place, index: usize) -> Option<&Link> {
-        self.moves(robot, from as usize)
-            .iter()
-            .find(|link| matches!(link.kind, Kind::Move { edge } if edge == index))
+        self.moves(robot, from).iter().find(|link| matches!(link.kind, Kind::Move { edge } if edge == index))
     }
 
     /// The work of building it.
@@ -119,13 +116,13 @@ impl<'p> Model<'p> {
     /// Whether the robot has done its stops and may stay at `place`.
     pub fn is_done(&self, robot: usize, leg: usize, place: usize) -> bool {
         let robot = &self.robots[robot];
-        leg == robot.stops.len() && robot.end.is_none_or(|end| end as usize == place)
+        leg == robot.stops.len() && robot.end.is_none_or(|end| end == place)
     }
 }
 
 fn count_by_place(places: usize, items: impl Iterator<Item = Place>) -> Vec<u32> {
     let mut counts = vec![0; places];
-    items.for_each(|place| counts[place as usize] += 1);
+    items.for_each(|place| counts[place] += 1);
     counts
 }
 
@@ -137,15 +134,14 @@ fn links(problem: &Problem, open: &[bool]) -> (Vec<Vec<Vec<Link>>>, usize) {
         let mut links: Vec<Vec<Link>> = open.iter().map(|_| Vec::new()).collect();
         for (from, edges) in graph.edges.iter().enumerate() {
             for (index, edge) in edges.iter().enumerate() {
-                let to = edge.to as usize;
-                if to == from || !open[to] {
+                if edge.to == from || !open[edge.to] {
                     continue;
                 }
                 let unused = open.len() + lanes.len();
                 links[from].push(Link {
                     kind: Kind::Move { edge: index },
                     from,
-                    to,
+                    to: edge.to,
                     duration: edge.duration,
                     vacates: edge.vacates,
                     lane: edge.lane.map(|lane| *lanes.entry(lane).or_insert(unused)),

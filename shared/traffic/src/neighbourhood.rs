@@ -1,6 +1,6 @@
 //! Chooses the robots to replan together: one robot, and those in the way of a better route for it.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{Action, FOREVER, State};
 use crate::model::Model;

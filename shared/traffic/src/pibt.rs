@@ -3,7 +3,7 @@
 //!
 //! Durations are ignored. A robot steps only after the one it pushes has, so the steps are valid one after the other.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{Action, Link, State};
 use crate::model::Model;

@@ -4,7 +4,7 @@
 //! A new leg yields to committed routes only; the robots whose escapes it crosses get new ones. A robot that finds no
 //! escape gets out of the way first. So no robot is ever trapped, and idle robots make way.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{self, FOREVER, Route, State};
 use crate::model::Model;
@@ -191,7 +191,7 @@ impl<'m, 'w> Planner<'m, 'w> {
         let model = self.model;
         let [own, others] = [robot, other].map(|robot| &model.legs[robot][self.progress[robot].state.leg]);
         let applies = matches!(goal, Goal::End) && own.stop.is_none();
-        let end = model.robots[other].end.map(|end| end as usize);
+        let end = model.robots[other].end;
         let end = end.filter(|&end| applies && model.capacity[end] == 1);
         move |place| {
             end.is_some_and(|end| own.time_from(place) >= others.time_from(place) + own.time_from(end))

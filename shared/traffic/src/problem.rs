@@ -1,11 +1,13 @@
 //! What the router takes and returns.
 
+pub use lamma_roadmap::{Place, UNLIMITED, Zone};
+
 /// Ticks of any length.
 pub type Time = i64;
-/// An index into [`Problem::capacity`].
-pub type Place = u32;
-/// The capacity of a place that holds any number of robots.
-pub const UNLIMITED: u32 = u32::MAX;
+/// It takes at least one tick, and vacates its origin after one at the earliest. A cost or energy below 0 counts as 0.
+pub type Edge = lamma_roadmap::Edge<Time>;
+/// The directed moves of one kind of robot.
+pub type Graph = lamma_roadmap::Graph<Time>;
 /// The largest duration, [`Robot::ready`] or [`Stop::earliest`]. It keeps sums of times from overflowing.
 const LONGEST: Time = 1 << 50;
 
@@ -24,15 +26,6 @@ pub struct Problem {
     pub objective: Objective,
 }
 
-/// Places that together hold only so many robots, such as an aisle.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Zone {
-    /// Its places.
-    pub places: Vec<Place>,
-    /// How many robots it holds.
-    pub capacity: u32,
-}
-
 /// What to minimise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Objective {
@@ -42,30 +35,6 @@ pub enum Objective {
     Arrivals,
     /// The sum of the edges' costs, then the makespan.
     Cost,
-}
-
-/// The directed moves of one kind of robot.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Graph {
-    /// The edges by origin.
-    pub edges: Vec<Vec<Edge>>,
-}
-
-/// A move to another place.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub struct Edge {
-    /// The target, which the robot takes at the start of the move.
-    pub to: Place,
-    /// At least 1.
-    pub duration: Time,
-    /// How long after the start the origin is free again: from 1 to `duration`.
-    pub vacates: Time,
-    /// A lane that one robot at a time holds, for the whole move.
-    pub lane: Option<u32>,
-    /// Counts for [`Objective::Cost`]. Less than 0 counts as 0.
-    pub cost: f64,
-    /// The charge used. Less than 0 counts as 0.
-    pub energy: f64,
 }
 
 /// A robot and its work.
@@ -164,7 +133,7 @@ pub enum NoRoutes {
 impl Problem {
     /// Whether all indices and times are in range.
     pub(crate) fn is_well_formed(&self) -> bool {
-        let is_place = |place: Place| (place as usize) < self.capacity.len();
+        let is_place = |place: Place| place < self.capacity.len();
         let is_edge = |edge: &Edge| {
             is_place(edge.to) && edge.duration <= LONGEST && (1..=edge.duration).contains(&edge.vacates)
         };

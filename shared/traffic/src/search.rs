@@ -6,7 +6,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{Action, FOREVER, Link, Route, State};
 use crate::model::Model;
@@ -128,7 +128,7 @@ impl<'m, 'w> Search<'m, 'w> {
     fn set_windows(&mut self, reserved: &Reservations, query: &Query) -> Option<()> {
         let mut arrival = Window { earliest: 0, latest: query.deadline };
         if let (Goal::End, Some(end)) = (query.goal, self.model.robots[query.robot].end) {
-            arrival.earliest = reserved.safe(end as usize).last().filter(|safe| safe.until == FOREVER)?.from;
+            arrival.earliest = reserved.safe(end).last().filter(|safe| safe.until == FOREVER)?.from;
         }
         self.windows.clear();
         self.windows.extend(query.windows.iter().chain([&arrival]));

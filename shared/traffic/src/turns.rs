@@ -1,6 +1,6 @@
 //! Routes for one trip at a time, from where the trips before it have left the robots.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{Link, Route};
 use crate::model::Model;
@@ -186,7 +186,7 @@ impl<'a> Router<'a> {
                 .filter(|link| leg.time_from(link.to) < leg.time_from(place));
             nearer.min_by_key(|link| link.duration + leg.time_from(link.to)).map(|link| link.to)
         };
-        let way = Vec::from_iter(std::iter::successors(Some(from as usize), next).skip(1));
+        let way = Vec::from_iter(std::iter::successors(Some(from), next).skip(1));
         self.work.spend(way.len());
         way
     }
@@ -216,8 +216,8 @@ impl<'a> Router<'a> {
         for (pushed, index) in blockers.enumerate().take(pushes + 1) {
             // Before the robot in the way, or at its place if it is next to the load.
             let place_before = way[index.saturating_sub(1)];
-            if way.last() != Some(&place_before) && (self.can_hand_over)(trip, place_before as Place) {
-                places.push(Some(place_before as Place));
+            if way.last() != Some(&place_before) && (self.can_hand_over)(trip, place_before) {
+                places.push(Some(place_before));
                 reaches_end = pushed < pushes;
             }
         }
@@ -273,7 +273,7 @@ impl<'a> Router<'a> {
     fn place_robots(&mut self, now: &Situation) {
         self.work.spend(self.model.size());
         for (index, robot) in self.part.robots.iter_mut().enumerate() {
-            robot.start = now.places[index] as Place;
+            robot.start = now.places[index];
             robot.charge = now.charges[index];
             robot.ready = now.ready[index];
             robot.end = None;

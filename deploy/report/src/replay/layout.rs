@@ -1,8 +1,7 @@
 //! Positions for places that have none: pivot MDS (Brandes and Pich, 2006), refined by stress majorisation
 //! (Gansner, Koren and North, 2004).
 
-use std::cmp::Reverse;
-use std::collections::{BinaryHeap, VecDeque};
+use std::collections::VecDeque;
 
 pub(crate) type Point = [f64; 2];
 
@@ -77,24 +76,8 @@ fn complete(given: &[Option<Point>], neighbours: &Neighbours) -> Vec<Point> {
 
 /// Shortest distances (Dijkstra). What cannot be reached is a little farther than the farthest place that can.
 fn distances_from(start: usize, neighbours: &Neighbours) -> Vec<f64> {
-    let mut distances = vec![f64::INFINITY; neighbours.len()];
-    distances[start] = 0.0;
-    // The bits of floats that are not negative sort as the floats do.
-    let mut queue = BinaryHeap::from([Reverse((0, start))]);
-    let mut farthest: f64 = 1.0;
-    while let Some(Reverse((bits, place))) = queue.pop() {
-        let so_far = f64::from_bits(bits);
-        if so_far > distances[place] {
-            continue;
-        }
-        farthest = farthest.max(so_far);
-        for &(next, length) in &neighbours[place] {
-            if so_far + length < distances[next] {
-                distances[next] = so_far + length;
-                queue.push(Reverse((distances[next].to_bits(), next)));
-            }
-        }
-    }
+    let distances = lamma_roadmap::distances(neighbours.len(), [start], |at| neighbours[at].iter().copied());
+    let farthest = distances.iter().copied().filter(|distance| distance.is_finite()).fold(1.0, f64::max);
     distances.into_iter().map(|distance| distance.min(1.5 * farthest)).collect()
 }
 

@@ -17,7 +17,7 @@ pub fn grid_links(rows: &[&str]) -> Vec<Link> {
         let right = Some(place + 1).filter(|next| next % width > 0);
         for other in right.into_iter().chain([place + width]).filter(|&other| is_open(other)) {
             for (from, to) in [(place, other), (other, place)] {
-                links.push(Link { from, to, duration: 1.0, energy: 1.0, lane: None, id: links.len() });
+                links.push(Link { from, to, duration: 1.0, energy: 1.0, ..Link::default() });
             }
         }
     }

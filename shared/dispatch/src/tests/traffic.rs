@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use super::simulation::{Deed, Simulation, grid};
 use super::{ORDINARY, count, serve};
@@ -15,7 +15,7 @@ fn two_way(places: usize, lanes: &[(Place, Place, Time)]) -> Roadmap {
 
 fn two_way_with(places: usize, lanes: &[(Place, Place, Time)], battery: Option<Battery>) -> Roadmap {
     let both = lanes.iter().flat_map(|&(a, b, duration)| [(a, b, duration), (b, a, duration)]);
-    let link = |(id, (from, to, duration))| Link { from, to, duration, energy: 1.0, lane: None, id };
+    let link = |(id, (from, to, duration))| Link { from, to, duration, energy: 1.0, id, ..Link::default() };
     let links = Vec::from_iter(both.enumerate().map(link));
     Roadmap::new(vec![1; places], vec![Graph::new(places, &links, battery)])
 }

@@ -3,8 +3,8 @@
 use super::checker;
 use crate::{Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Stop, Time};
 
-pub fn edge(to: Place, duration: Time) -> Edge {
-    Edge { to, duration, vacates: duration, lane: None, cost: 1.0, energy: 1.0 }
+pub fn edge(from: Place, to: Place, duration: Time) -> Edge {
+    Edge { id: 0, from, to, duration, vacates: duration, lane: None, cost: 1.0, energy: 1.0 }
 }
 
 pub fn robot(start: Place, end: Option<Place>) -> Robot {
@@ -34,15 +34,11 @@ pub fn solve(problem: &Problem, effort: u64) -> Result<Routes, NoRoutes> {
 
 /// Exclusive places, joined both ways by moves of one tick.
 pub fn undirected(pairs: &[(Place, Place)], robots: Vec<Robot>) -> Problem {
-    let places = pairs.iter().map(|&(a, b)| a.max(b) as usize + 1).max().unwrap();
-    let mut edges = vec![Vec::new(); places];
-    for &(a, b) in pairs {
-        edges[a as usize].push(edge(b, 1));
-        edges[b as usize].push(edge(a, 1));
-    }
+    let places = pairs.iter().map(|&(a, b)| a.max(b) + 1).max().unwrap();
+    let edges = pairs.iter().flat_map(|&(a, b)| [edge(a, b, 1), edge(b, a, 1)]);
     Problem {
         capacity: vec![1; places],
-        graphs: vec![Graph { edges }],
+        graphs: vec![Graph::new(places, edges)],
         robots,
         zones: Vec::new(),
         objective: Objective::Makespan,

@@ -6,7 +6,7 @@ use crate::{Problem, Routes, Step, Time};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Resource {
-    Place(u32),
+    Place(usize),
     Lane(u32),
     Zone(usize),
 }
@@ -30,7 +30,7 @@ pub fn check(problem: &Problem, routes: &Routes) -> f64 {
             let (start, to, duration, vacates, refill) = match *step {
                 Step::Move { from, edge, start } => {
                     assert_eq!(from, place, "a move starts elsewhere");
-                    let edge = &problem.graphs[robot.graph].edges[from as usize][edge];
+                    let edge = &problem.graphs[robot.graph].edges[from][edge];
                     if let Some(lane) = edge.lane.map(Resource::Lane) {
                         events.extend([(start, 1, lane), (start + edge.duration, -1, lane)]);
                     }
@@ -76,9 +76,9 @@ pub fn check(problem: &Problem, routes: &Routes) -> f64 {
         let load = load.entry(resource).or_default();
         *load += change;
         let capacity = match resource {
-            Resource::Place(place) => i64::from(problem.capacity[place as usize]),
+            Resource::Place(place) => i64::from(problem.capacity[place]),
             Resource::Lane(_) => 1,
-            Resource::Zone(zone) => i64::from(problem.zones[zone].capacity),
+            Resource::Zone(zone) => problem.zones[zone].capacity as i64,
         };
         assert!(change < 0 || *load <= capacity, "{resource:?} is overfull at {time}");
     }

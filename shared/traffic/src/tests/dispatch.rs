@@ -1,6 +1,6 @@
 //! Trips that change hands on crowded maps.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use super::builders::{robot, solve, stop, undirected};
 use super::checker::check;
@@ -91,7 +91,7 @@ fn crowded_dead_ends_take_less_time_than_with_fixed_robots() {
         let mut places = Vec::from_iter(0..16);
         random.shuffle(&mut places);
         let mut problem = undirected(&DEAD_ENDS, places[..7].iter().map(|&at| robot(at, None)).collect());
-        let ways = Vec::from_iter((0..10).map(|_| (random.below(16) as Place, random.below(16) as Place)));
+        let ways = Vec::from_iter((0..10).map(|_| (random.below(16), random.below(16))));
         let trips = deliveries(&mut problem, &ways);
         let fixed = solve(&problem, 300_000).unwrap().makespan;
         for hands_over in [false, true] {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use super::builders::{edge, robot, solve, stop, undirected};
 use super::checker::check;
@@ -12,11 +12,8 @@ use crate::{Edge, Objective, Place, Problem, Robot, Stop, StopId, Time, UNLIMITE
 fn solvable(seed: u64) -> Problem {
     let mut random = Random::new(seed);
     let places = 4 + random.below(20);
-    let mut pairs: Vec<(Place, Place)> =
-        (1..places).map(|to| (random.below(to) as Place, to as Place)).collect();
-    pairs.extend(
-        (0..random.below(places)).map(|_| (random.below(places) as Place, random.below(places) as Place)),
-    );
+    let mut pairs: Vec<(Place, Place)> = (1..places).map(|to| (random.below(to), to)).collect();
+    pairs.extend((0..random.below(places)).map(|_| (random.below(places), random.below(places))));
     let mut problem = undirected(&pairs, Vec::new());
     problem.objective = if random.one_in(3) { Objective::Cost } else { Objective::Makespan };
     problem.capacity.fill_with(|| [1, 1, 1, 1, 1, 1, 2, 3, UNLIMITED][random.below(9)]);
@@ -34,11 +31,11 @@ fn solvable(seed: u64) -> Problem {
                 },
                 lane: random.one_in(4).then(|| u32::MAX - random.below(3) as u32),
                 cost: random.below(4) as f64 * 0.7,
-                ..edge(old.to, duration)
+                ..edge(old.from, old.to, duration)
             };
         }
     }
-    let mut at: Vec<Place> = (0..places as Place).collect();
+    let mut at: Vec<Place> = (0..places).collect();
     random.shuffle(&mut at);
     at.truncate(1 + random.below(places / 2));
     for &start in &at {
@@ -52,12 +49,11 @@ fn solvable(seed: u64) -> Problem {
     for _ in 0..30 * at.len() {
         let index = random.below(at.len());
         let robot = &mut problem.robots[index];
-        let has_room = |to: Place| {
-            at.iter().filter(|&&place| place == to).count() < problem.capacity[to as usize] as usize
-        };
-        let edges = &problem.graphs[robot.graph].edges[at[index] as usize];
+        let has_room =
+            |to: Place| at.iter().filter(|&&place| place == to).count() < problem.capacity[to] as usize;
+        let edges = &problem.graphs[robot.graph].edges[at[index]];
         if random.one_in(12) {
-            let exit = Some(random.below(places) as Place).filter(|&exit| random.one_in(4) && has_room(exit));
+            let exit = Some(random.below(places)).filter(|&exit| random.one_in(4) && has_room(exit));
             let before = done.get(random.below(3 * done.len())).filter(|id| id.robot != index);
             robot.stops.push(Stop {
                 exit: exit.unwrap_or(at[index]),
@@ -100,7 +96,7 @@ fn routes_keep_to_zones() {
     let solved = (0..100).filter(|&seed| {
         let mut problem = solvable(seed);
         let inside = problem.robots.iter().filter(|robot| (1..=3).contains(&robot.start)).count();
-        problem.zones.push(crate::Zone { places: vec![1, 2, 3], capacity: inside.max(2) as u32 });
+        problem.zones.push(crate::Zone { places: [1, 2, 3].into(), capacity: inside.max(2) });
         problem.robots.len() > 2 && problem.robots.len() < 6 && solve(&problem, 20_000).is_ok()
     });
     assert!(solved.count() >= 10);
@@ -140,7 +136,7 @@ fn has_solution(problem: &Problem) -> bool {
             return true;
         }
         for (index, &place) in at.iter().enumerate() {
-            for edge in problem.graphs[0].edges[place as usize].iter().filter(|edge| !at.contains(&edge.to)) {
+            for edge in problem.graphs[0].edges[place].iter().filter(|edge| !at.contains(&edge.to)) {
                 let mut next = at.clone();
                 next[index] = edge.to;
                 if seen.insert(next.clone()) {
@@ -157,7 +153,7 @@ fn small_puzzles_are_solved_exactly_if_they_have_a_solution() {
     let mut solved = 0;
     for seed in 0..40 {
         let mut random = Random::new(seed);
-        let pairs: Vec<_> = (1..7).map(|to| (random.below(to) as Place, to as Place)).collect();
+        let pairs: Vec<_> = (1..7).map(|to| (random.below(to), to)).collect();
         let [mut starts, mut ends] = [[0, 1, 2, 3, 4, 5, 6]; 2];
         random.shuffle(&mut starts);
         random.shuffle(&mut ends);
@@ -183,7 +179,7 @@ fn extreme_values_cause_no_panic() {
             0 => robot.ready = time,
             1 => robot.charge = number,
             2 => robot.end = Some(Place::MAX),
-            3 => problem.capacity[robot.start as usize] = 0,
+            3 => problem.capacity[robot.start] = 0,
             4 => edges.for_each(|edge| edge.duration = time),
             5 => edges.for_each(|edge| edge.vacates = time),
             6 => edges.for_each(|edge| edge.cost = number),

@@ -13,31 +13,37 @@ impl Random {
     }
 
     /// Any value.
+    #[inline]
     pub fn bits(&mut self) -> u32 {
         self.0.next_u32()
     }
 
     /// From 0 to `count - 1`; 0 if `count` is.
+    #[inline]
     pub fn below(&mut self, count: usize) -> usize {
         (((self.0.next_u64() >> 32) * count as u64) >> 32) as usize
     }
 
     /// Between 0 and 1, both excluded.
+    #[inline]
     pub fn unit(&mut self) -> f64 {
         ((self.0.next_u64() >> 11) as f64 + 0.5) / (1u64 << 53) as f64
     }
 
     /// True once in so many times.
+    #[inline]
     pub fn one_in(&mut self, count: usize) -> bool {
         self.below(count) == 0
     }
 
-    pub(crate) fn chance(&mut self, probability: f64) -> bool {
+    /// True with this probability.
+    #[inline]
+    pub fn chance(&mut self, probability: f64) -> bool {
         self.unit() < probability
     }
 
     /// `items` must not be empty.
-    pub(crate) fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+    pub fn pick<T: Copy>(&mut self, items: &[T]) -> T {
         items[self.below(items.len())]
     }
 
@@ -49,7 +55,8 @@ impl Random {
     }
 
     /// How much worse a solution may be and yet be accepted (the Metropolis criterion).
-    pub(crate) fn tolerance(&mut self, temperature: f64) -> f64 {
+    #[inline]
+    pub fn tolerance(&mut self, temperature: f64) -> f64 {
         -temperature * self.unit().ln()
     }
 }
