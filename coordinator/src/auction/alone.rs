@@ -7,8 +7,8 @@ use std::task::{Context, Poll, Waker};
 use lamma_bidding::Bidder;
 use lamma_planner::{MakespanLimits, WorldState};
 
-use super::exchange::{Exchange, Round};
-use super::search;
+use super::bidding::exchange::{Exchange, Round};
+use super::pipeline::search;
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::request::{Planned, Request};

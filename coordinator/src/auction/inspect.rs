@@ -10,8 +10,8 @@ use lamma_structure::written;
 use serde::Serialize;
 
 use super::alone::with_local_bids;
-use super::attempts::Attempts;
-use super::exchange::Exchange;
+use super::bidding::exchange::Exchange;
+use super::stages::attempts::Attempts;
 use super::tender;
 use crate::mission::understand::Understanding;
 use crate::operations::Unfit;

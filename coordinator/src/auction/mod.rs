@@ -4,33 +4,14 @@
 //! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` lists the allocators and
 //! the improvers.
 
-mod allocator;
-mod allocators;
 pub(crate) mod alone;
-mod assignment;
-mod attempts;
-mod award;
-mod bundle;
-mod classes;
-mod coalition;
-mod constrained;
-mod delays;
-mod exchange;
-mod explain;
-mod factored;
-mod improver;
-mod insertion;
+mod bidding;
 pub(crate) mod inspect;
-mod market;
 mod offers;
-mod own_allocator;
 mod pipeline;
 pub mod reach;
-mod repair;
-mod sale;
-mod search;
-mod stage_log;
-mod survey;
+mod sequential;
+mod stages;
 mod tender;
 
 use std::pin::Pin;
@@ -43,10 +24,10 @@ use lamma_protocol::message::PlanResult;
 use crate::plan::allocation::NoAllocation;
 pub(crate) use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope};
 pub(crate) use alone::plan_alone;
-pub(crate) use exchange::{Addressed, Stage};
-use exchange::{Exchange, Round};
+pub(crate) use bidding::exchange::{Addressed, Stage};
+use bidding::exchange::{Exchange, Round};
+pub(crate) use bidding::stage_log::StageLog;
 pub(crate) use offers::{Enquiry, Offers, Undispatchable};
-pub(crate) use stage_log::StageLog;
 
 /// An auction between two rounds.
 pub(crate) struct Auction<'a, T = Outcome> {
@@ -80,7 +61,7 @@ impl<'a> Auction<'a> {
         let exchange = Exchange::default();
         let inner = exchange.clone();
         let course = async move {
-            let planned = search::plan(request, &inner, &cancel).await;
+            let planned = pipeline::search::plan(request, &inner, &cancel).await;
             match inner.failure() {
                 Some(why) => Err(NoAllocation::GaveUp(why)),
                 None => planned.map(Box::new),

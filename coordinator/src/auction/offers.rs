@@ -8,8 +8,8 @@ use lamma_planner::interpreter::InterpretError;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_structure::JobId;
 
-use super::exchange::Exchange;
-use super::market::Market;
+use super::bidding::exchange::Exchange;
+use super::bidding::market::Market;
 use super::tender;
 use crate::operations::{Analysis, Catalogue, Errand, Offer, Survey, Unfit};
 use crate::plan::lots::{Lot, lots};

@@ -8,7 +8,7 @@ use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
 use lamma_planner::interpreter::InterpretError;
 
-use super::classes::Classes;
+use super::bidding::classes::Classes;
 use crate::mission::bans::Ban;
 use crate::plan::focus::Focus;
 use crate::plan::model::Model;

@@ -12,8 +12,8 @@ use lamma_pddl::ast::Init;
 use lamma_planner::{Countdown, GroundAct, GroundLimits, Limits, Outcome, SearchOptions};
 use lamma_structure::{Finding, JobId, RobotId};
 
-use super::exchange::Stage;
-use super::market::{BidRecord, Market};
+use super::bidding::exchange::Stage;
+use super::bidding::market::{BidRecord, Market};
 use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Unfit,
     Whereabouts, solve,

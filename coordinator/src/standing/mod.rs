@@ -4,46 +4,16 @@
 //! robots work. Otherwise it plans in rounds: it concatenates the running missions into one task, which the coordinator
 //! plans and follows as it would any other, and changes that set only between epochs.
 
-mod admission;
 mod api;
-mod approach;
-mod conversation;
-mod deadlines;
-mod deferral;
-mod dialogue;
+mod clients;
 mod dispatching;
-mod endings;
-mod enquiries;
-mod escalation;
-mod events;
-mod failures;
-mod idle;
-mod invariants;
-mod jobs;
-mod journal;
-mod lineup;
-mod loads;
-mod long_plans;
-mod lookahead;
-mod meter;
 mod metrics;
-mod objects;
-mod openings;
-mod pause;
-mod progress;
-mod range;
-mod reallocation;
+mod missions;
 mod reference;
-mod requests;
-mod review;
 mod robots;
 mod rounds;
-mod rules;
 mod schedule;
-mod store;
-mod timers;
-mod waiting;
-mod whole_plans;
+mod state;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -59,27 +29,27 @@ pub use api::{
     Answer, Event, EventKind, MissionEntry, MissionStatus, Notice, Objective, Rejection, Request, RobotState,
     RobotStatus, RuleStatus, RuleText, State, Submission, Ticket,
 };
-use dialogue::{Dialogue, RECONSIDERING_JOB};
+use clients::dialogue::{Dialogue, RECONSIDERING_JOB};
+use clients::meter::Meter;
+use clients::pause::Pause;
+use clients::requests::Forwarded;
+use clients::rules::UnreadRule;
 use dispatching::Dispatching;
-use failures::Failures;
-use idle::Setbacks;
+use dispatching::long_plans::LongPlans;
 use internal::Rules;
-use jobs::Jobs;
-pub use jobs::{Check, StandingDone, StandingJob};
-use journal::Journalled;
-use lineup::Lineup;
-use long_plans::LongPlans;
-use meter::Meter;
 pub use metrics::{Metrics, Shares, Times};
-use pause::Pause;
-use progress::Progress;
-use requests::Forwarded;
+use missions::jobs::Jobs;
+pub use missions::jobs::{Check, StandingDone, StandingJob};
+use missions::progress::Progress;
 use robots::Ranges;
+use robots::failures::Failures;
+use robots::idle::Setbacks;
 use rounds::Rounds;
-use rules::UnreadRule;
 use schedule::Scheduling;
-use store::Store;
-pub use store::{MAX_FINISHED, MAX_OPEN};
+use state::journal::Journalled;
+use state::lineup::Lineup;
+use state::store::Store;
+pub use state::store::{MAX_FINISHED, MAX_OPEN};
 
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
@@ -90,11 +60,11 @@ pub mod internal {
     use lamma_protocol::AgentId;
 
     use super::Standing;
-    pub use super::deadlines::SPOKEN_UNIT;
-    pub use super::idle::{IDLE_ROBOT, IdleRule};
-    pub use super::journal::{open_missions, standstill_record};
-    pub use super::long_plans::is_long_plan;
+    pub use super::dispatching::long_plans::is_long_plan;
+    pub use super::missions::deadlines::SPOKEN_UNIT;
     pub use super::reference::OpenMissions;
+    pub use super::robots::idle::{IDLE_ROBOT, IdleRule};
+    pub use super::state::journal::{open_missions, standstill_record};
     pub use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
     pub use crate::language::turn::{TurnMeaning, TurnReader, TurnReading, Words};
     pub use crate::machine::work::{run_rule_reading, run_turn_reading, run_without_model};

@@ -4,7 +4,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use super::Standing;
-use super::lineup::Lineup;
+use super::state::lineup::Lineup;
 use crate::auction::Request;
 use crate::auction::alone::plan_alone;
 

@@ -6,12 +6,12 @@ use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::{AgentId, Tick};
 
 use super::Standing;
-use super::admission::{Admission, Room, admit};
 use super::api::State;
-use super::approach::{Approach, Escalation};
-use super::lineup::Lineup;
-use super::loads::NO_PLACE;
-use super::store::{Key, Open};
+use super::missions::admission::{Admission, Room, admit};
+use super::missions::loads::NO_PLACE;
+use super::state::approach::{Approach, Escalation};
+use super::state::lineup::Lineup;
+use super::state::store::{Key, Open};
 use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 

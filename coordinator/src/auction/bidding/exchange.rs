@@ -1,0 +1,106 @@
+//! Where the auction waits for robots.
+//!
+//! The auction is written as a coroutine. It runs until it needs bids, leaves its calls here and is resumed with all
+//! their answers, so its course does not depend on who answers first. No runtime, thread or clock is involved.
+
+use std::collections::BTreeMap;
+use std::future::poll_fn;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::Poll;
+
+use lamma_protocol::message::PlanResult;
+
+use super::stage_log::StageLog;
+use crate::plan::lots::Lot;
+
+/// A member, and the text of a call to it.
+pub(crate) type Addressed = (usize, String);
+
+/// What the auction is busy with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Stage {
+    /// The first bids, and the assignment.
+    Allocating,
+    /// The winners' plans.
+    Planning,
+    /// Scheduling and central improvement.
+    Combining,
+}
+
+/// What passes between the auction and whoever resumes it.
+pub(crate) enum Round {
+    Calls(Vec<Addressed>),
+    Stage(Stage),
+    Bids(Vec<PlanResult>),
+}
+
+/// Holds the current round, and what the user's own methods have answered in this auction.
+#[derive(Clone, Default)]
+pub(crate) struct Exchange(Arc<Mutex<Shared>>);
+
+#[derive(Default)]
+struct Shared {
+    round: Option<Round>,
+    /// Members by sub-goal and goal, which are the same in every attempt.
+    assigned: BTreeMap<(usize, String), usize>,
+    failure: Option<String>,
+    stage_log: StageLog,
+}
+
+impl Exchange {
+    fn shared(&self) -> MutexGuard<'_, Shared> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn replace(&self, round: Option<Round>) -> Option<Round> {
+        std::mem::replace(&mut self.shared().round, round)
+    }
+
+    pub fn assign(&self, lot: &Lot, member: usize) {
+        self.shared().assigned.insert((lot.subgoal, lot.goal.to_string()), member);
+    }
+
+    pub fn assignee(&self, lot: &Lot) -> Option<usize> {
+        self.shared().assigned.get(&(lot.subgoal, lot.goal.to_string())).copied()
+    }
+
+    /// Notes that a command of the user's has failed. Nobody is asked any more, and the first such reason is the outcome.
+    pub fn fail(&self, why: String) {
+        self.shared().failure.get_or_insert(why);
+    }
+
+    pub fn failure(&self) -> Option<String> {
+        self.shared().failure.clone()
+    }
+
+    pub fn stage_log(&self) -> StageLog {
+        self.shared().stage_log.clone()
+    }
+
+    /// The answers, in the order of the calls.
+    pub async fn ask(&self, calls: Vec<Addressed>) -> Vec<PlanResult> {
+        if calls.is_empty() {
+            return Vec::new();
+        } else if let Some(why) = self.failure() {
+            return vec![PlanResult::GaveUp(why); calls.len()];
+        }
+        self.pause(Round::Calls(calls)).await
+    }
+
+    /// Says what the auction does from now on.
+    pub async fn enter(&self, stage: Stage) {
+        self.pause(Round::Stage(stage)).await;
+    }
+
+    async fn pause(&self, round: Round) -> Vec<PlanResult> {
+        self.replace(Some(round));
+        poll_fn(|_| match self.replace(None) {
+            Some(Round::Bids(bids)) => Poll::Ready(bids),
+            unanswered => {
+                self.replace(unanswered);
+                Poll::Pending
+            }
+        })
+        .await
+    }
+}

@@ -1,0 +1,186 @@
+//! The course of an auction: allocators until one has a plan, and then the improvers.
+
+mod constrained;
+mod delays;
+mod repair;
+pub(super) mod search;
+
+use std::sync::atomic::AtomicBool;
+
+use lamma_planner::Countdown;
+
+use super::bidding::exchange::{Exchange, Stage};
+use super::bidding::market::Market;
+use super::bidding::stage_log::{StageEntry, StageTimer};
+use super::stages::allocator::Allocator;
+use super::stages::allocators::{
+    CarefulAuction, JointSearch, Scheduler, SequentialAuction, give_up_late_lots,
+};
+use super::stages::attempts::{Attempts, Failure, Sold};
+use super::stages::improver::{Grounding, Improvement, Improver, LocalSearch};
+use super::stages::insertion::{Insertion, Reinsertion, value};
+use crate::mission::result::Declined;
+use crate::operations::stranding;
+use crate::optimise::{self, Relocation, Shortest, Windows};
+use crate::plan::Plan;
+use crate::plan::allocation::NoAllocation;
+use crate::plan::model::Model;
+use crate::plan::request::{Effort, Planned, Request, Scope};
+use crate::plan::stages::PlanningStage;
+
+/// The allocators, in the order of their use.
+fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
+    if attempts.request.has_own_planner {
+        // The others plan steps themselves.
+        &[&SequentialAuction, &CarefulAuction]
+    } else if attempts.request.allocator.is_some() {
+        // The others choose robots themselves.
+        &[&Scheduler, &SequentialAuction, &CarefulAuction]
+    } else if Insertion::comes_first(attempts) {
+        &[&Scheduler, &Insertion, &SequentialAuction, &JointSearch]
+    } else {
+        &[&Scheduler, &SequentialAuction, &Insertion, &JointSearch]
+    }
+}
+
+/// The improvers, in the order of their use. Exact searches come first: a plan that they prove shortest needs no more.
+const IMPROVERS: [&dyn Improver; 7] =
+    [&Grounding, &optimise::JointSearch, &Windows, &Shortest, &Relocation, &Reinsertion, &LocalSearch];
+
+/// A repair that has turned out poor competes with a plan that keeps nothing.
+pub(super) async fn plan(
+    request: &Request,
+    exchange: &Exchange,
+    cancel: &AtomicBool,
+) -> Result<Planned, NoAllocation> {
+    let countdown = Countdown::from(request.time);
+    let planned = allocate_and_improve(request, exchange, cancel).await?;
+    if !repair::is_poor(request, &planned) {
+        return Ok(planned);
+    }
+    let timer = StageTimer::start();
+    // The repair is still to be carried out if this finds nothing.
+    let time = countdown.left().map_or(request.time, |left| left / 2);
+    let afresh = Request { kept: Vec::new(), time, ..request.clone() };
+    let fresh = allocate_and_improve(&afresh, exchange, cancel).await.ok();
+    let (chosen, entry) = repair::choose(planned, fresh, timer.entry_named("replanning"));
+    exchange.stage_log().add(entry);
+    Ok(chosen)
+}
+
+async fn allocate_and_improve(
+    request: &Request,
+    exchange: &Exchange,
+    cancel: &AtomicBool,
+) -> Result<Planned, NoAllocation> {
+    let countdown = Countdown::from(request.time);
+    let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
+    let mut declined = Vec::new();
+    let attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
+    let Sold { mut market, mut plan } = allocate(attempts, &mut declined).await?;
+    // The scheduler's own steps keep the reserves.
+    if request.is_online
+        && market.scheduled_steps != plan.steps.len()
+        && let Some(why) = stranding(request, model, &plan.end)
+    {
+        return Err(NoAllocation::GaveUp(why));
+    }
+    exchange.enter(Stage::Combining).await;
+    // A plan with a bound comes from joint search, which has improved it. Improvers know nothing of delays.
+    let may_change =
+        request.improvement.is_some() && request.scope != Scope::KeptOnly && !request.has_own_method();
+    if plan.bound == 0.0 && may_change && request.delays.is_empty() {
+        plan = improve(&mut market, plan, countdown).await;
+    }
+    declined.retain(|other| other.allocator != market.allocator);
+    if let Some(unfit) = &market.unscheduled {
+        declined.insert(0, Declined::new(Scheduler.name(), unfit.to_string()));
+    }
+    Ok(market.explain(plan, declined))
+}
+
+/// The plan after all improvers.
+async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Countdown) -> Plan {
+    let task = market.task.clone();
+    let mut work = Improvement { plan, market, task: &task, grounded: None, countdown };
+    for improver in IMPROVERS {
+        let stage = improver.stage();
+        let (timer, before) = (StageTimer::start(), value(&work.market.task, &work.plan));
+        if stage.is_off() || !improver.improve(&mut work).await {
+            continue;
+        }
+        let saved = before - value(&work.market.task, &work.plan);
+        work.market.exchange.stage_log().add(StageEntry {
+            makespan: Some(work.plan.makespan()),
+            bound: (work.plan.bound > 0.0).then_some(work.plan.bound),
+            gain: Some(if before == 0.0 { 0.0 } else { saved / before.abs() }),
+            who: (saved > 0.0).then(|| stage.planners(work.plan.origin)),
+            ..timer.entry(stage)
+        });
+    }
+    work.plan
+}
+
+/// The plan of the first allocator that has one, or else the one that leaves out least.
+async fn allocate<'a>(
+    mut attempts: Attempts<'a>,
+    declined: &mut Vec<Declined>,
+) -> Result<Sold<'a>, NoAllocation> {
+    for allocator in allocators(&attempts) {
+        if let Some(why) = attempts.exchange.failure() {
+            return Err(NoAllocation::GaveUp(why));
+        }
+        if allocator.stage().is_off() {
+            if attempts.why.is_empty() {
+                attempts.why = format!("the {} allocator is switched off", allocator.name());
+            }
+            continue;
+        }
+        attempts.allocator = allocator.name();
+        let timer = StageTimer::start();
+        match allocator.allocate(&mut attempts).await {
+            Ok(sold) => {
+                let sold = with_second_opinion(&mut attempts, sold).await;
+                log_first_plan(&sold, &timer);
+                return Ok(sold);
+            }
+            Err(Failure::Declined(reason)) => {
+                let entry = StageEntry { why: Some(reason.clone()), ..timer.entry(allocator.stage()) };
+                attempts.exchange.stage_log().add(entry);
+                declined.push(Declined::new(allocator.name(), reason));
+            }
+            Err(Failure::Final(end)) => return Err(end),
+        }
+    }
+    let timer = StageTimer::start();
+    if let Err(Failure::Final(end)) = give_up_late_lots(&mut attempts).await {
+        return Err(end);
+    }
+    let sold = attempts.partial.ok_or(NoAllocation::GaveUp(attempts.why))?;
+    log_first_plan(&sold, &timer);
+    Ok(sold)
+}
+
+/// An allocator may have called on another, so the market says whose plan it is.
+fn log_first_plan(Sold { market, plan }: &Sold<'_>, timer: &StageTimer) {
+    let Some(stage) = PlanningStage::named(market.allocator) else { return };
+    market.exchange.stage_log().add(StageEntry {
+        makespan: Some(plan.makespan()),
+        bound: (plan.bound > 0.0).then_some(plan.bound),
+        who: Some(stage.planners(plan.origin)),
+        ..timer.entry(stage)
+    });
+}
+
+/// With thorough effort, the scheduler's plan for a small task has to beat that of the sequential auction.
+async fn with_second_opinion<'a>(attempts: &mut Attempts<'a>, sold: Sold<'a>) -> Sold<'a> {
+    let request = attempts.request;
+    let is_wanted = request.effort == Effort::Thorough && attempts.is_small() && request.delays.is_empty();
+    if !is_wanted || !sold.market.is_scheduled {
+        return sold;
+    }
+    match SequentialAuction::once(attempts).await {
+        Ok(other) if other.plan.beats(&sold.plan, attempts.model) => other,
+        Ok(_) | Err(_) => sold,
+    }
+}

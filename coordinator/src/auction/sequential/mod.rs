@@ -1,0 +1,8 @@
+//! The sequential auction: one lot after the other, each with its winner's whole plan.
+
+mod assignment;
+mod award;
+mod bundle;
+mod coalition;
+pub(super) mod sale;
+mod survey;

@@ -1,0 +1,200 @@
+//! What the allocators of one auction share, and what each attempt learns for the next.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicBool;
+
+use lamma_planner::Countdown;
+
+use crate::auction::bidding::exchange::Exchange;
+use crate::auction::bidding::market::Market;
+use crate::auction::sequential::sale::{Method, Reached, Unsold};
+use crate::mission::result::Origin;
+use crate::operations::Unfit;
+use crate::plan::Plan;
+use crate::plan::allocation::{Cut, NoAllocation};
+use crate::plan::eliminate::without_needless_steps;
+use crate::plan::keep::kept_plan;
+use crate::plan::lots::{Lot, lots};
+use crate::plan::model::Model;
+use crate::plan::request::{LeftOut, Request};
+use crate::plan::task::DecomposedTask;
+
+/// The limit of one search in the first attempts. What takes more is tightly coupled, or impossible.
+const QUICK: u64 = 5_000;
+/// Up to so many robots times lots, joint search is worth its time.
+const SMALL: usize = 1_000;
+
+/// A plan, and the bids that it came from.
+pub(crate) struct Sold<'a> {
+    pub market: Market<'a>,
+    pub plan: Plan,
+}
+
+/// Why an allocator has no plan.
+pub(crate) enum Failure {
+    /// The next allocator is tried. The user is told this reason.
+    Declined(String),
+    /// No other allocator can do better.
+    Final(NoAllocation),
+}
+
+impl From<Unfit> for Failure {
+    fn from(unfit: Unfit) -> Self {
+        Failure::Declined(unfit.to_string())
+    }
+}
+
+pub(crate) struct Attempts<'a> {
+    pub request: &'a Request,
+    pub model: &'a Model,
+    pub exchange: &'a Exchange,
+    pub cancel: &'a AtomicBool,
+    pub countdown: Countdown,
+    pub cut: Cut,
+    pub lots: Vec<Lot>,
+    /// The name of the allocator at work.
+    pub allocator: &'static str,
+    /// Lots that are not offered again.
+    pub dropped: BTreeMap<usize, LeftOut>,
+    /// Lots that have failed, the latest failure first.
+    pub failed: Vec<usize>,
+    /// The reason of the latest failure.
+    pub why: String,
+    /// The plan that leaves out least, of those that leave out what may be reachable.
+    pub partial: Option<Sold<'a>>,
+}
+
+impl<'a> Attempts<'a> {
+    pub fn new(
+        request: &'a Request,
+        model: &'a Model,
+        exchange: &'a Exchange,
+        cancel: &'a AtomicBool,
+        countdown: Countdown,
+    ) -> Result<Self, NoAllocation> {
+        // A team of one has nothing to divide.
+        let cut = if request.ma_pddl && request.team.members.len() == 1 { Cut::Whole } else { request.cut };
+        Ok(Attempts {
+            lots: lots(model, &request.subgoals, cut)?,
+            request,
+            model,
+            exchange,
+            cancel,
+            countdown,
+            cut,
+            allocator: "",
+            dropped: BTreeMap::new(),
+            failed: Vec::new(),
+            why: String::new(),
+            partial: None,
+        })
+    }
+
+    /// Whether searching for the whole team at once is worth its time.
+    pub fn is_small(&self) -> bool {
+        self.request.available.len() * self.lots.len() <= SMALL
+    }
+
+    /// Whether half of the time is used up, and there is a plan for a part of the goal.
+    pub fn is_late(&self) -> bool {
+        self.partial.is_some() && self.countdown.left().is_some_and(|left| left < self.request.time / 2)
+    }
+
+    /// A market without bids or steps.
+    pub fn market(&self) -> Market<'a> {
+        let task = DecomposedTask::new(self.request, self.model, self.lots.clone(), self.cancel);
+        let mut market =
+            Market::new(DecomposedTask { left_out: self.dropped.clone(), ..task }, self.exchange);
+        market.expansions = market.expansions.min(QUICK);
+        market.allocator = self.allocator;
+        market
+    }
+
+    /// A market that begins with what still works of the last plan.
+    pub fn market_with_kept_steps(&self) -> Market<'a> {
+        let mut market = self.market();
+        market.draft =
+            kept_plan(self.request, self.model, &self.lots, &self.dropped.keys().copied().collect());
+        market
+    }
+
+    /// Sells the lots that the market's steps do not reach yet, and makes a plan of all steps.
+    pub async fn sell(
+        &mut self,
+        mut market: Market<'a>,
+        reached: Reached,
+        method: Method,
+    ) -> Result<Sold<'a>, Failure> {
+        let is_fresh = market.draft.steps.is_empty();
+        let is_protected = reached == Reached::Protected;
+        if is_protected && self.partial.is_none() {
+            market.expansions = self.request.expansions;
+        }
+        let sold = market.sell_all(if is_protected { &[] } else { &self.failed }, reached, method).await;
+        if let Err(Unsold::Unfit(unfit)) = sold {
+            return Err(unfit.into());
+        }
+        let is_complete = self.note_left_out(&market, sold.is_err())?;
+        if sold.is_err() {
+            return Err(self.declined());
+        }
+        // A bundle's plan knows nothing of deadlines.
+        if is_fresh
+            && !market.is_scheduled
+            && self.request.is_unconstrained()
+            && self.model.timing.literals.is_empty()
+        {
+            market.bundle().await;
+        }
+        let mut draft = market.draft.clone();
+        // Recharging for later work is not needless.
+        if draft.state.values.is_empty() && !market.is_scheduled && !self.request.has_own_planner {
+            draft = without_needless_steps(&market.task, draft);
+        }
+        match Plan::new(&market.task, draft, if market.joint { Origin::Joint } else { Origin::Robots }) {
+            Ok(plan) if is_complete => return Ok(Sold { market, plan }),
+            Ok(plan) => {
+                let reached = |market: &Market<'_>| market.task.wanted().count();
+                if self.partial.as_ref().is_none_or(|best| reached(&best.market) < reached(&market)) {
+                    self.partial = Some(Sold { market, plan });
+                }
+            }
+            Err(invalid) => {
+                for &lot in invalid.lots.range(..self.lots.len()) {
+                    self.fail(lot, "");
+                }
+                self.why = invalid.why;
+            }
+        }
+        Err(self.declined())
+    }
+
+    /// Says whether all lots that were left out are proved unreachable. Where all are needed, such a proof is final.
+    fn note_left_out(&mut self, market: &Market<'_>, are_needed: bool) -> Result<bool, Failure> {
+        let mut is_complete = true;
+        for (&lot, left_out) in market.task.left_out.range(..self.lots.len()).rev() {
+            if !left_out.proved {
+                is_complete = false;
+                self.fail(lot, &left_out.why);
+            } else if are_needed {
+                let whole = market.prover().refute_subgoal(&self.lots[lot]);
+                let why = whole.unwrap_or_else(|| left_out.why.clone());
+                return Err(Failure::Final(NoAllocation::Infeasible(why)));
+            } else {
+                self.dropped.insert(lot, left_out.clone());
+            }
+        }
+        Ok(is_complete)
+    }
+
+    fn fail(&mut self, lot: usize, why: &str) {
+        self.failed.retain(|other| *other != lot);
+        self.failed.insert(0, lot);
+        why.clone_into(&mut self.why);
+    }
+
+    /// The latest failure, as the reason to try the next allocator.
+    pub fn declined(&self) -> Failure {
+        Failure::Declined(self.why.clone())
+    }
+}

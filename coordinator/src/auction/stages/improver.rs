@@ -1,0 +1,82 @@
+//! What every way from a plan to a better one has in common.
+
+use std::pin::Pin;
+
+use lamma_planner::Countdown;
+
+use crate::auction::bidding::market::Market;
+use crate::optimise::{self, GroundedTask, Hints, Optimiser};
+use crate::plan::Plan;
+use crate::plan::stages::PlanningStage;
+use crate::plan::task::DecomposedTask;
+
+/// An improver at work. It pauses whenever it needs the robots, and says in the end whether it has searched at all.
+pub(super) type Improving<'s> = Pin<Box<dyn Future<Output = bool> + Send + 's>>;
+
+/// A way to a better plan, or to a better lower bound.
+pub(crate) trait Improver: Sync {
+    fn stage(&self) -> PlanningStage;
+
+    /// Replaces the plan only by a valid and better one. It leaves a task alone that it does not suit.
+    fn improve<'s>(&'s self, work: &'s mut Improvement<'_, '_>) -> Improving<'s>;
+}
+
+/// The best plan so far, and what the improvers share.
+pub(crate) struct Improvement<'w, 'a> {
+    pub plan: Plan,
+    pub market: &'w mut Market<'a>,
+    /// The task as the allocator has left it. The market's may lose or gain preferences.
+    pub task: &'w DecomposedTask<'a>,
+    pub grounded: Option<GroundedTask<'w>>,
+    pub countdown: Countdown,
+}
+
+/// Grounds a small task once for all [`Optimiser`]s, which gives a first lower bound.
+pub(crate) struct Grounding;
+
+impl Improver for Grounding {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Grounding
+    }
+
+    fn improve<'s>(&'s self, work: &'s mut Improvement<'_, '_>) -> Improving<'s> {
+        let market = &*work.market;
+        // Insertion has weighed the preferences that it leaves out, and a search for a fixed goal would not.
+        let has_chosen_goals =
+            market.allocator == PlanningStage::Insertion.name() && !market.task.left_out.is_empty();
+        if !has_chosen_goals {
+            let hints =
+                Hints { focus: &market.focus, bidders: market.bidders(), is_scheduled: market.is_scheduled };
+            work.grounded = GroundedTask::around(work.task, &mut work.plan, &hints, work.countdown);
+        }
+        Box::pin(std::future::ready(work.grounded.is_some()))
+    }
+}
+
+impl<T: Optimiser> Improver for T {
+    fn stage(&self) -> PlanningStage {
+        Optimiser::stage(self)
+    }
+
+    fn improve<'s>(&'s self, work: &'s mut Improvement<'_, '_>) -> Improving<'s> {
+        let has_searched = work.grounded.as_mut().is_some_and(|task| task.optimise(self, &mut work.plan));
+        Box::pin(std::future::ready(has_searched))
+    }
+}
+
+/// The temporal planner's local search.
+pub(crate) struct LocalSearch;
+
+impl Improver for LocalSearch {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::LocalSearch
+    }
+
+    fn improve<'s>(&'s self, work: &'s mut Improvement<'_, '_>) -> Improving<'s> {
+        let market = &*work.market;
+        // In traffic, nearly every edit of a single step makes robots collide.
+        let has_searched = !market.has_traffic
+            && optimise::improve_locally(&market.task, &mut work.plan, market.is_scheduled, work.countdown);
+        Box::pin(std::future::ready(has_searched))
+    }
+}

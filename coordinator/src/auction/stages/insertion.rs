@@ -1,0 +1,265 @@
+//! Insertion on timelines, as an allocator and as an improver.
+//!
+//! A few robots each get the whole task with a seed of their own. They insert the jobs, remove a few and bid for them
+//! again, many times over, and answer with the team's plan. The interpreter checks the answers, and the best one counts.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use lamma_bidding::internal::{Rebid, planned_steps};
+use lamma_bidding::schema::effects;
+use lamma_pddl::ast::Effect;
+use lamma_planner::Countdown;
+use lamma_protocol::message::PlanResult;
+use lamma_timeline::{Options, Start};
+
+use super::allocator::{Allocating, Allocator};
+use super::attempts::{Attempts, Failure, Sold};
+use super::improver::{Improvement, Improver, Improving};
+use crate::auction::bidding::exchange::Stage;
+use crate::auction::bidding::market::{BYTES_PER_ROBOT, Market};
+use crate::mission::result::Origin;
+use crate::operations::Unfit;
+use crate::plan::Plan;
+use crate::plan::allocation::Cut;
+use crate::plan::request::{Request, Scope};
+use crate::plan::stages::PlanningStage;
+use crate::plan::task::DecomposedTask;
+
+/// How many robots search side by side. They share the effort.
+const SEARCHERS: usize = 2;
+/// The longest that a robot searches: a third of the time after which its bid counts as missing.
+const LONGEST_SEARCH: Duration = Duration::from_secs(20);
+/// The share of the effort where most of the plan is kept, or more work follows soon.
+const REPAIR: f64 = 0.05;
+/// Up to so many lots, whole bids with joint improvement are quicker and as good.
+const FEW_LOTS: usize = 4;
+/// With more conditional effects than this, steps are slow to place and the robots' planners are the better guide.
+const MANY_CONDITIONAL_EFFECTS: usize = 16;
+/// The effort of a probe: for each step of the plan, at least, and at most.
+const PROBE_PER_STEP: u64 = 2_500;
+const LEAST_PROBE: u64 = 400_000;
+const MOST_PROBE: u64 = 5_000_000;
+/// Below this share of the time at work, a team is probed four times as long. Above the other one it is not probed.
+const IDLE_TEAM: f64 = 0.35;
+const BUSY_TEAM: f64 = 0.8;
+const STEPS_OF_A_TRIP: usize = 2;
+/// A probe must gain so much for the full search to follow.
+const WORTHWHILE: f64 = 0.98;
+
+/// Inserts each job into the gaps that the others leave. It needs no recognised structure.
+pub(crate) struct Insertion;
+
+impl Allocator for Insertion {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Insertion
+    }
+
+    fn allocate<'s, 'a>(&self, attempts: &'s mut Attempts<'a>) -> Allocating<'s, 'a> {
+        Box::pin(Insertion::sell(attempts))
+    }
+}
+
+impl Insertion {
+    /// Whether it is tried before the sequential auction.
+    pub fn comes_first(attempts: &Attempts<'_>) -> bool {
+        !PlanningStage::Insertion.is_off()
+            && suits(attempts.request, attempts.lots.len())
+            && objection(attempts.request, attempts.model, attempts.cut).is_none()
+    }
+
+    pub async fn sell<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> {
+        if let Some(why) = objection(attempts.request, attempts.model, attempts.cut) {
+            return Err(Failure::Declined(why));
+        } else if attempts.is_late() {
+            return Err(Failure::Declined("half of the time limit is used up".into()));
+        }
+        let mut market = Market { allocator: Insertion.name(), ..attempts.market_with_kept_steps() };
+        let kept = market.draft.planned_steps();
+        let start = if kept.is_empty() { Start::Empty } else { Start::Kept(kept) };
+        market.exchange.enter(Stage::Planning).await;
+        let plan = search(&mut market, start, attempts.countdown).await.map_err(Failure::Declined)?;
+        Ok(Sold { market, plan })
+    }
+}
+
+/// Whether this search is likely to do better than whole bids. The effects of hints each concern a few instances only.
+fn suits(request: &Request, lots: usize) -> bool {
+    let effects = request.written().team.domain.actions.iter().flat_map(|action| effects(&action.effect));
+    lots > FEW_LOTS
+        && effects.filter(|effect| matches!(effect, Effect::When(..))).count() <= MANY_CONDITIONAL_EFFECTS
+}
+
+/// Why the task is none for this search.
+fn objection(request: &Request, model: &crate::plan::model::Model, cut: Cut) -> Option<String> {
+    if request.has_own_method() {
+        Some("it would replace what the given allocator or planner has chosen".into())
+    } else if !request.knowledge.is_empty() {
+        Some(Unfit::Factored.to_string())
+    } else if request.scope == Scope::KeptOnly {
+        Some(Unfit::KeptOnly.to_string())
+    } else if cut != Cut::Parts {
+        Some(Unfit::Undivided.to_string())
+    } else if model.timing.is_empty() && !model.has_unit_steps() {
+        Some("steps take times that the domain does not state".into())
+    } else {
+        None
+    }
+}
+
+/// Insertion that starts from another allocator's plan.
+pub(crate) struct Reinsertion;
+
+impl Improver for Reinsertion {
+    fn stage(&self) -> PlanningStage {
+        PlanningStage::Reinsertion
+    }
+
+    fn improve<'s>(&'s self, work: &'s mut Improvement<'_, '_>) -> Improving<'s> {
+        // No later improver needs it, and this search may need the memory.
+        work.grounded = None;
+        Box::pin(improve(work.market, &mut work.plan, work.countdown))
+    }
+}
+
+/// A short search here tells whether the robots' long one is worth its time.
+async fn improve(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> bool {
+    let (request, model) = (market.request, market.model);
+    let is_optimal = model.objective.is_makespan() && plan.makespan() <= plan.bound;
+    let is_open = request.improvement.is_some() && request.kept.is_empty() && market.task.left_out.is_empty();
+    let has_choice = !market.task.optional_goals().is_empty();
+    let is_wanted = is_open && (has_choice || !is_optimal) && market.allocator != Insertion.name();
+    if !is_wanted || objection(request, model, request.cut).is_some() {
+        return false;
+    }
+    if !suits(request, market.task.lots.len()) && market.task.has_demands() {
+        return false;
+    }
+    let Some(limit) = probe_effort(market, plan, has_choice) else { return false };
+    let mut rebid = call(market, Start::Rival(plan.planned_steps()), countdown);
+    rebid.options.limit = Some(limit);
+    let Ok(probed) = check(market, &rebid, rebid.answer(market.task.cancel), Origin::Improved) else {
+        return true;
+    };
+    if probed.value >= WORTHWHILE * value(&market.task, plan) {
+        return true;
+    }
+    let searched = ask(market, Start::Rival(probed.plan.planned_steps()), countdown).await;
+    let best = searched.ok().filter(|searched| searched.value <= probed.value).unwrap_or(probed);
+    market.allocator = Insertion.name();
+    market.is_scheduled = false;
+    *plan = accept(market, best);
+    true
+}
+
+/// `None` where a better plan is unlikely.
+fn probe_effort(market: &Market<'_>, plan: &Plan, has_choice: bool) -> Option<u64> {
+    // A job with more than a pick and a drop may be shared among robots.
+    let work = plan.steps.iter().filter(|step| !market.model.moves.contains(&step.action.act.action));
+    let trips = market.task.lots.len().max(work.count() / STEPS_OF_A_TRIP);
+    let robots = market.request.available.len().min(trips).max(1);
+    let utilisation = plan.score(market.model).work / (robots as f64 * plan.makespan());
+    let effort = (PROBE_PER_STEP * plan.steps.len() as u64).max(LEAST_PROBE);
+    if utilisation < IDLE_TEAM || has_choice {
+        return Some(4 * effort.min(MOST_PROBE));
+    }
+    let is_tight = utilisation > BUSY_TEAM && market.is_scheduled && market.model.objective.is_makespan();
+    (!is_tight && effort <= MOST_PROBE).then_some(effort)
+}
+
+/// A valid plan, and the task that it reaches.
+struct Checked<'a> {
+    task: DecomposedTask<'a>,
+    plan: Plan,
+    value: f64,
+}
+
+/// The objective with the penalties, and the makespan as the tie-break.
+pub(crate) fn value(task: &DecomposedTask<'_>, plan: &Plan) -> f64 {
+    let score = plan.score(task.model);
+    score.objective + task.penalties(&plan.end) + 1e-9 * score.makespan
+}
+
+async fn search(market: &mut Market<'_>, start: Start, countdown: Countdown) -> Result<Plan, String> {
+    let best = ask(market, start, countdown).await?;
+    Ok(accept(market, best))
+}
+
+fn call(market: &Market<'_>, start: Start, countdown: Countdown) -> Rebid {
+    let request = market.request;
+    let bought = request.extra_time().map_or(1.0, |time| time.as_secs_f64().max(1.0));
+    let part = if request.is_online || !request.kept.is_empty() { REPAIR } else { 1.0 };
+    let options = Options {
+        seed: 0,
+        share: request.effort.factor() * bought * part,
+        limit: None,
+        keeps_reserve: request.is_online || market.is_scheduled,
+    };
+    let time =
+        countdown.left().map_or(Duration::MAX, |left| left / 2).min(LONGEST_SEARCH.mul_f64(bought.min(2.0)));
+    Rebid { task: market.task.on_timelines(), start, options, time }
+}
+
+/// The best of the searchers' answers.
+async fn ask<'a>(market: &Market<'a>, start: Start, countdown: Countdown) -> Result<Checked<'a>, String> {
+    let searchers = Vec::from_iter(market.request.available.iter().copied().take(SEARCHERS));
+    let mut rebid = call(market, start, countdown);
+    rebid.options.share /= searchers.len().max(1) as f64;
+    let mut calls = Vec::new();
+    for (seed, &member) in (1..).zip(&searchers) {
+        rebid.options.seed = seed;
+        calls.push((member, rebid.to_string()));
+    }
+    let (answers, origin) = if calls.iter().all(|(_, text)| text.len() <= 4 * BYTES_PER_ROBOT) {
+        (market.exchange.ask(calls).await, Origin::Robots)
+    } else {
+        (vec![rebid.answer(market.task.cancel)], Origin::Joint)
+    };
+    let mut best = Err("no robot is available".to_owned());
+    for answer in answers {
+        let checked = check(market, &rebid, answer, origin);
+        let is_better = match (&checked, &best) {
+            (Ok(new), Ok(Checked { value, .. })) => new.value < *value,
+            (_, old) => old.is_err(),
+        };
+        if is_better {
+            best = checked;
+        }
+    }
+    best
+}
+
+fn check<'a>(
+    market: &Market<'a>,
+    rebid: &Rebid,
+    answer: PlanResult,
+    origin: Origin,
+) -> Result<Checked<'a>, String> {
+    let steps = match answer {
+        PlanResult::Found(acts) => planned_steps(&acts).ok_or("the robot's answer has no times")?,
+        PlanResult::Infeasible(why) | PlanResult::GaveUp(why) | PlanResult::Malformed(why) => {
+            return Err(why);
+        }
+    };
+    let mut task = market.task.clone();
+    let plan = task.plan_of(&steps, &rebid.task.goals, origin);
+    let plan = plan.map_err(|why| format!("its plan is not valid: {why}"))?;
+    Ok(Checked { value: value(&task, &plan), task, plan })
+}
+
+/// Enters who has won each lot. Lots that only kept steps serve have no winners.
+fn accept<'a>(market: &mut Market<'a>, Checked { task, plan, .. }: Checked<'a>) -> Plan {
+    let is_kept = Vec::from_iter(
+        task.lots
+            .iter()
+            .map(|lot| !market.request.kept.is_empty() && lot.holds(market.model, &market.draft.state)),
+    );
+    market.bid_records.iter_mut().for_each(|record| record.winners = BTreeSet::new());
+    for (step, lots) in plan.steps.iter().zip(&plan.trace.serves) {
+        for &lot in lots.iter().filter(|&&lot| !is_kept[lot]) {
+            market.bid_records[lot].winners.insert(step.agent);
+        }
+    }
+    market.task = task;
+    plan
+}

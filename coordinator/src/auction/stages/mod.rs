@@ -1,0 +1,7 @@
+//! The allocators and the improvers, each kind behind one trait.
+
+pub(super) mod allocator;
+pub(super) mod allocators;
+pub(super) mod attempts;
+pub(super) mod improver;
+pub(super) mod insertion;

@@ -1,0 +1,50 @@
+//! How far a dispatched mission is among the planners.
+
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
+
+/// Where a mission's steps come from.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Approach {
+    /// The robots' bids become jobs.
+    #[default]
+    Bids,
+    /// It has several parts and the team to itself, so the scheduler's whole plan is shorter. This ends with the next mission.
+    Scheduled,
+    /// The work steps of a plan become jobs, and its travel is left to the dispatcher.
+    PlannedWork,
+    /// A plan is committed as it is.
+    WholePlan,
+    /// The whole team stops to plan, since a constraint with a time bound needs one schedule for all.
+    Round,
+}
+
+impl Approach {
+    pub fn makes_jobs(self) -> bool {
+        matches!(self, Approach::Bids | Approach::PlannedWork)
+    }
+
+    pub fn is_whole(self) -> bool {
+        matches!(self, Approach::Scheduled | Approach::WholePlan)
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Escalation {
+    pub approach: Approach,
+    /// How often this approach has come to nothing.
+    pub failures: u32,
+    /// How many whole plans in a row were outdated when they were ready.
+    pub outdated: u32,
+    /// How often the strongest planner has begun anew.
+    pub restarts: u32,
+    /// The objects of the outdated plans. The dispatcher leaves these robots and places alone.
+    pub reserved: BTreeSet<Name>,
+}
+
+impl Escalation {
+    pub fn to(approach: Approach) -> Escalation {
+        Escalation { approach, ..Escalation::default() }
+    }
+}
