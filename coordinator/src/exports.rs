@@ -27,7 +27,8 @@ pub mod award {
 /// Prohibitions.
 pub mod bans {
     pub use crate::compat::bans::*;
-    pub use crate::mission::bans::*;
+    pub use crate::mission::action_ban::Ban;
+    pub use crate::mission::released::restrict;
 }
 
 /// Lower bounds of the makespan.
@@ -111,6 +112,7 @@ pub mod timed {
 
 /// Sub-goals, and the goal that an outcome is judged by.
 pub mod understand {
+    pub use crate::mission::released::{Understanding, Understood};
     pub use crate::mission::understand::*;
 }
 

@@ -13,7 +13,7 @@ use super::alone::with_local_bids;
 use super::bidding::exchange::Exchange;
 use super::stages::attempts::Attempts;
 use super::tender;
-use crate::mission::understand::Understanding;
+use crate::mission::released::Understanding;
 use crate::operations::Unfit;
 use crate::plan::model::Model;
 use crate::plan::request::Request;

@@ -9,7 +9,8 @@ use lamma_planner::WorldState;
 use lamma_planner::interpreter::InterpretError;
 
 use super::bidding::classes::Classes;
-use crate::mission::bans::Ban;
+use crate::mission::action_ban::Ban;
+use crate::mission::carrier;
 use crate::plan::focus::Focus;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -31,7 +32,7 @@ impl Reachability {
         alive: &[usize],
         bans: &[Ban],
     ) -> Result<Self, InterpretError> {
-        let (timing, available, bans) = (Arc::new(timing.clone()), alive.to_vec(), bans.to_vec());
+        let (timing, available, bans) = (Arc::new(timing.clone()), alive.to_vec(), carrier::decode_all(bans));
         let model = Model::new(&Request { timing, available, bans, ..Request::new(team, state) })?;
         Ok(Reachability { focus: Focus::new(&model), model })
     }

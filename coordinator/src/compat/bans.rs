@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::ast::GroundAtom;
 
-use crate::mission::bans::Ban;
+use crate::mission::action_ban::Ban;
 
 /// A household state without the facts that enable forbidden actions. [`restrict`](crate::bans::restrict) works in any world.
 pub fn as_planned(facts: BTreeSet<GroundAtom>, bans: &[Ban]) -> BTreeSet<GroundAtom> {

@@ -14,7 +14,7 @@ use crate::baselines::combiner::{Combination, Plans};
 use crate::baselines::merge::Merger;
 use crate::baselines::written::{NotWritten, WriteInput, WrittenPlan};
 use crate::language::author::Author;
-use crate::mission::understand::Understood;
+use crate::mission::released::Understood;
 use crate::plan::allocation::{Allocation, NoAllocation, PackageSpec};
 use crate::team::Team;
 

@@ -10,7 +10,7 @@ use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::{Countdown, MakespanLimits};
 use lamma_protocol::StepIndex;
 
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::optimise;
 use crate::plan::allocation::{Allocation, Cut, NoAllocation, PackageSpec};
 use crate::plan::lots::lots;
@@ -66,7 +66,7 @@ pub fn plan_timed(
         timing: Arc::new(timing.clone()),
         available: Vec::from_iter(BTreeSet::from_iter(input.available.iter().copied())),
         now,
-        subgoals: Understanding::of_goal(&input.goal).subgoals,
+        subgoals: MissionSpec::of_goal(&input.goal).subgoals,
         ma_pddl: true,
         improvement: Some(input.makespan.clone()),
         effort: Effort::Thorough,

@@ -9,7 +9,7 @@ use lamma_planner::{Countdown, Interpreter, MakespanLimits, WorldState};
 
 use crate::baselines::merge::Merger;
 use crate::mission::result::Origin;
-use crate::mission::understand::{Subgoal, Understanding};
+use crate::mission::understand::{MissionSpec, Subgoal};
 use crate::optimise::{GroundedTask, Hints, JointSearch};
 use crate::plan::Plan;
 use crate::plan::allocation::{Cut, PackageSpec};
@@ -79,7 +79,7 @@ pub fn shorten(
 }
 
 fn request(team: &Team, merger: &Merger, goal: &Condition, how: &Shorten) -> Request {
-    let whole = Understanding::of_goal(goal).subgoals;
+    let whole = MissionSpec::of_goal(goal).subgoals;
     let subgoal = |wanted: &Wanted| Subgoal {
         goal: wanted.goal.clone(),
         after: wanted.after.clone(),

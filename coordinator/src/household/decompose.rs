@@ -25,7 +25,8 @@ use super::unseen::Knowledge;
 use crate::baselines::written::{NotWritten, WriteInput};
 use crate::language::interpreted::{Candidate, Interpreted};
 use crate::mission::instruction::Instruction;
-use crate::mission::understand::Understood;
+use crate::mission::released::Understood;
+use crate::mission::understand::MissionSpec;
 
 /// Asks the model and grounds its answer in the scene.
 pub fn decompose(
@@ -73,7 +74,9 @@ pub fn interpret_in_household(
 /// Whether both are the same mission, or offer the same ones.
 fn means_the_same(one: &Interpreted, other: &Interpreted) -> bool {
     match (&one.understood, &other.understood) {
-        (Understood::Yes(one), Understood::Yes(other)) => one.asks_the_same(other),
+        (Understood::Yes(one), Understood::Yes(other)) => {
+            MissionSpec::from(one.clone()).asks_the_same(&other.clone().into())
+        }
         (Understood::Yes(_), _) | (_, Understood::Yes(_)) => false,
         _ => {
             let mut pairs = one.candidates.iter().zip(&other.candidates);
@@ -204,7 +207,7 @@ fn candidate(
     supplement: &Supplement,
     decomposition: &Decomposition,
 ) -> Result<Candidate, String> {
-    let mut mission = ground(world, decomposition)?;
+    let mut mission = MissionSpec::from(ground(world, decomposition)?);
     let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
     let named = [named_in(&request.instruction, &team), named_robots(request)].concat();
     for subgoal in &mut mission.subgoals {

@@ -7,8 +7,9 @@ use lamma_domains::goal::{Content, GoalEntry};
 use lamma_domains::world::{Thing, WorldSetup};
 use lamma_lm::{Decomposition, Subtask};
 
-use crate::mission::bans::Ban;
-use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding};
+use crate::mission::action_ban::Ban;
+use crate::mission::released::Understanding;
+use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal};
 
 /// Grounds a reading: every goal entry becomes a closed PDDL condition over the scene's objects.
 pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Understanding, String> {

@@ -15,7 +15,7 @@ use super::grounding::ground;
 use super::restrictions::further_bans;
 use super::team::team;
 use crate::mission::bans::restrict;
-use crate::mission::understand::Subgoal;
+use crate::mission::understand::{MissionSpec, Subgoal};
 use crate::plan::team_plan::world_state;
 use crate::team::Team;
 use crate::team::problem::team_plan;
@@ -42,7 +42,7 @@ impl TeamPlanner<'_> {
         supplement: &Supplement,
         crew: impl Fn(&Team, &Subgoal) -> Vec<usize>,
     ) -> Vec<Vec<Option<Outcome>>> {
-        let Ok(mission) = ground(self.world, reading) else { return Vec::new() };
+        let Ok(mission) = ground(self.world, reading).map(MissionSpec::from) else { return Vec::new() };
         let bans = [further_bans(self.world, supplement, &[]), mission.bans].concat();
         let mut team = team(self.world);
         team.domain = Arc::new(restrict(&team.domain, &bans));

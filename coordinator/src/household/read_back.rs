@@ -5,14 +5,10 @@ use lamma_domains::world::WorldSetup;
 use lamma_lm::Decomposition;
 
 use crate::mission::bans::in_words;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 
 /// `mission` is what `decomposition` was grounded to, with a sub-goal for each sub-task.
-pub(super) fn read_back(
-    world: &WorldSetup,
-    decomposition: &Decomposition,
-    mission: &Understanding,
-) -> String {
+pub(super) fn read_back(world: &WorldSetup, decomposition: &Decomposition, mission: &MissionSpec) -> String {
     let facts = Vec::from_iter(decomposition.subtasks.iter().map(|subtask| {
         let goal = condition(&subtask.goal, world).unwrap_or_default();
         Vec::from_iter(goal.facts().map(|fact| fact.text.as_str())).join(" and ")

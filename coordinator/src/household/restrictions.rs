@@ -11,7 +11,7 @@ use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
 
 use crate::mission::bans::Ban;
 use crate::mission::constraints::MissionConstraint;
-use crate::mission::understand::{Subgoal, Understanding};
+use crate::mission::understand::{MissionSpec, Subgoal};
 
 pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals: &[Subgoal]) -> Vec<Ban> {
     let has_crews = world.objects.iter().any(|object| object.types.iter().any(|kind| kind == "crew"));
@@ -36,7 +36,7 @@ pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals
     }
     for subgoal in subgoals {
         let due = supplement.deadlines.get(&subgoal.id).copied().into_iter().chain(supplement.deadline);
-        let within = |time| Ban::carrying(&MissionConstraint::Within { time, goal: subgoal.goal.clone() });
+        let within = |time| Ban::from(MissionConstraint::Within { time, goal: subgoal.goal.clone() });
         bans.extend(due.reduce(f64::min).map(within));
     }
     bans
@@ -44,11 +44,7 @@ pub(super) fn further_bans(world: &WorldSetup, supplement: &Supplement, subgoals
 
 /// "Don't cook the egg" is read as a ban on taking it, which is cheap to plan with. For an object that has a goal, that
 /// forbids too much, and the state itself is forbidden instead.
-pub(super) fn keep_states(
-    mission: &mut Understanding,
-    supplement: &Supplement,
-    facts: &BTreeSet<GroundAtom>,
-) {
+pub(super) fn keep_states(mission: &mut MissionSpec, supplement: &Supplement, facts: &BTreeSet<GroundAtom>) {
     for (predicate, object) in &supplement.avoided {
         let name = Name::new(object);
         let goals = || mission.subgoals.iter().map(|subgoal| &subgoal.goal);
@@ -57,6 +53,7 @@ pub(super) fn keep_states(
         // Then the instruction contradicts itself, and the planner says so.
         let is_wanted = goals().flat_map(atoms).any(|atom| *atom == state);
         let takes_it = |ban: &Ban| {
+            let Ban::Action(ban) = ban else { return false };
             let pattern = ban.pattern();
             ban.skill.starts_with("Pickup")
                 && pattern.first() == Some(&None)
@@ -67,10 +64,11 @@ pub(super) fn keep_states(
         }
         if !mission.bans.iter().any(takes_it) && !facts.contains(&GroundAtom::new(*predicate, [name])) {
             let condition = Condition::Not(Box::new(Condition::Atom(state)));
-            mission.bans.push(Ban::carrying(&MissionConstraint::Always { condition }));
+            mission.bans.push(Ban::from(MissionConstraint::Always { condition }));
         }
     }
-    if supplement.is_widened && mission.bans.iter().any(|ban| ban.skill.starts_with("Pickup")) {
+    let mut forbidden = mission.bans.iter().filter_map(Ban::action);
+    if supplement.is_widened && forbidden.any(|ban| ban.skill.starts_with("Pickup")) {
         mission.assumptions.push(format!("{WIDENED}taking what must not be cooked, heated or chilled"));
     }
 }

@@ -8,7 +8,7 @@ use lamma_pddl::ast::GroundAtom;
 
 use super::interpreted::Interpreted;
 use crate::baselines::written::{NotWritten, WriteInput};
-use crate::mission::understand::Understood;
+use crate::mission::released::Understood;
 
 /// Who owns the language model.
 pub trait Author {

@@ -4,7 +4,8 @@ use lamma_lm::Clarification;
 use lamma_lm::internal::MOST_READINGS;
 
 use crate::mission::reading::{Choice, Reading};
-use crate::mission::understand::{Understanding, Understood};
+use crate::mission::released::Understood;
+use crate::mission::understand::MissionSpec;
 
 /// The question about a reading that the user has to confirm.
 pub(crate) const CONFIRMATION: &str = "Shall this be done?";
@@ -14,12 +15,12 @@ pub(crate) const CONFIRMATION: &str = "Shall this be done?";
 pub struct Candidate {
     /// Generated from the mission, not from the user's words.
     pub(crate) read_back: String,
-    pub(crate) mission: Understanding,
+    pub(crate) mission: MissionSpec,
 }
 
 impl Candidate {
     /// `unused` is what a chat model says leads to no goal. Nothing can check that, so the user is shown it.
-    pub(crate) fn new(mut read_back: String, mission: Understanding, unused: &[String]) -> Self {
+    pub(crate) fn new(mut read_back: String, mission: MissionSpec, unused: &[String]) -> Self {
         if !unused.is_empty() {
             read_back.push_str(&format!(" Not used: {}.", unused.join(", ")));
         }
@@ -52,7 +53,10 @@ impl From<Understood> for Interpreted {
 
 impl Interpreted {
     pub(crate) fn sure(candidate: Candidate) -> Self {
-        Interpreted { read_back: Some(candidate.read_back), ..Understood::Yes(candidate.mission).into() }
+        Interpreted {
+            read_back: Some(candidate.read_back),
+            ..Understood::Yes(candidate.mission.into()).into()
+        }
     }
 
     pub(crate) fn asking(question: Clarification, mut candidates: Vec<Candidate>) -> Self {
@@ -69,6 +73,7 @@ impl Interpreted {
     pub(crate) fn into_candidates(self) -> Vec<Candidate> {
         match self.understood {
             Understood::Yes(mission) => {
+                let mission = MissionSpec::from(mission);
                 let goal = || mission.final_goal().to_string();
                 vec![Candidate { read_back: self.read_back.unwrap_or_else(goal), mission }]
             }
@@ -116,7 +121,7 @@ mod tests {
     use super::*;
 
     fn candidate(goal: &str) -> Candidate {
-        Candidate { read_back: goal.into(), mission: Understanding::of_goal(&parse_condition(goal).unwrap()) }
+        Candidate { read_back: goal.into(), mission: MissionSpec::of_goal(&parse_condition(goal).unwrap()) }
     }
 
     #[test]

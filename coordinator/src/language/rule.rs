@@ -4,23 +4,24 @@
 //! binds those that are added later: items that cover a whole type are put together again.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use lamma_lm::LanguageModel;
 use lamma_lm::world::Vocabulary;
 use lamma_pddl::Name;
-use lamma_pddl::ast::TypedName;
-use lamma_pddl::internal::Objects;
+use lamma_pddl::ast::{Atom, Condition, FunctionTerm, NumericExpr, Term, TypedName};
+use lamma_pddl::internal::{Constraint, Formula, Objects, any, substitute};
 use lamma_planner::WorldState;
 use lamma_protocol::internal::{Argument, Prohibition};
 use serde::{Deserialize, Serialize};
 
 use super::world::interpret;
-use crate::mission::constraints::MissionConstraint;
+use crate::mission::bans::Ban;
+use crate::mission::carrier;
 use crate::mission::instruction::Instruction;
-use crate::mission::understand::{Understanding, Understood};
+use crate::mission::released::{Understanding, Understood};
 use crate::team::Team;
 
 /// A condition in an instruction is decided once, on the present state, which would silently change a rule's meaning.
@@ -111,18 +112,15 @@ impl RuleReading {
             return Err(NoRule::Goal(subgoal.goal.to_string()));
         }
         let mut prohibitions = BTreeSet::new();
-        let mut invariants = BTreeSet::new();
-        for ban in &read.bans {
-            match ban.constraint() {
-                Some(MissionConstraint::Always { condition }) => {
-                    invariants.insert(tokens(&format!("(always {condition})")));
-                }
-                Some(other) => return Err(NoRule::Goal(other.to_string())),
-                None => {
-                    let argument = |arg: Option<&str>| arg.map_or(Argument::Any, object_argument);
-                    let args = ban.pattern().into_iter().map(argument).collect();
-                    prohibitions.insert(Prohibition { action: ban.skill.clone(), args });
-                }
+        let mut invariants = Vec::new();
+        for ban in carrier::decode_all(&read.bans) {
+            if let Ban::Action(ban) = &ban {
+                let argument = |arg: Option<&str>| arg.map_or(Argument::Any, object_argument);
+                let args = ban.pattern().into_iter().map(argument).collect();
+                prohibitions.insert(Prohibition { action: ban.skill.clone(), args });
+            } else {
+                let condition = ban.invariant().ok_or_else(|| NoRule::Goal(ban.to_string()))?;
+                invariants.push(Invariant { variables: Vec::new(), condition: condition.clone() });
             }
         }
         let domain = &self.team.domain;
@@ -135,7 +133,7 @@ impl RuleReading {
         let lifter = Lifter { team: &self.team, objects: &objects, named, types };
         Ok(RuleMeaning {
             prohibitions: lifter.lift_prohibitions(prohibitions),
-            constraint: lifter.lift_invariants(invariants),
+            constraint: lifter.lift_invariants(invariants).to_string(),
         })
     }
 }
@@ -144,8 +142,49 @@ fn object_argument(name: &str) -> Argument {
     Argument::Object(name.to_lowercase())
 }
 
-fn tokens(pddl: &str) -> Vec<String> {
-    pddl.to_lowercase().replace('(', " ( ").replace(')', " ) ").split_whitespace().map(String::from).collect()
+/// A condition that always holds, for all values of some variables.
+#[derive(Clone)]
+struct Invariant {
+    /// The innermost first.
+    variables: Vec<TypedName>,
+    condition: Condition,
+}
+
+impl Invariant {
+    fn formula(&self) -> Formula {
+        let always = Formula::Is(Constraint::Always(self.condition.clone()));
+        self.variables.iter().fold(always, |inner, it| Formula::Forall(vec![it.clone()], Box::new(inner)))
+    }
+
+    /// Equal for equal invariants. Conditions have no order of their own.
+    fn key(&self) -> String {
+        self.formula().to_string().to_lowercase()
+    }
+
+    fn with(&self, condition: Condition) -> Invariant {
+        Invariant { variables: self.variables.clone(), condition }
+    }
+}
+
+/// The condition with a variable in the place of an object.
+fn generalised(condition: &Condition, object: &Name, variable: &Name) -> Condition {
+    let term = |term: &Term| match term {
+        Term::Constant(name) if name == object => Term::Variable(variable.clone()),
+        _ => term.clone(),
+    };
+    let function = |it: &FunctionTerm| {
+        Some(NumericExpr::Function(FunctionTerm { args: it.args.iter().map(term).collect(), ..it.clone() }))
+    };
+    condition.map_leaves(true, &|leaf, _| match leaf {
+        Condition::Atom(it) => {
+            Condition::Atom(Atom { args: it.args.iter().map(term).collect(), ..it.clone() })
+        }
+        Condition::Equal(left, right) => Condition::Equal(term(left), term(right)),
+        Condition::Compare(by, left, right) => {
+            Condition::Compare(*by, left.substitute(&function), right.substitute(&function))
+        }
+        other => other.clone(),
+    })
 }
 
 /// Puts types in the place of their objects.
@@ -165,7 +204,7 @@ impl Lifter<'_> {
         items: &mut BTreeSet<T>,
         members: &[&Name],
         item_for: impl Fn(&Name) -> T,
-    ) -> Option<Vec<String>> {
+    ) -> Option<Vec<Name>> {
         let mut unnamed = members.iter().filter(|member| !self.named.contains(**member)).peekable();
         if unnamed.peek().is_none() || !unnamed.all(|member| items.contains(&item_for(member))) {
             return None;
@@ -174,7 +213,7 @@ impl Lifter<'_> {
             members
                 .iter()
                 .filter(|member| !items.remove(&item_for(member)))
-                .map(ToString::to_string)
+                .map(|&member| member.clone())
                 .collect(),
         )
     }
@@ -220,6 +259,7 @@ impl Lifter<'_> {
             });
             members.iter().find(|member| ***member == object.as_str())?;
             let except = self.take_all(all, &members, |member| with(object_argument(member.as_str())))?;
+            let except = Vec::from_iter(except.iter().map(Name::to_string));
             Some(with(match except.is_empty() && *kind == own_type && param.types.len() <= 1 {
                 true => Argument::Any,
                 false => Argument::OfType { object_type: kind.to_string(), except },
@@ -236,35 +276,31 @@ impl Lifter<'_> {
         types
     }
 
-    fn lift_invariants(&self, mut all: BTreeSet<Vec<String>>) -> String {
+    fn lift_invariants(&self, given: Vec<Invariant>) -> Formula {
+        let mut known = BTreeMap::from_iter(given.into_iter().map(|it| (it.key(), it)));
+        // The keys of those that no more general one has replaced.
+        let mut left = BTreeSet::from_iter(known.keys().cloned());
         for (number, kind) in self.types.iter().chain(self.actor_types()).enumerate() {
             let members = self.members(kind);
-            let variable = format!("?x{number}");
+            let variable = Name::new(format!("x{number}"));
             let Some(first) = members.iter().find(|member| !self.named.contains(**member)) else { continue };
-            let first = first.as_str().to_lowercase();
-            for invariant in all.clone().into_iter().filter(|invariant| invariant.contains(&first)) {
-                let with = |name: &str| -> Vec<String> {
-                    let token =
-                        |token: &String| if *token == first { name.to_lowercase() } else { token.clone() };
-                    invariant.iter().map(token).collect()
-                };
-                let Some(except) = self.take_all(&mut all, &members, |member| with(member.as_str())) else {
+            for key in left.clone() {
+                let invariant = &known[&key];
+                let general = generalised(&invariant.condition, first, &variable);
+                if general == invariant.condition {
                     continue;
-                };
-                let mut lifted = with(&variable);
-                if !except.is_empty() {
-                    let exempt: String = except.iter().map(|name| format!("(= {variable} {name})")).collect();
-                    let body = lifted.iter().position(|token| token == "always").map_or(0, |at| at + 1);
-                    lifted.splice(body..body, tokens(&format!("(or {exempt}")));
-                    lifted.push(")".into());
                 }
-                all.insert(tokens(&format!("(forall ({variable} - {kind}) {})", lifted.join(" "))));
+                let instance = |member: &Name| invariant.with(substitute(&general, &variable, member)).key();
+                let Some(except) = self.take_all(&mut left, &members, instance) else { continue };
+                let is_exempt =
+                    |name| Condition::Equal(Term::Variable(variable.clone()), Term::Constant(name));
+                let mut lifted = invariant.with(any(except.into_iter().map(is_exempt).chain([general])));
+                lifted.variables.push(TypedName::new(variable.clone(), kind.clone()));
+                left.insert(lifted.key());
+                known.insert(lifted.key(), lifted);
             }
         }
-        let parts = Vec::from_iter(all.iter().map(|invariant| invariant.join(" ")));
-        match parts.as_slice() {
-            [only] => only.clone(),
-            _ => format!("(and {})", parts.join(" ")),
-        }
+        let parts = Vec::from_iter(left.iter().map(|key| known[key].formula()));
+        <[_; 1]>::try_from(parts).map_or_else(Formula::And, |[only]| only)
     }
 }

@@ -19,8 +19,9 @@ use super::rule::{NoRule, RuleMeaning, RuleReading};
 use super::world::{interpret, interpreted, meaning_of};
 use crate::mission::instruction::Instruction;
 use crate::mission::reading::Reading;
+use crate::mission::released::Understood;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::{Understanding, Understood};
+use crate::mission::understand::MissionSpec;
 use crate::team::Team;
 
 /// A submission's instruction, with all that its meaning depends on.
@@ -47,7 +48,7 @@ pub(crate) struct Previous {
     pub has_rule: bool,
     /// Its text, if a question about it is open.
     pub asked: Option<String>,
-    pub mission: Option<Understanding>,
+    pub mission: Option<MissionSpec>,
     /// Where its objects were when it began.
     pub origins: BTreeSet<GroundAtom>,
 }
@@ -73,7 +74,7 @@ impl Previous {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Directive {
     pub read_back: String,
-    pub mission: Option<Understanding>,
+    pub mission: Option<MissionSpec>,
     /// A standing rule, and the words for it. It is imposed before the mission begins.
     pub rule: Option<(String, RuleMeaning)>,
     /// The mission waits so long.
@@ -126,7 +127,8 @@ impl From<Interpreted> for Verdict {
     fn from(Interpreted { understood, read_back, candidates, .. }: Interpreted) -> Self {
         match understood {
             Understood::Yes(mission) => {
-                Verdict::Act(Box::new(Candidate { read_back: read_back.unwrap_or_default(), mission }.into()))
+                let read_back = read_back.unwrap_or_default();
+                Verdict::Act(Box::new(Candidate { read_back, mission: mission.into() }.into()))
             }
             Understood::Ask(Clarification { question, .. }) => {
                 Verdict::Ask(question, candidates.into_iter().map(Into::into).collect())

@@ -16,7 +16,8 @@ use crate::baselines::written::{NotWritten, WriteInput};
 use crate::mission::bans::{Ban, deadlines};
 use crate::mission::constraints::MissionConstraint;
 use crate::mission::instruction::Instruction;
-use crate::mission::understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding, Understood};
+use crate::mission::released::Understood;
+use crate::mission::understand::{GoalGroup, GoalItem, MissionSpec, ScoreGoal, Subgoal};
 
 /// Reads an instruction with a chat model or, if the model is the built-in one, with the grammar.
 pub fn in_world(
@@ -66,7 +67,7 @@ pub(super) fn interpreted(
 
 /// The reverse of [`understanding`], without the user's words. Of the assumptions, only those stay that keep a failed
 /// search from being a proof.
-pub(super) fn meaning_of(mission: &Understanding) -> Meaning {
+pub(super) fn meaning_of(mission: &MissionSpec) -> Meaning {
     let mut meaning = Meaning::default();
     meaning.assumptions.extend(mission.assumptions.iter().filter(|note| narrows(note)).cloned());
     let deadlines = deadlines(&mission.bans);
@@ -78,20 +79,15 @@ pub(super) fn meaning_of(mission: &Understanding) -> Meaning {
         step.deadline = deadlines.iter().find(|(_, goal)| *goal == subgoal.goal).map(|(time, _)| *time);
         meaning.steps.push(step);
     }
-    for ban in &mission.bans {
-        match ban.constraint() {
-            Some(MissionConstraint::Always { condition }) => meaning.invariants.push(condition),
-            Some(_) => {}
-            None => {
-                let args = ban.pattern().into_iter().map(|arg| arg.map(Name::new)).collect();
-                meaning.forbidden.push(internal::forbidden(Name::new(&ban.skill), args));
-            }
-        }
+    meaning.invariants.extend(mission.bans.iter().filter_map(Ban::invariant).cloned());
+    for ban in mission.bans.iter().filter_map(Ban::action) {
+        let args = ban.pattern().into_iter().map(|arg| arg.map(Name::new)).collect();
+        meaning.forbidden.push(internal::forbidden(Name::new(&ban.skill), args));
     }
     meaning
 }
 
-fn understanding(meaning: Meaning) -> Understanding {
+fn understanding(meaning: Meaning) -> MissionSpec {
     let (mut subgoals, mut groups) = (Vec::new(), Vec::new());
     for (number, step) in (1..).zip(&meaning.steps) {
         let robots: Vec<String> = step.robots.iter().map(Name::to_string).collect();
@@ -122,8 +118,8 @@ fn understanding(meaning: Meaning) -> Understanding {
     let constraints = deadlines
         .chain(meaning.invariants.iter().cloned().map(|condition| MissionConstraint::Always { condition }));
     let forbidden = meaning.forbidden.iter().map(|ban| Ban::matching(ban.action.as_str(), &ban.args));
-    let bans = forbidden.chain(constraints.map(|constraint| Ban::carrying(&constraint))).collect();
-    Understanding { subgoals, goal: ScoreGoal { groups }, assumptions: meaning.assumptions, bans }
+    let bans = forbidden.chain(constraints.map(Ban::from)).collect();
+    MissionSpec { subgoals, goal: ScoreGoal { groups }, assumptions: meaning.assumptions, bans }
 }
 
 /// The [`Author`] for one instruction in any world.

@@ -47,7 +47,7 @@ use crate::machine::work::{Done, WorkDone};
 use crate::mission::Mission;
 use crate::mission::method::Method;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::{ScoreGoal, Understanding};
+use crate::mission::understand::{MissionSpec, ScoreGoal};
 use crate::plan::allocation::AllocationRule;
 use crate::plan::own_methods::OwnAllocator;
 use crate::team::Team;
@@ -109,9 +109,9 @@ pub struct Coordinator {
 
 impl CoordinatorConfig {
     /// What is known to be wanted from the start.
-    fn understanding(&self) -> Option<Understanding> {
+    fn understanding(&self) -> Option<MissionSpec> {
         let given = self.mission.understanding();
-        if self.method.divide { given } else { given.map(Understanding::undivided) }
+        if self.method.divide { given } else { given.map(MissionSpec::undivided) }
     }
 }
 

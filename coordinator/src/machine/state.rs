@@ -16,7 +16,7 @@ use crate::plan::team_plan::TeamPlan;
 
 use crate::baselines::written::Written;
 use crate::mission::result::{ActionResult, Details, FaultResult};
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 
 /// How the constraints and preferences stand if the run ends now.
 #[derive(Clone, Debug, Default)]
@@ -44,7 +44,7 @@ pub(crate) struct Allowance {
 /// `#[serde(default)]`.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct MissionState {
-    pub understanding: Option<Understanding>,
+    pub understanding: Option<MissionSpec>,
     /// The members that serve each sub-goal.
     pub who: BTreeMap<usize, Vec<usize>>,
     pub lower_bound: Option<f64>,
@@ -120,7 +120,7 @@ pub(crate) struct MissionState {
 }
 
 impl MissionState {
-    pub fn new(understanding: Option<Understanding>) -> Self {
+    pub fn new(understanding: Option<MissionSpec>) -> Self {
         MissionState {
             understanding,
             who: BTreeMap::new(),

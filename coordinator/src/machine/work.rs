@@ -9,7 +9,7 @@ use crate::language::author::Author;
 use crate::language::question::{Question, Reply};
 use crate::language::rule::{NoRule, RuleMeaning, RuleReading};
 use crate::language::turn::{TurnMeaning, TurnReading};
-use crate::mission::understand::Understood;
+use crate::mission::released::Understood;
 use crate::plan::allocation::NoAllocation;
 
 /// What a coordinator hands to a worker thread.

@@ -1,96 +1,82 @@
 //! What nobody may do on the way: "without opening the drawer", "do not use the microwave".
 //!
-//! A ban is a pattern over ground actions. [`restrict`] compiles bans into preconditions, so that a goal which needs a
-//! forbidden action is infeasible.
+//! A ban is a pattern over ground actions, or a constraint on states. [`restrict`] compiles bans into preconditions, so
+//! that a goal which needs a forbidden action is infeasible.
 
 use std::collections::BTreeMap;
+use std::fmt;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain, Term};
-use lamma_pddl::internal::{Constraint, Formula, all, parse_constraint, preserves};
+use lamma_pddl::internal::{Formula, all, preserves};
 use lamma_protocol::message::Act;
-use serde::{Deserialize, Serialize};
 
+use super::action_ban::Ban as ActionBan;
 use super::constraints::MissionConstraint;
 
-/// The skill of a ban that carries a constraint. No action can have this name. `Understanding` is a released struct
-/// that cannot gain a field, so in memory a mission's constraints travel among its prohibitions.
-const CARRIER: &str = ":constraints";
-
-/// An act that nobody may do to a thing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ban {
-    /// `OpenObject`
-    pub skill: String,
-    /// `Fridge_1`, or an argument pattern in parentheses: see [`Ban::matching`].
-    pub object: String,
-    /// Only with this in hand: `Egg_1` may not be put into `Microwave_1`.
-    pub item: Option<String>,
+/// What rules out some plans for a mission.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Ban {
+    Action(ActionBan),
+    Constraint(Box<MissionConstraint>),
 }
 
-impl std::fmt::Display for Ban {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        if let Some(constraint) = self.constraint() {
-            return constraint.fmt(f);
+impl From<MissionConstraint> for Ban {
+    fn from(constraint: MissionConstraint) -> Self {
+        Ban::Constraint(Box::new(constraint))
+    }
+}
+
+impl fmt::Display for Ban {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Ban::Constraint(constraint) => constraint.fmt(f),
+            Ban::Action(ActionBan { skill, object, item: Some(item) }) => {
+                write!(f, "{skill} {item} {object}")
+            }
+            Ban::Action(ActionBan { skill, object, item: None }) => write!(f, "{skill} {object}"),
         }
-        write!(f, "{}", self.skill)?;
-        self.item.iter().try_for_each(|item| write!(f, " {item}"))?;
-        write!(f, " {}", self.object)
     }
 }
 
 impl Ban {
-    pub(crate) fn carrying(constraint: &MissionConstraint) -> Self {
-        Ban { skill: CARRIER.to_owned(), object: constraint.formula().to_string(), item: None }
-    }
-
-    pub(crate) fn constraint(&self) -> Option<MissionConstraint> {
-        Some(match (self.skill == CARRIER).then(|| parse_constraint(&self.object))?.ok()? {
-            Formula::Is(Constraint::Within(time, goal)) => MissionConstraint::Within { time, goal },
-            Formula::Is(Constraint::Always(condition)) => MissionConstraint::Always { condition },
-            Formula::Preference(name, body) => {
-                MissionConstraint::Preference { name: name.to_string(), constraint: *body }
-            }
-            _ => return None,
-        })
-    }
-
-    /// Forbids an action with these arguments, the actor first. `None` and missing arguments match any object.
+    /// See [`ActionBan::matching`].
     pub fn matching(action: &str, args: &[Option<impl AsRef<str>>]) -> Self {
-        let args: Vec<&str> = args.iter().map(|arg| arg.as_ref().map_or("*", AsRef::as_ref)).collect();
-        Self { skill: action.to_owned(), object: format!("({})", args.join(" ")), item: None }
+        Ban::Action(ActionBan::matching(action, args))
+    }
+
+    pub fn action(&self) -> Option<&ActionBan> {
+        if let Ban::Action(action) = self { Some(action) } else { None }
+    }
+
+    pub fn constraint(&self) -> Option<&MissionConstraint> {
+        if let Ban::Constraint(constraint) = self { Some(constraint) } else { None }
+    }
+
+    /// What no step may make false.
+    pub fn invariant(&self) -> Option<&Condition> {
+        if let MissionConstraint::Always { condition } = self.constraint()? { Some(condition) } else { None }
+    }
+
+    pub fn is_deadline(&self) -> bool {
+        matches!(self.constraint(), Some(MissionConstraint::Within { .. }))
     }
 
     /// Whether it forbids nothing.
-    pub(crate) fn is_preference(&self) -> bool {
+    pub fn is_preference(&self) -> bool {
         matches!(self.constraint(), Some(MissionConstraint::Preference { .. }))
     }
 
-    /// The forbidden arguments, as given to [`Ban::matching`].
-    pub fn pattern(&self) -> Vec<Option<&str>> {
-        match self.object.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')) {
-            Some(args) => args.split_whitespace().map(|arg| (arg != "*").then_some(arg)).collect(),
-            // In the short form, which stored records have, the object of putting is the destination.
-            None if self.item.is_some() || self.skill == "PutObject" => {
-                vec![None, self.item.as_deref(), Some(&self.object)]
-            }
-            None => vec![None, Some(&self.object)],
-        }
-    }
-
-    /// Whether a ground action is forbidden.
+    /// Whether a ground action is forbidden in every state.
     pub fn forbids(&self, act: &Act) -> bool {
-        let matches = |(at, name): (usize, Option<&str>)| {
-            name.is_none_or(|name| act.args.get(at).is_some_and(|arg| arg.eq_ignore_ascii_case(name)))
-        };
-        act.action.eq_ignore_ascii_case(&self.skill) && self.pattern().into_iter().enumerate().all(matches)
+        self.action().is_some_and(|action| action.forbids(act))
     }
 }
 
 /// Each goal that has a deadline, after the logical time by which it is to be reached.
 pub(crate) fn deadlines(bans: &[Ban]) -> Vec<(f64, Condition)> {
     let deadline = |ban: &Ban| match ban.constraint()? {
-        MissionConstraint::Within { time, goal } => Some((time, goal)),
+        MissionConstraint::Within { time, goal } => Some((*time, goal.clone())),
         _ => None,
     };
     bans.iter().filter_map(deadline).collect()
@@ -99,7 +85,7 @@ pub(crate) fn deadlines(bans: &[Ban]) -> Vec<(f64, Condition)> {
 /// Each preference that is planned for.
 pub(crate) fn preferences(bans: &[Ban]) -> Vec<(Name, Formula)> {
     let preference = |ban: &Ban| match ban.constraint()? {
-        MissionConstraint::Preference { name, constraint } => Some((Name::new(name), constraint)),
+        MissionConstraint::Preference { name, constraint } => Some((Name::new(name), constraint.clone())),
         _ => None,
     };
     bans.iter().filter_map(preference).collect()
@@ -109,7 +95,7 @@ pub(crate) fn preferences(bans: &[Ban]) -> Vec<(Name, Formula)> {
 pub(crate) fn in_words(bans: &[Ban], domain: &Domain) -> Vec<String> {
     const SHOWN: usize = 8;
     let mut by_robot: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for ban in bans.iter().filter(|ban| ban.constraint().is_none()) {
+    for ban in bans.iter().filter_map(Ban::action) {
         let pattern = ban.pattern();
         let args = Vec::from_iter(pattern.iter().skip(1).map(|arg| arg.unwrap_or("any")));
         let step = if args.iter().all(|arg| *arg == "any") {
@@ -144,14 +130,12 @@ pub(crate) fn in_words(bans: &[Ban], domain: &Domain) -> Vec<String> {
 }
 
 /// The domain in which forbidden actions are inapplicable. Its preconditions name objects of the problem.
-pub fn restrict(domain: &Domain, bans: &[Ban]) -> Domain {
-    let invariant = |constraint| {
-        if let MissionConstraint::Always { condition } = constraint { Some(condition) } else { None }
-    };
-    let invariants = Vec::from_iter(bans.iter().filter_map(Ban::constraint).filter_map(invariant));
+pub(crate) fn restrict(domain: &Domain, bans: &[Ban]) -> Domain {
+    let invariants = Vec::from_iter(bans.iter().filter_map(Ban::invariant));
     let mut domain = domain.clone();
     for action in &mut domain.actions {
-        let patterns = bans.iter().filter(|ban| action.name == ban.skill.as_str()).map(Ban::pattern);
+        let own = bans.iter().filter_map(Ban::action).filter(|ban| action.name == ban.skill.as_str());
+        let patterns = own.map(ActionBan::pattern);
         let mut parts = Vec::new();
         for pattern in patterns.filter(|pattern| pattern.len() <= action.params.len()) {
             let differs = action.params.iter().zip(pattern).filter_map(|(parameter, object)| {

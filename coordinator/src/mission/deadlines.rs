@@ -3,13 +3,11 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{AssignOp, Condition};
-use lamma_pddl::internal::{Constraint, Formula};
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, Interpreter};
 
-use crate::mission::bans::{Ban, deadlines};
-use crate::mission::constraints::MissionConstraint;
-use crate::mission::understand::Understanding;
+use crate::mission::bans::deadlines;
+use crate::mission::understand::MissionSpec;
 
 /// Dependent steps of a timed plan are a thousandth apart, which makes no plan late.
 const TOLERANCE: f64 = 0.05;
@@ -34,7 +32,7 @@ impl std::fmt::Display for Late {
 
 /// A goal counts as reached when the last step ends that may contribute to it, so none is called early that is not.
 pub(crate) fn late(
-    understanding: &Understanding,
+    understanding: &MissionSpec,
     interpreter: &Interpreter,
     steps: &[(GroundAct, f64)],
 ) -> Vec<Late> {
@@ -74,23 +72,7 @@ fn helps(leaf: &Condition, op: AssignOp, function: &str) -> bool {
         && !(harms && left.to_string().to_lowercase() == function)
 }
 
-impl Understanding {
-    /// Its deadlines and invariants.
-    #[doc(hidden)]
-    pub fn constraints(&self) -> Vec<Constraint> {
-        let hard = |constraint: MissionConstraint| match constraint.formula() {
-            Formula::Is(constraint) => Some(constraint),
-            _ => None,
-        };
-        self.bans.iter().filter_map(Ban::constraint).filter_map(hard).collect()
-    }
-
-    /// The actions that it forbids, without its constraints.
-    #[doc(hidden)]
-    pub fn prohibitions(&self) -> Vec<Ban> {
-        self.bans.iter().filter(|ban| ban.constraint().is_none()).cloned().collect()
-    }
-
+impl MissionSpec {
     /// Whether every sub-goal is due before this time.
     pub(crate) fn is_due_before(&self, time: f64) -> bool {
         let deadlines = deadlines(&self.bans);
@@ -100,7 +82,7 @@ impl Understanding {
     }
 
     /// The same mission with all other sub-goals waiting for the late ones. `None` if they do already.
-    pub(crate) fn with_priority_for(&self, late: &[Late]) -> Option<Understanding> {
+    pub(crate) fn with_priority_for(&self, late: &[Late]) -> Option<MissionSpec> {
         let count = self.subgoals.len();
         let is_late = |at: &usize| late.iter().any(|late| late.goal == self.subgoals[*at].goal);
         let urgent = Vec::from_iter((0..count).filter(is_late));
@@ -122,6 +104,6 @@ impl Understanding {
             subgoal.after = (0..count).filter(|new| waits.contains(&order[*new])).collect();
             subgoal
         };
-        Some(Understanding { subgoals: order.iter().map(reordered).collect(), ..self.clone() })
+        Some(MissionSpec { subgoals: order.iter().map(reordered).collect(), ..self.clone() })
     }
 }

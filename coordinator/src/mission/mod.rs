@@ -1,6 +1,8 @@
 //! What a coordinator is there for, and the way from there to a plan.
 
+pub(crate) mod action_ban;
 pub(crate) mod bans;
+pub(crate) mod carrier;
 pub(crate) mod constraints;
 pub(crate) mod deadlines;
 pub(crate) mod instruction;
@@ -8,6 +10,7 @@ pub(crate) mod method;
 pub(crate) mod parts;
 mod preferences;
 pub(crate) mod reading;
+pub(crate) mod released;
 pub(crate) mod result;
 pub(crate) mod text;
 pub(crate) mod understand;
@@ -15,10 +18,11 @@ pub(crate) mod understand;
 use std::collections::BTreeMap;
 
 use lamma_bidding::schema::{atoms, conjuncts};
-use lamma_pddl::ast::{Condition, Domain, Term};
+use lamma_pddl::ast::{Condition, Term};
 use lamma_structure::Subjects;
 
-use understand::{GoalGroup, GoalItem, ScoreGoal, Subgoal, Understanding};
+use released::Understanding;
+use understand::{GoalGroup, GoalItem, MissionSpec, ScoreGoal, Subgoal};
 
 /// What is wanted, and how the coordinator comes to a plan for it.
 #[derive(Clone, Debug)]
@@ -35,29 +39,19 @@ pub enum Mission {
 
 impl Mission {
     /// What is known to be wanted from the start.
-    pub(crate) fn understanding(&self) -> Option<Understanding> {
+    pub(crate) fn understanding(&self) -> Option<MissionSpec> {
         match self {
-            Mission::Divide(given) => given.clone(),
-            Mission::Joint(understanding) => Some(understanding.clone()),
+            Mission::Divide(given) => given.clone().map(MissionSpec::from),
+            Mission::Joint(understanding) => Some(understanding.clone().into()),
             Mission::JointAsTold => None,
         }
     }
 }
 
-impl Understanding {
-    /// A goal with a sub-task for each conjunct. Facts with the same first argument stay together.
-    pub fn of_parts(goal: &Condition) -> Self {
-        Understanding::of_parts_by(goal, &Subjects::default())
-    }
-
-    /// The same, where facts about one thing stay together whatever the order of their arguments.
-    #[doc(hidden)]
-    pub fn of_parts_in(goal: &Condition, domain: &Domain) -> Self {
-        Understanding::of_parts_by(goal, &Subjects::of(domain))
-    }
-
-    pub(crate) fn of_parts_by(goal: &Condition, subjects: &Subjects) -> Self {
-        let whole = Understanding::of_goal(goal);
+impl MissionSpec {
+    /// A goal with a sub-task for each conjunct. Facts about one subject stay together.
+    pub fn of_parts(goal: &Condition, subjects: &Subjects) -> Self {
+        let whole = MissionSpec::of_goal(goal);
         let (mut parts, mut part_of): (Vec<Vec<Condition>>, _) = (Vec::new(), BTreeMap::new());
         for conjunct in conjuncts(goal) {
             let subject = atoms(conjunct).next().and_then(|atom| subjects.among(&atom.predicate, &atom.args));
@@ -79,7 +73,7 @@ impl Understanding {
                 words: Vec::new(),
             }
         });
-        Understanding { subgoals: subgoals.collect(), ..whole }
+        MissionSpec { subgoals: subgoals.collect(), ..whole }
     }
 
     /// A goal as one task of the whole team; each of its conjuncts counts as a fact of the goal.
@@ -106,7 +100,7 @@ impl Understanding {
             meant_for: Vec::new(),
             words: Vec::new(),
         };
-        Understanding {
+        MissionSpec {
             subgoals: vec![subgoal],
             goal: ScoreGoal { groups: conjuncts.into_iter().map(group).collect() },
             assumptions: Vec::new(),

@@ -6,17 +6,16 @@ use lamma_pddl::internal::{Formula, all};
 
 use super::bans::{Ban, preferences};
 use super::constraints::MissionConstraint;
-use super::understand::Understanding;
+use super::understand::MissionSpec;
 
-impl Understanding {
+impl MissionSpec {
     /// The same mission, judged by `required` alone. The rest of its goals are those of the preferences.
-    #[doc(hidden)]
     pub fn preferring(mut self, required: &Condition, preferences: &[(Name, Formula)]) -> Self {
-        self.goal = Understanding::of_goal(required).goal;
+        self.goal = MissionSpec::of_goal(required).goal;
         for (name, formula) in preferences {
             let preference =
                 MissionConstraint::Preference { name: name.to_string(), constraint: formula.clone() };
-            self.bans.push(Ban::carrying(&preference));
+            self.bans.push(Ban::from(preference));
         }
         self
     }

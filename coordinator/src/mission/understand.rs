@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use lamma_lm::answer::{LEFT_OUT, narrows};
-use lamma_lm::{Clarification, LmError};
 use lamma_pddl::ast::Condition;
 use serde::{Deserialize, Serialize};
 
+use crate::mission::action_ban::Ban as ActionBan;
 use crate::mission::bans::Ban;
+use crate::mission::carrier;
 use crate::mission::constraints::MissionConstraint;
 use crate::mission::reading::Reading;
 use crate::mission::result::GoalResult;
@@ -90,14 +91,12 @@ impl ScoreGoal {
 /// An understood instruction.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(from = "StoredMission", into = "StoredMission")]
-pub struct Understanding {
-    /// The sub-tasks, every `after` pointing backwards.
+pub(crate) struct MissionSpec {
+    /// Every `after` points backwards.
     pub subgoals: Vec<Subgoal>,
-    /// The goal in words and PDDL.
     pub goal: ScoreGoal,
     /// What was taken for granted.
     pub assumptions: Vec<String>,
-    /// What nobody may do on the way.
     pub bans: Vec<Ban>,
 }
 
@@ -107,13 +106,13 @@ pub fn ignored(assumptions: &[String]) -> Vec<String> {
 }
 
 impl Reading {
-    pub(crate) fn new(text: &str, mission: Option<&Understanding>) -> Self {
+    pub(crate) fn new(text: &str, mission: Option<&MissionSpec>) -> Self {
         let subgoals = mission.into_iter().flat_map(|mission| &mission.subgoals);
         Reading { text: text.to_owned(), goal: subgoals.map(|subgoal| subgoal.goal.to_string()).collect() }
     }
 }
 
-impl Understanding {
+impl MissionSpec {
     /// The parts of the instruction that led to nothing.
     pub fn ignored(&self) -> Vec<String> {
         ignored(&self.assumptions)
@@ -130,18 +129,18 @@ impl Understanding {
 
     /// Whether two missions have the same goals, order, robots and prohibitions. Deadlines do not count, since a standing
     /// team keeps them elsewhere.
-    pub(crate) fn asks_the_same(&self, other: &Understanding) -> bool {
+    pub(crate) fn asks_the_same(&self, other: &MissionSpec) -> bool {
         let is_same = |(a, b): (&Subgoal, &Subgoal)| {
             a.goal == b.goal && a.after == b.after && a.meant_for == b.meant_for
         };
-        let is_lasting = |ban: &&Ban| !matches!(ban.constraint(), Some(MissionConstraint::Within { .. }));
+        let is_lasting = |ban: &&Ban| !ban.is_deadline();
         self.subgoals.len() == other.subgoals.len()
             && self.subgoals.iter().zip(&other.subgoals).all(is_same)
             && self.bans.iter().filter(is_lasting).eq(other.bans.iter().filter(is_lasting))
     }
 
     /// Takes the robots that a model has allocated in the first of these missions that asks the same.
-    pub(crate) fn take_allocation(&mut self, others: impl IntoIterator<Item = Understanding>) {
+    pub(crate) fn take_allocation(&mut self, others: impl IntoIterator<Item = MissionSpec>) {
         let mut forms = others.into_iter().flat_map(|other| [other.clone(), other.undivided()]);
         let Some(same) = forms.find(|other| self.asks_the_same(other)) else { return };
         for (own, other) in self.subgoals.iter_mut().zip(same.subgoals) {
@@ -171,36 +170,12 @@ impl Understanding {
             meant_for,
             words: all_of(|s| &s.words),
         };
-        Understanding { subgoals: vec![whole], ..self }
+        MissionSpec { subgoals: vec![whole], ..self }
     }
 
     /// Everything that shall hold at the end.
     pub fn final_goal(&self) -> Condition {
         Condition::And(self.subgoals.iter().filter(|s| s.lasting).map(|s| s.goal.clone()).collect())
-    }
-}
-
-/// How the attempt to understand ended.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Understood {
-    /// Act on this.
-    Yes(Understanding),
-    /// Ask first.
-    Ask(Clarification),
-    /// The model's answers cannot be used and nothing is to step in for it.
-    NoAnswer(String),
-    /// Neither model nor fall-back could be asked.
-    Failed(String),
-}
-
-impl From<LmError> for Understood {
-    fn from(error: LmError) -> Self {
-        match error {
-            LmError::Unusable { .. } | LmError::Deadline(_) | LmError::Budget(_) => {
-                Self::NoAnswer(error.to_string())
-            }
-            _ => Self::Failed(error.to_string()),
-        }
     }
 }
 
@@ -210,43 +185,22 @@ struct StoredMission {
     subgoals: Vec<Subgoal>,
     goal: ScoreGoal,
     assumptions: Vec<String>,
-    bans: Vec<Ban>,
+    bans: Vec<ActionBan>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     constraints: Vec<MissionConstraint>,
 }
 
-#[doc(hidden)]
-impl From<Understanding> for StoredMission {
-    fn from(Understanding { subgoals, goal, assumptions, mut bans }: Understanding) -> Self {
-        let constraints = bans.iter().filter_map(Ban::constraint).collect();
-        bans.retain(|ban| ban.constraint().is_none());
+impl From<MissionSpec> for StoredMission {
+    fn from(MissionSpec { subgoals, goal, assumptions, bans }: MissionSpec) -> Self {
+        let constraints = bans.iter().filter_map(Ban::constraint).cloned().collect();
+        let bans = bans.iter().filter_map(Ban::action).cloned().collect();
         StoredMission { subgoals, goal, assumptions, bans, constraints }
     }
 }
 
-#[doc(hidden)]
-impl From<StoredMission> for Understanding {
-    fn from(StoredMission { subgoals, goal, assumptions, mut bans, constraints }: StoredMission) -> Self {
-        bans.extend(constraints.iter().map(Ban::carrying));
-        Understanding { subgoals, goal, assumptions, bans }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn a_released_mission_is_read_and_stored_again_with_typed_constraints() {
-        let ban = json!({"skill": ":constraints", "object": "(within 5 (lit a))", "item": null});
-        let old = json!({"subgoals": [], "goal": {"groups": []}, "assumptions": [], "bans": [ban]});
-        let mission: Understanding = serde_json::from_value(old).unwrap();
-        assert_eq!(mission.bans[0].to_string(), "(lit a) holds by time 5");
-        let new = json!(mission);
-        assert_eq!(new["bans"], json!([]));
-        assert_eq!(new["constraints"], json!([{"kind": "within", "time": 5.0, "goal": "(lit a)"}]));
-        assert_eq!(serde_json::from_value::<Understanding>(new).unwrap(), mission);
+impl From<StoredMission> for MissionSpec {
+    fn from(StoredMission { subgoals, goal, assumptions, bans, constraints }: StoredMission) -> Self {
+        let bans = bans.into_iter().map(carrier::decode).chain(constraints.into_iter().map(Ban::from));
+        MissionSpec { subgoals, goal, assumptions, bans: bans.collect() }
     }
 }

@@ -14,7 +14,6 @@ use lamma_planner::{GroundAct, TimedStep};
 use super::request::{ActiveConstraints, Hinted, Request};
 use super::team_plan::{TeamPlan, ground_act};
 use crate::mission::bans::Ban;
-use crate::mission::constraints::MissionConstraint;
 use crate::team::{Member, Team};
 
 /// The id of the monitor for an instruction's invariants.
@@ -30,13 +29,10 @@ impl Request {
 
     /// The same request with the mission's invariants among its monitors. One that does not hold yet binds once it does.
     pub fn with_invariants_monitored(mut self) -> Result<Request, InterpretError> {
-        let invariant = |ban: &Ban| match ban.constraint()? {
-            MissionConstraint::Always { condition } => Some(Formula::Is(Constraint::Always(condition))),
-            _ => None,
-        };
-        let invariants = Vec::from_iter(self.bans.iter().filter_map(invariant));
+        let always = |condition: &Condition| Formula::Is(Constraint::Always(condition.clone()));
+        let invariants = Vec::from_iter(self.bans.iter().filter_map(Ban::invariant).map(always));
         if !invariants.is_empty() {
-            self.bans.retain(|ban| invariant(ban).is_none());
+            self.bans.retain(|ban| ban.invariant().is_none());
             let interpreter = self.team.interpreter()?;
             let now =
                 Snapshot { interpreter: &interpreter, state: &self.state, time: self.constraints.clock };

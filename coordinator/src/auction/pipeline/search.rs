@@ -11,7 +11,6 @@ use lamma_structure::PartialState;
 
 use super::constrained;
 use crate::auction::bidding::exchange::Exchange;
-use crate::mission::constraints::MissionConstraint;
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, NoAllocation};
 use crate::plan::request::{Planned, Request, Scope};
@@ -241,8 +240,7 @@ impl Search<'_> {
             uncertainty: None,
             ..self.request.clone()
         };
-        let is_deadline = |constraint| matches!(constraint, Some(MissionConstraint::Within { .. }));
-        request.bans.retain(|ban| !ban.is_preference() && !is_deadline(ban.constraint()));
+        request.bans.retain(|ban| !ban.is_preference() && !ban.is_deadline());
         let mut planned = constrained::plan(request.clone(), self.exchange, self.cancel).await.ok()?;
         if !self.reaches_a_view(&request, &planned) || !self.blind_facts(&request, &planned).is_empty() {
             return None;

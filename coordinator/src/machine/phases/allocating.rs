@@ -16,9 +16,8 @@ use crate::machine::state::ConstraintOutcome;
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
 use crate::mission::bans::{Ban, preferences};
-use crate::mission::constraints::MissionConstraint;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::plan::allocation::{AllocationRule, Cut, NoAllocation};
 
 /// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
@@ -137,7 +136,7 @@ impl Coordinator {
                 EventKind::Note,
                 "no plan was found with the preferences: planning without them".to_owned(),
             );
-            let required = self.mission.understanding.as_ref().and_then(Understanding::without_preferences);
+            let required = self.mission.understanding.as_ref().and_then(MissionSpec::without_preferences);
             self.mission.understanding = required.or(self.mission.understanding.take());
             self.mission.ignores_preferences = true;
             return self.allocate();
@@ -242,7 +241,7 @@ impl Coordinator {
     }
 
     /// Whether the language model has chosen a mission's robots, and may be asked once more after so many tries.
-    pub(crate) fn may_reallocate(&self, mission: &Understanding, tries: u32) -> bool {
+    pub(crate) fn may_reallocate(&self, mission: &MissionSpec, tries: u32) -> bool {
         self.config.rule == AllocationRule::AsAdvised
             && tries < self.config.method.refinements
             && mission.subgoals.iter().any(|subgoal| subgoal.advice != subgoal.meant_for)
@@ -273,9 +272,7 @@ impl Coordinator {
         let lost = if lost.is_empty() { String::new() } else { format!(" ({})", lost.join("; ")) };
         let mut reason = format!("{why}{lost}");
         // The auction's reason names the invariants.
-        let deadlines = self
-            .prohibitions()
-            .filter(|ban| matches!(ban.constraint(), Some(MissionConstraint::Within { .. })));
+        let deadlines = self.prohibitions().filter(|ban| ban.is_deadline());
         let forbidden = self.prohibitions().filter(|ban| ban.constraint().is_none());
         for (what, bans) in
             [("forbidden", Vec::from_iter(forbidden)), ("deadline", Vec::from_iter(deadlines))]

@@ -10,8 +10,9 @@ use crate::machine::Coordinator;
 use crate::mission::Mission;
 use crate::mission::bans::in_words;
 use crate::mission::method::Steps;
+use crate::mission::released::Understood;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::{Understanding, Understood};
+use crate::mission::understand::MissionSpec;
 use crate::plan::team_plan::world_state;
 
 /// A line of progress has at most so many characters of a read-back. The result has all of it.
@@ -46,7 +47,7 @@ impl Coordinator {
         details.read_back = None;
         match interpreted.understood {
             Understood::Yes(understanding) => {
-                self.take_up(understanding, interpreted.read_back);
+                self.take_up(understanding.into(), interpreted.read_back);
                 self.plan_understood();
             }
             Understood::Ask(clarification) => {
@@ -68,7 +69,7 @@ impl Coordinator {
     }
 
     /// Makes it the mission, and tells the user what it is.
-    fn take_up(&mut self, understanding: Understanding, read_back: Option<String>) {
+    fn take_up(&mut self, understanding: MissionSpec, read_back: Option<String>) {
         if let Some(text) = &read_back {
             self.event(EventKind::Note, format!("understood: {}", shortened(text)));
         }
@@ -102,7 +103,7 @@ impl Coordinator {
     }
 
     /// What is asked for and is so from the start: a run that does nothing for it must say why.
-    fn already(&self, understanding: &Understanding) -> Vec<String> {
+    fn already(&self, understanding: &MissionSpec) -> Vec<String> {
         let Some(facts) = self.fleet.view.state() else { return Vec::new() };
         let state = world_state(&facts);
         let on_the_way = || understanding.subgoals.iter().filter(|subgoal| !subgoal.lasting);

@@ -12,7 +12,7 @@ use crate::machine::phase::Phase;
 use crate::machine::{Coordinator, Objective};
 use crate::mission::Mission;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::team::Team;
 
 impl Coordinator {
@@ -105,7 +105,7 @@ impl Coordinator {
         self.config.team = Arc::new(team);
         self.fleet.knowledge =
             Arc::new(self.fleet.shares.keys().map(|agent| agent.index()).zip(parts).collect());
-        self.mission.understanding = Some(Understanding::of_goal(&task.goal));
+        self.mission.understanding = Some(MissionSpec::of_goal(&task.goal));
         Ok(())
     }
 

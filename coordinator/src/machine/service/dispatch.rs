@@ -13,7 +13,7 @@ use crate::dispatch::{Committed, Semantics};
 use crate::machine::phase::{HandedOut, Phase};
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::plan::allocation::AllocationRule;
 
 impl Coordinator {
@@ -46,7 +46,7 @@ impl Service {
     }
 
     /// Whether the language model has chosen a mission's robots, and may be asked once more after so many tries.
-    pub fn may_reallocate(&self, mission: &Understanding, tries: u32) -> bool {
+    pub fn may_reallocate(&self, mission: &MissionSpec, tries: u32) -> bool {
         self.core.may_reallocate(mission, tries)
     }
 

@@ -21,7 +21,7 @@ use crate::machine::state::MissionState;
 use crate::machine::work::{Work, WorkDone};
 use crate::mission::bans::Ban;
 use crate::mission::result::{OutcomeKind, RunResult};
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 pub(crate) use queries::Activity;
 
 /// A coordinator that stays up. Its owner sees nothing of it but these methods.
@@ -36,7 +36,7 @@ pub(crate) struct Service {
 
 /// What to plan in the open epoch.
 pub(crate) struct Round {
-    pub task: Understanding,
+    pub task: MissionSpec,
     /// Whether the task differs from the last round's, and so goes into the record.
     pub is_new_task: bool,
     /// Intermediate sub-goals that are reached already.

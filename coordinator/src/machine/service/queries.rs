@@ -21,7 +21,7 @@ use crate::machine::phase::Phase;
 use crate::mission::Mission;
 use crate::mission::bans::Ban;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::plan::allocation::Cut;
 use crate::plan::team_plan::{TeamPlan, ground_act};
 use crate::team::Team;
@@ -262,18 +262,13 @@ impl Service {
     }
 
     /// The request for a task from the expected state, with all available robots.
-    pub fn request_for(&self, task: &Understanding, reached: &BTreeSet<usize>) -> Option<Request> {
+    pub fn request_for(&self, task: &MissionSpec, reached: &BTreeSet<usize>) -> Option<Request> {
         // Beside a running plan: what a durative step has taken at its start is not gone for good.
         Some(self.request_from(self.state_after_open_steps()?, task, reached))
     }
 
     /// The same from another state.
-    pub fn request_from(
-        &self,
-        state: WorldState,
-        task: &Understanding,
-        reached: &BTreeSet<usize>,
-    ) -> Request {
+    pub fn request_from(&self, state: WorldState, task: &MissionSpec, reached: &BTreeSet<usize>) -> Request {
         let core = &self.core;
         let mut subgoals = task.subgoals.clone();
         for &index in reached {

@@ -14,7 +14,7 @@ use crate::language::rule::RuleMeaning;
 use crate::language::turn::{Directive, Previous, TurnMeaning, TurnReading, Verdict};
 use crate::machine::work::{Work, WorkKind};
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::standing::Standing;
 use crate::standing::api::{Answer, MissionStatus, Notice, Objective, Rejection, State, Submission, Ticket};
 use crate::standing::missions::jobs::StandingJob;
@@ -386,7 +386,7 @@ impl Standing {
             Verdict::Fail(..) => Vec::new(),
         };
         let is_new =
-            |other: &Understanding| !mission.understanding.as_ref().is_some_and(|it| it.asks_the_same(other));
+            |other: &MissionSpec| !mission.understanding.as_ref().is_some_and(|it| it.asks_the_same(other));
         others.retain(|other| other.mission.as_ref().is_some_and(is_new));
         self.offer(key, others);
     }

@@ -11,7 +11,7 @@ use lamma_protocol::internal::OperatorInput;
 
 use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::standing::Standing;
 use crate::standing::api::{Rejection, Request, State};
 use crate::standing::state::store::{Key, Open, idle_key};
@@ -23,12 +23,12 @@ impl Standing {
     }
 
     /// A goal as a task, with a sub-task for each thing that it is about.
-    pub(crate) fn parts_task(&self, goal: &Condition) -> Understanding {
-        Understanding::of_parts_by(goal, &self.structure.variables.subjects)
+    pub(crate) fn parts_task(&self, goal: &Condition) -> MissionSpec {
+        MissionSpec::of_parts(goal, &self.structure.variables.subjects)
     }
 
     /// Notes what a mission means.
-    pub(crate) fn understand(&mut self, key: Key, understanding: Understanding) {
+    pub(crate) fn understand(&mut self, key: Key, understanding: MissionSpec) {
         self.store.edit(key, |mission| {
             mission.status.assumptions.clone_from(&understanding.assumptions);
             mission.understanding = Some(understanding);

@@ -15,7 +15,7 @@ use crate::machine::phase::CancelOnDrop;
 use crate::machine::service::Activity;
 use crate::machine::work::{Work, WorkKind};
 use crate::mission::bans::Ban;
-use crate::mission::understand::{Subgoal, Understanding};
+use crate::mission::understand::{MissionSpec, Subgoal};
 use crate::operations::{Offer, Survey};
 use crate::standing::Standing;
 use crate::standing::api::State;
@@ -83,8 +83,8 @@ impl Enquiries {
 }
 
 /// The present stages of missions as one task, and for each of its sub-goals the position of its mission.
-fn stages_of(missions: &[&Open]) -> (Understanding, Vec<usize>) {
-    let mut task = Understanding::of_goal(&Condition::TRUE);
+fn stages_of(missions: &[&Open]) -> (MissionSpec, Vec<usize>) {
+    let mut task = MissionSpec::of_goal(&Condition::TRUE);
     // A mission that has no stage left gets this goal, which holds.
     let nothing = std::mem::take(&mut task.subgoals);
     let mut owners = Vec::new();

@@ -222,8 +222,8 @@ mod tests {
     use lamma_protocol::Tick;
 
     use super::*;
-    use crate::Understanding;
     use crate::mission::result::OutcomeKind;
+    use crate::mission::understand::MissionSpec;
     use crate::standing::{Objective, Submission};
 
     fn room(capacity: usize) -> Room {
@@ -234,7 +234,7 @@ mod tests {
         let submission = Submission { priority, ..Submission::new(subject, Objective::Goal(String::new())) };
         let key = store.add(submission, Tick(0));
         store.edit(key, |mission| {
-            mission.understanding = Some(Understanding::of_goal(&Condition::TRUE));
+            mission.understanding = Some(MissionSpec::of_goal(&Condition::TRUE));
             mission.subjects.insert(subject.into());
         });
         key

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::mission::bans::deadlines;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::standing::Standing;
 use crate::standing::api::State;
 use crate::standing::state::store::{Key, Open};
@@ -28,10 +28,10 @@ pub(crate) fn missed_deadline(mission: &Open) -> Option<String> {
 
 impl Standing {
     /// Makes the earliest deadline in an instruction that of its mission, counted from the submission.
-    pub(crate) fn take_deadline(&mut self, key: Key, task: &mut Understanding) {
+    pub(crate) fn take_deadline(&mut self, key: Key, task: &mut MissionSpec) {
         let spoken = deadlines(&task.bans);
         let Some(units) = spoken.iter().map(|(time, _)| *time).reduce(f64::min) else { return };
-        task.bans.retain(|ban| deadlines(std::slice::from_ref(ban)).is_empty());
+        task.bans.retain(|ban| !ban.is_deadline());
         let ms = (units * self.rules.time_unit.unwrap_or(SPOKEN_UNIT).as_secs_f64() * 1e3).round() as u64;
         self.store.edit(key, |mission| {
             let deadline = &mut mission.status.submission.deadline_ms;

@@ -11,8 +11,9 @@ use crate::auction;
 use crate::language::turn::TurnMeaning;
 use crate::machine::service::Activity;
 use crate::machine::work::{Work, WorkDone};
+use crate::mission::released::Understood;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::{Understanding, Understood};
+use crate::mission::understand::MissionSpec;
 use crate::proof::refute::refute;
 use crate::standing::Standing;
 use crate::standing::api::{Request, State, Submission, Ticket};
@@ -130,7 +131,7 @@ impl Standing {
     fn range_job(&mut self) -> Option<(Subject, StandingJob)> {
         let agent =
             self.ranges.unchecked.pop_first().filter(|agent| !self.core.roster().is_vacant(*agent))?;
-        let request = self.core.request_for(&Understanding::of_goal(&Condition::TRUE), &BTreeSet::new())?;
+        let request = self.core.request_for(&MissionSpec::of_goal(&Condition::TRUE), &BTreeSet::new())?;
         let request = auction::Request { available: vec![agent.index()], ..request };
         let check = Box::new(RangeCheck { member: agent.index(), request });
         Some((Subject::Robot(agent), StandingJob::Check(Check(Box::new(Question::Range(check))))))

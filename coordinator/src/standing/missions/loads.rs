@@ -167,7 +167,7 @@ impl Standing {
             if load.is_some() && successor.is_none() {
                 for atom in mission.revoked_facts() {
                     let condition = condition_of(&Literal { atom, holds: false });
-                    bans.push(Ban::carrying(&MissionConstraint::Always { condition }));
+                    bans.push(Ban::from(MissionConstraint::Always { condition }));
                 }
             } else if mission.is_diverted && mission.is(State::Blocked) && self.core.view().is_readable() {
                 let why = match successor {

@@ -9,7 +9,7 @@ use lamma_protocol::{AgentId, Tick};
 
 use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::standing::Standing;
 use crate::standing::api::{Objective, State, Submission};
 use crate::standing::state::store::{Key, idle_key};
@@ -71,7 +71,7 @@ impl Standing {
             if !self.core.reaches(state, &when) || self.core.reaches(state, &goal) {
                 self.setbacks.remove(&agent);
             } else if self.setbacks.get(&agent).is_none_or(|setback| setback.retry_at <= now) {
-                let mut task = Understanding::of_goal(&goal);
+                let mut task = MissionSpec::of_goal(&goal);
                 task.subgoals[0].text = goal.to_string();
                 task.subgoals[0].meant_for = vec![name.clone()];
                 // It may have to leave the charger to the next robot.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::store::Key;
 use crate::language::turn::Directive;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 
 /// A follow-up is read soon after its submission, so few submissions before it are needed.
 const RECENT: usize = 64;
@@ -23,7 +23,7 @@ pub(crate) struct Exchange {
     is_aside: bool,
     /// What its instruction was taken to mean.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub mission: Option<Understanding>,
+    pub mission: Option<MissionSpec>,
     /// Where its objects were when it began, as facts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origins: Option<Vec<String>>,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::store::{Key, Open};
-use crate::mission::understand::{ScoreGoal, Subgoal, Understanding};
+use crate::mission::understand::{MissionSpec, ScoreGoal, Subgoal};
 
 /// For each sub-goal of the coordinator's task, its mission and its index there.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -13,7 +13,7 @@ pub(crate) struct Lineup(Vec<(Key, usize)>);
 
 impl Lineup {
     /// Concatenates missions, which have the same prohibitions. Also returns the sub-goals that are reached already.
-    pub fn of<'a>(missions: impl Iterator<Item = &'a Open>) -> (Lineup, Understanding, BTreeSet<usize>) {
+    pub fn of<'a>(missions: impl Iterator<Item = &'a Open>) -> (Lineup, MissionSpec, BTreeSet<usize>) {
         let mut lineup = Vec::new();
         let mut subgoals = Vec::new();
         let mut bans = Vec::new();
@@ -34,7 +34,7 @@ impl Lineup {
                 bans.clone_from(&understanding.bans);
             }
         }
-        let task = Understanding { subgoals, goal: ScoreGoal::default(), assumptions: Vec::new(), bans };
+        let task = MissionSpec { subgoals, goal: ScoreGoal::default(), assumptions: Vec::new(), bans };
         (Lineup(lineup), task, reached)
     }
 

@@ -16,7 +16,7 @@ use super::approach::Escalation;
 use super::events::EventLog;
 use crate::mission::bans::Ban;
 use crate::mission::result::OutcomeKind;
-use crate::mission::understand::{Subgoal, Understanding};
+use crate::mission::understand::{MissionSpec, Subgoal};
 use crate::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 use crate::standing::api::{MissionStatus, State, Submission};
 
@@ -57,7 +57,7 @@ pub(crate) struct Open {
     /// When it entered its state.
     pub since: Tick,
     /// `None` until its instruction is read.
-    pub understanding: Option<Understanding>,
+    pub understanding: Option<MissionSpec>,
     /// The state variables that its goal prescribes.
     pub subjects: BTreeSet<String>,
     /// Its intermediate sub-goals that have been reached.
