@@ -32,7 +32,7 @@ const MOST_RESTARTS: usize = 8;
 const LEAST_RESTARTED_JOBS: usize = 3;
 /// Where traffic makes the schedule so many times longer, the router chooses the robots, with this share of its effort.
 const CROWDED: f64 = 1.5;
-const DISPATCHING: f64 = 0.3;
+const REASSIGNING: f64 = 0.3;
 
 /// What the search may spend.
 #[derive(Clone, Copy)]
@@ -60,7 +60,7 @@ pub(crate) struct Solution {
     value: f64,
     makespan: Time,
     /// Whether the router has chosen the robots.
-    is_dispatched: bool,
+    is_reassigned: bool,
 }
 
 /// The solution that leaves out least. Where jobs are left out or a step fails, the next attempt asks for less.
@@ -120,7 +120,10 @@ fn best_of(
 ) -> Result<Solution, Unfit> {
     let mut best = attempt(catalogue, frame, settings, budget, 0)?;
     // Where the router's choice is better than one schedule's, another schedule will not do.
-    for seed in 1..if best.is_dispatched { 1 } else { seeds } {
+    if best.is_reassigned {
+        return Ok(best);
+    }
+    for seed in 1..seeds {
         let Ok(solution) = attempt(catalogue, frame, settings, budget, seed) else { break };
         if (solution.left_out.len(), solution.value) < (best.left_out.len(), best.value) {
             best = solution;
@@ -159,8 +162,8 @@ fn attempt(
     let is_crowded = makespan as f64 > CROWDED * schedule.makespan as f64;
     let may_choose = !frame.is_assigned && !settings.keeps_routes;
     if is_crowded && may_choose && seed == 0 && !budget.is_online && !stop() {
-        let effort = (DISPATCHING * effort) as u64;
-        if let Some(better) = scheduled.dispatched(&traffic, &stops, makespan, effort, &cancelled) {
+        let effort = (REASSIGNING * effort) as u64;
+        if let Some(better) = scheduled.reassigned(&traffic, &stops, makespan, effort, &cancelled) {
             return Ok(better);
         }
     }
@@ -235,7 +238,7 @@ impl Scheduled<'_> {
         let solution = Solution {
             value: self.schedule.cost + self.translation.problem.makespan_weight * makespan as f64,
             makespan,
-            is_dispatched: false,
+            is_reassigned: false,
             acts: replay.acts,
             subjobs: subjobs.collect(),
             targets: stops.iter().zip(&frame.ends).map(target).collect(),
@@ -246,7 +249,7 @@ impl Scheduled<'_> {
 
     /// The same jobs, by the robots that the router chooses, if that beats a `known` makespan.
     /// Hand-overs are left out if they turn out not to work.
-    fn dispatched(
+    fn reassigned(
         &self,
         traffic: &Traffic<'_>,
         stops: &[Vec<Stop>],
@@ -256,13 +259,13 @@ impl Scheduled<'_> {
     ) -> Option<Solution> {
         let trips = trips(self.analysis, self.translation, stops)?;
         for hands_over in [true, false] {
-            let (stops, routes) = traffic.dispatch(stops, &trips, hands_over, known, effort, cancelled)?;
+            let (stops, routes) = traffic.reassign(stops, &trips, hands_over, known, effort, cancelled)?;
             let Ok((solution, end)) = self.replayed(&stops, traffic.starts(&stops, &routes)) else {
                 continue;
             };
             if solution.subjobs.iter().all(|(id, _)| self.goals[id.job].lot.holds(self.analysis.model, &end))
             {
-                return Some(Solution { is_dispatched: true, ..solution });
+                return Some(Solution { is_reassigned: true, ..solution });
             }
         }
         None

@@ -67,7 +67,7 @@ impl<'a> Traffic<'a> {
 
     /// Lets the router choose who does which trip, to beat a `known` makespan. Gives each robot's new stops, and the
     /// routes through them.
-    pub fn dispatch(
+    pub fn reassign(
         &self,
         stops: &[Vec<Stop>],
         trips: &[traffic::Trip],
@@ -85,14 +85,14 @@ impl<'a> Traffic<'a> {
                 && place(trip.robot, cell)
                     .is_some_and(|place| can_hand_over(self.analysis, stops, trip, place))
         };
-        let dispatched = traffic::dispatch(&self.problem, trips, &is_possible, known, effort, cancelled)?;
+        let reassigned = traffic::reassign(&self.problem, trips, &is_possible, known, effort, cancelled)?;
         let stop = |visit: &traffic::Visit| {
             let stop = &stops[visit.stop.robot][visit.stop.stop];
             let elsewhere = visit.elsewhere.and_then(|cell| place(visit.stop.robot, cell));
             elsewhere.map_or_else(|| stop.clone(), |place| relocated(self.analysis, stop, place))
         };
-        let stops = dispatched.visits.iter().map(|visits| visits.iter().map(stop).collect());
-        Some((stops.collect(), dispatched.routes))
+        let stops = reassigned.visits.iter().map(|visits| visits.iter().map(stop).collect());
+        Some((stops.collect(), reassigned.routes))
     }
 
     /// The steps of routes through these stops.

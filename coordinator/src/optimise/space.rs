@@ -156,7 +156,9 @@ impl<'a> Space<'a> {
 fn shortlist(plan: &Plan, bidders: &[usize]) -> Option<Vec<usize>> {
     let mut members: BTreeSet<usize> = plan.steps.iter().map(|step| step.agent).collect();
     for &member in bidders {
-        members.extend((members.len() < FEW).then_some(member));
+        if members.len() < FEW {
+            members.insert(member);
+        }
     }
     (members.len() <= FEW).then(|| Vec::from_iter(members))
 }

@@ -1,6 +1,6 @@
 //! A team that stays up and takes missions over time.
 //!
-//! [`Standing`] is a scheduler around the [`Coordinator`] of `lamma run`. Where it can, it dispatches missions while the
+//! [`Standing`] manages missions around the [`Coordinator`] of `lamma run`. Where it can, it dispatches missions while the
 //! robots work. Otherwise it plans in rounds: it concatenates the running missions into one task, which the coordinator
 //! plans and follows as it would any other, and changes that set only between epochs.
 

@@ -1,4 +1,4 @@
-//! Simulated annealing on the timeline, with changes along the critical path (van Laarhoven, Aarts & Lenstra, "Job shop
+//! Simulated annealing on the sequencing, with changes along the critical path (van Laarhoven, Aarts & Lenstra, "Job shop
 //! scheduling by simulated annealing", Oper. Res. 40, 1992).
 
 use crate::Random;
@@ -6,7 +6,7 @@ use crate::edit::Edit;
 use crate::effort::Effort;
 use crate::model::Model;
 use crate::neighbourhood::Neighbourhood;
-use crate::timeline::{Clock, Timeline, Times};
+use crate::sequencing::{Clock, Sequencing, Times};
 
 /// The first and last temperature, as shares of the time that a robot spends on an operation.
 struct Cooling {
@@ -41,7 +41,7 @@ const PARAMETERS: Parameters = Parameters {
     busy: 0.4,
 };
 
-/// The work of a proposal, and of keeping a best timeline for each of its events, in events passed.
+/// The work of a proposal, and of keeping a best sequencing for each of its events, in events passed.
 const PROPOSAL_WORK: f64 = 10.0;
 const COPY_WORK: f64 = 4.0;
 /// The work of timing a robot's start and end, in events passed.
@@ -49,35 +49,36 @@ const ROBOT_WORK: usize = 2;
 /// Changes between two looks at whether to stop.
 const STOP_INTERVAL: u64 = 256;
 
-/// The best timeline found.
+/// The best sequencing found.
 pub(crate) fn search(
     model: &Model<'_>,
-    mut timeline: Timeline,
+    mut sequencing: Sequencing,
     effort: Effort<'_>,
     random: &mut Random,
-) -> Timeline {
-    let count = timeline.itineraries.iter().map(|itinerary| itinerary.operations.len()).sum::<usize>() as f64;
+) -> Sequencing {
+    let count =
+        sequencing.itineraries.iter().map(|itinerary| itinerary.operations.len()).sum::<usize>() as f64;
     let changes = effort.factor * PARAMETERS.changes_per_pair * count * (count - 1.0);
-    let busy: f64 = timeline.itineraries.iter().map(|itinerary| itinerary.busy as f64).sum();
-    let per_tick = model.problem.makespan_weight + cost(&timeline) / busy.max(1.0);
+    let busy: f64 = sequencing.itineraries.iter().map(|itinerary| itinerary.busy as f64).sum();
+    let per_tick = model.problem.makespan_weight + cost(&sequencing) / busy.max(1.0);
     let scale = per_tick * (busy / count).max(model.mean_duration());
-    let rank = |timeline: &Timeline| {
-        let makespan = model.problem.makespan_weight * timeline.times.makespan() as f64;
+    let rank = |sequencing: &Sequencing| {
+        let makespan = model.problem.makespan_weight * sequencing.times.makespan() as f64;
         (
-            timeline.times.lateness,
-            cost(timeline) + makespan,
-            smoothed(model, timeline, &timeline.times, per_tick),
+            sequencing.times.lateness,
+            cost(sequencing) + makespan,
+            smoothed(model, sequencing, &sequencing.times, per_tick),
         )
     };
-    let mut best = timeline.clone();
-    let mut least = rank(&timeline);
+    let mut best = sequencing.clone();
+    let mut least = rank(&sequencing);
     let mut value = least.2;
     let mut clock = Clock::default();
     let mut times = Times::default();
     let mut edit = Edit::default();
-    let mut neighbourhood = Neighbourhood::new(model, &timeline);
+    let mut neighbourhood = Neighbourhood::new(model, &sequencing);
     let events: usize =
-        timeline.itineraries.iter().map(|itinerary| itinerary.events.len() + ROBOT_WORK).sum();
+        sequencing.itineraries.iter().map(|itinerary| itinerary.events.len() + ROBOT_WORK).sum();
     let mut work = 0.0;
     let Cooling { hot, cold } =
         if neighbourhood.changes_routes() { PARAMETERS.routes } else { PARAMETERS.orders };
@@ -86,24 +87,24 @@ pub(crate) fn search(
         if changes <= 0.0 || progress >= 1.0 || change % STOP_INTERVAL == 0 && (effort.stop)() {
             break;
         }
-        let proposed = neighbourhood.propose(&mut timeline, &mut edit, random);
-        work += PROPOSAL_WORK + edit.work(&timeline) as f64 + if proposed { events as f64 } else { 0.0 };
-        if !proposed || !clock.run(model, &timeline.itineraries, Some(&timeline.orders), &mut times) {
-            edit.undo(&mut timeline);
+        let proposed = neighbourhood.propose(&mut sequencing, &mut edit, random);
+        work += PROPOSAL_WORK + edit.work(&sequencing) as f64 + if proposed { events as f64 } else { 0.0 };
+        if !proposed || !clock.run(model, &sequencing.itineraries, Some(&sequencing.orders), &mut times) {
+            edit.undo(&mut sequencing);
             continue;
         }
-        let changed = smoothed(model, &timeline, &times, per_tick);
+        let changed = smoothed(model, &sequencing, &times, per_tick);
         if changed > value + random.tolerance(scale * hot * (cold / hot).powf(progress)) {
-            edit.undo(&mut timeline);
+            edit.undo(&mut sequencing);
             continue;
         }
         edit.keep();
-        std::mem::swap(&mut timeline.times, &mut times);
-        neighbourhood.follow(&timeline);
+        std::mem::swap(&mut sequencing.times, &mut times);
+        neighbourhood.follow(&sequencing);
         value = changed;
-        let ranked = rank(&timeline);
+        let ranked = rank(&sequencing);
         if ranked < least {
-            best = timeline.clone();
+            best = sequencing.clone();
             least = ranked;
             work += COPY_WORK * events as f64;
         }
@@ -111,19 +112,19 @@ pub(crate) fn search(
     best
 }
 
-fn cost(timeline: &Timeline) -> f64 {
-    timeline.itineraries.iter().map(|itinerary| itinerary.cost).sum()
+fn cost(sequencing: &Sequencing) -> f64 {
+    sequencing.itineraries.iter().map(|itinerary| itinerary.cost).sum()
 }
 
 /// The objective, with terms that reward progress off the critical path too: other robots' ends, and less work.
-fn smoothed(model: &Model<'_>, timeline: &Timeline, times: &Times, per_tick: f64) -> f64 {
+fn smoothed(model: &Model<'_>, sequencing: &Sequencing, times: &Times, per_tick: f64) -> f64 {
     let makespan = times.makespan().max(1) as f64;
     let robots = times.ends.len().max(1) as f64;
     let powers: f64 = times.ends.iter().map(|&end| (end as f64 / makespan).powi(4)).sum();
     let norm = makespan * (powers / robots).sqrt().sqrt();
-    let busy: f64 = timeline.itineraries.iter().map(|itinerary| itinerary.busy as f64).sum();
+    let busy: f64 = sequencing.itineraries.iter().map(|itinerary| itinerary.busy as f64).sum();
     let time = PARAMETERS.makespan * makespan + PARAMETERS.ends * norm + PARAMETERS.busy * busy / robots;
-    cost(timeline)
+    cost(sequencing)
         + model.problem.makespan_weight * time
         + per_tick * PARAMETERS.lateness * times.lateness as f64
 }

@@ -1,4 +1,4 @@
-//! The first timeline: jobs of several subjobs are appended to the routes, and resources serve first who comes first.
+//! The first sequencing: jobs of several subjobs are appended to the routes, and resources serve first who comes first.
 
 use crate::edit::{Edit, Turn};
 use crate::events::{Action, Itinerary, TAGS};
@@ -6,7 +6,7 @@ use crate::ids::{JobId, RobotId};
 use crate::model::Model;
 use crate::problem::Time;
 use crate::route::{Progress, Route, evaluate};
-use crate::timeline::{Clock, EventId, Timeline, Times};
+use crate::sequencing::{Clock, EventId, Sequencing, Times};
 
 /// The first choice of vehicle advances by a stride from step to step. Primes spread the rides evenly over the
 /// vehicles that go the same way.
@@ -90,8 +90,12 @@ fn choose(
     })
 }
 
-/// The timeline of these routes; `None` if it ends in a deadlock.
-pub(crate) fn first_timeline(model: &Model<'_>, routes: &[Route], appended: &[JobId]) -> Option<Timeline> {
+/// The sequencing of these routes; `None` if it ends in a deadlock.
+pub(crate) fn first_sequencing(
+    model: &Model<'_>,
+    routes: &[Route],
+    appended: &[JobId],
+) -> Option<Sequencing> {
     let tags = 0..(model.steps + routes.len()) * TAGS;
     let vehicles: Vec<u8> = tags.map(|tag| (tag / TAGS * VEHICLE_STRIDE % VEHICLE_MODULUS) as u8).collect();
     let itineraries = routes.iter().map(|route| {
@@ -104,12 +108,12 @@ pub(crate) fn first_timeline(model: &Model<'_>, routes: &[Route], appended: &[Jo
     if !clock.run(model, &itineraries, None, &mut alone) {
         return None;
     }
-    let mut timeline = Timeline { itineraries, orders: Vec::new(), vehicles, times: Times::default() };
+    let mut sequencing = Sequencing { itineraries, orders: Vec::new(), vehicles, times: Times::default() };
     // A resource that is handed over with the work may need whole jobs one after the other.
     for ranked in [&[], appended] {
-        timeline.orders = first_come(model, &timeline.itineraries, &alone, ranked);
-        if clock.run(model, &timeline.itineraries, Some(&timeline.orders), &mut timeline.times) {
-            return Some(timeline);
+        sequencing.orders = first_come(model, &sequencing.itineraries, &alone, ranked);
+        if clock.run(model, &sequencing.itineraries, Some(&sequencing.orders), &mut sequencing.times) {
+            return Some(sequencing);
         }
     }
     None
@@ -153,29 +157,29 @@ fn first_come(
     takes.into_iter().map(|takes| takes.into_iter().map(|(.., event)| event).collect()).collect()
 }
 
-/// The timeline without the jobs that miss a window because they wait for others.
-pub(crate) fn without_late_jobs(model: &Model<'_>, mut timeline: Timeline) -> Option<Timeline> {
-    while let Some(late) = timeline.times.late {
-        let itinerary = &timeline.itineraries[late.robot()];
+/// The sequencing without the jobs that miss a window because they wait for others.
+pub(crate) fn without_late_jobs(model: &Model<'_>, mut sequencing: Sequencing) -> Option<Sequencing> {
+    while let Some(late) = sequencing.times.late {
+        let itinerary = &sequencing.itineraries[late.robot()];
         let activity = itinerary.activities.get(itinerary.events[late.index()].activity);
         let operation = activity.and_then(|activity| itinerary.operations.get(activity.position));
         let job = model.job_of(*operation.or(itinerary.operations.last())?);
         let mut edit = Edit::default();
-        for robot in RobotId::all(timeline.itineraries.len()) {
-            if timeline.itineraries[robot].operations.iter().any(|&op| model.job_of(op) == job) {
-                edit.route(&mut timeline, robot).retain(|&op| model.job_of(op) != job);
+        for robot in RobotId::all(sequencing.itineraries.len()) {
+            if sequencing.itineraries[robot].operations.iter().any(|&op| model.job_of(op) == job) {
+                edit.route(&mut sequencing, robot).retain(|&op| model.job_of(op) != job);
             }
         }
-        if !edit.finish(model, &mut timeline, Turn::AsBefore)
+        if !edit.finish(model, &mut sequencing, Turn::AsBefore)
             || !Clock::default().run(
                 model,
-                &timeline.itineraries,
-                Some(&timeline.orders),
-                &mut timeline.times,
+                &sequencing.itineraries,
+                Some(&sequencing.orders),
+                &mut sequencing.times,
             )
         {
             return None;
         }
     }
-    Some(timeline)
+    Some(sequencing)
 }

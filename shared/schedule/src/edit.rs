@@ -1,10 +1,10 @@
-//! A change to a timeline that can be undone.
+//! A change to a sequencing that can be undone.
 
 use crate::events::{Action, Itinerary};
 use crate::ids::RobotId;
 use crate::model::Model;
 use crate::problem::Time;
-use crate::timeline::{EventId, Timeline};
+use crate::sequencing::{EventId, Sequencing};
 
 /// The work of rebuilding a route, and of each of its operations without and with recharging, in events passed.
 const ROUTE_WORK: usize = 10;
@@ -22,7 +22,7 @@ pub(crate) enum Turn {
     Moved { subjob: usize, time: Time },
 }
 
-/// What a change has replaced. The timeline's times remain those from before the change.
+/// What a change has replaced. The sequencing's times remain those from before the change.
 #[derive(Default)]
 pub(crate) struct Edit {
     itineraries: Vec<(RobotId, Itinerary)>,
@@ -38,8 +38,8 @@ pub(crate) struct Edit {
 
 impl Edit {
     /// A robot's operations, to be changed. [`Edit::finish`] must follow.
-    pub fn route<'t>(&mut self, timeline: &'t mut Timeline, robot: RobotId) -> &'t mut Vec<usize> {
-        let itinerary = &mut timeline.itineraries[robot];
+    pub fn route<'t>(&mut self, sequencing: &'t mut Sequencing, robot: RobotId) -> &'t mut Vec<usize> {
+        let itinerary = &mut sequencing.itineraries[robot];
         if !self.is_changed(robot) {
             let mut copy = self.spare_itineraries.pop().unwrap_or_default();
             copy.operations.clone_from(&itinerary.operations);
@@ -49,23 +49,23 @@ impl Edit {
     }
 
     /// A robot's itinerary as it was.
-    pub fn original<'t>(&'t self, timeline: &'t Timeline, robot: RobotId) -> &'t Itinerary {
+    pub fn original<'t>(&'t self, sequencing: &'t Sequencing, robot: RobotId) -> &'t Itinerary {
         let saved = self.itineraries.iter().find(|(changed, _)| *changed == robot);
-        saved.map_or(&timeline.itineraries[robot], |(_, itinerary)| itinerary)
+        saved.map_or(&sequencing.itineraries[robot], |(_, itinerary)| itinerary)
     }
 
     /// A resource's order, to be changed.
-    pub fn order<'t>(&mut self, timeline: &'t mut Timeline, resource: usize) -> &'t mut Vec<EventId> {
+    pub fn order<'t>(&mut self, sequencing: &'t mut Sequencing, resource: usize) -> &'t mut Vec<EventId> {
         if self.orders.iter().all(|(changed, _)| *changed != resource) {
             let mut copy = self.spare_orders.pop().unwrap_or_default();
-            copy.clone_from(&timeline.orders[resource]);
+            copy.clone_from(&sequencing.orders[resource]);
             self.orders.push((resource, copy));
         }
-        &mut timeline.orders[resource]
+        &mut sequencing.orders[resource]
     }
 
-    pub fn set_vehicle(&mut self, timeline: &mut Timeline, tag: usize, vehicle: u8) {
-        self.vehicle = Some((tag, std::mem::replace(&mut timeline.vehicles[tag], vehicle)));
+    pub fn set_vehicle(&mut self, sequencing: &mut Sequencing, tag: usize, vehicle: u8) {
+        self.vehicle = Some((tag, std::mem::replace(&mut sequencing.vehicles[tag], vehicle)));
     }
 
     pub fn is_changed(&self, robot: RobotId) -> bool {
@@ -73,15 +73,15 @@ impl Edit {
     }
 
     /// Recomputes the changed routes, and puts their takes into the orders. Says whether the routes are possible.
-    pub fn finish(&mut self, model: &Model<'_>, timeline: &mut Timeline, turn: Turn) -> bool {
-        let Timeline { itineraries, vehicles, .. } = timeline;
+    pub fn finish(&mut self, model: &Model<'_>, sequencing: &mut Sequencing, turn: Turn) -> bool {
+        let Sequencing { itineraries, vehicles, .. } = sequencing;
         if !self.itineraries.iter().all(|&(robot, _)| itineraries[robot].update(model, robot, vehicles)) {
             return false;
         }
         let mut resources = Vec::new();
         self.turns.clear();
         for (robot, old) in &self.itineraries {
-            for (event, moment) in old.events.iter().zip(&timeline.times.moments[*robot]) {
+            for (event, moment) in old.events.iter().zip(&sequencing.times.moments[*robot]) {
                 if let Action::Take { resource, tag, .. } = event.action {
                     self.turns.push((tag, moment.time));
                     resources.push(resource);
@@ -91,20 +91,20 @@ impl Edit {
         self.turns.sort_unstable();
         self.takes.clear();
         for at in 0..self.itineraries.len() {
-            self.estimate_takes(model, timeline, self.itineraries[at].0, turn);
+            self.estimate_takes(model, sequencing, self.itineraries[at].0, turn);
         }
         self.takes.sort_unstable();
         resources.extend(self.takes.iter().map(|take| take.0));
         resources.sort_unstable();
         resources.dedup();
         for resource in resources {
-            self.order(timeline, resource);
+            self.order(sequencing, resource);
             let mut new = self.takes.iter().filter(|take| take.0 == resource).peekable();
-            let order = &mut timeline.orders[resource];
+            let order = &mut sequencing.orders[resource];
             let old = &self.orders[self.orders.len() - 1].1;
             order.clear();
             for &other in old.iter().filter(|other| !self.is_changed(other.robot())) {
-                while let Some(take) = new.next_if(|take| take.1 < timeline.times.at(other).time) {
+                while let Some(take) = new.next_if(|take| take.1 < sequencing.times.at(other).time) {
                     order.push(take.2);
                 }
                 order.push(other);
@@ -114,8 +114,8 @@ impl Edit {
         true
     }
 
-    fn estimate_takes(&mut self, model: &Model<'_>, timeline: &Timeline, robot: RobotId, turn: Turn) {
-        let itinerary = &timeline.itineraries[robot];
+    fn estimate_takes(&mut self, model: &Model<'_>, sequencing: &Sequencing, robot: RobotId, turn: Turn) {
+        let itinerary = &sequencing.itineraries[robot];
         let mut now = model.problem.robots[robot].ready;
         let mut last = -1;
         for (index, event) in itinerary.events.iter().enumerate() {
@@ -135,7 +135,9 @@ impl Edit {
                     now = now.max(last);
                     self.takes.push((resource, last, EventId::new(robot, index)));
                 }
-                Action::Await(step) => now = now.max(timeline.times.signals[step].map_or(0, |(end, _)| end)),
+                Action::Await(step) => {
+                    now = now.max(sequencing.times.signals[step].map_or(0, |(end, _)| end))
+                }
                 Action::Window { earliest, .. } => now = now.max(earliest),
                 Action::Give { .. } | Action::Signal(_) => {}
             }
@@ -143,8 +145,8 @@ impl Edit {
     }
 
     /// What the change has cost, in events passed.
-    pub fn work(&self, timeline: &Timeline) -> usize {
-        let routes = self.itineraries.iter().map(|&(robot, _)| &timeline.itineraries[robot]);
+    pub fn work(&self, sequencing: &Sequencing) -> usize {
+        let routes = self.itineraries.iter().map(|&(robot, _)| &sequencing.itineraries[robot]);
         let recharging = |route: &Itinerary| route.activities.len() > route.operations.len();
         let per_operation = |route| if recharging(route) { RECHARGING_WORK } else { OPERATION_WORK };
         routes.map(|route| ROUTE_WORK + route.operations.len() * per_operation(route)).sum()
@@ -156,15 +158,15 @@ impl Edit {
         self.vehicle = None;
     }
 
-    pub fn undo(&mut self, timeline: &mut Timeline) {
+    pub fn undo(&mut self, sequencing: &mut Sequencing) {
         for (robot, old) in &mut self.itineraries {
-            std::mem::swap(old, &mut timeline.itineraries[*robot]);
+            std::mem::swap(old, &mut sequencing.itineraries[*robot]);
         }
         for (resource, old) in &mut self.orders {
-            std::mem::swap(old, &mut timeline.orders[*resource]);
+            std::mem::swap(old, &mut sequencing.orders[*resource]);
         }
         if let Some((tag, vehicle)) = self.vehicle {
-            timeline.vehicles[tag] = vehicle;
+            sequencing.vehicles[tag] = vehicle;
         }
         self.keep();
     }

@@ -21,9 +21,9 @@ mod recharging;
 mod route;
 mod ruin_recreate;
 mod schedule;
+mod sequencing;
 #[cfg(test)]
 mod tests;
-mod timeline;
 
 pub use effort::Effort;
 pub use events::Kind;
@@ -40,11 +40,11 @@ pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedu
     let mut random = Random::new(effort.seed);
     let mut routes = ruin_recreate::search(&model, effort, &mut random).ok_or(NoSchedule::ImpossibleRoute)?;
     let appended = construction::append_chains(&model, &mut routes);
-    let mut timeline =
-        construction::first_timeline(&model, &routes, &appended).ok_or(NoSchedule::Deadlock)?;
+    let mut sequencing =
+        construction::first_sequencing(&model, &routes, &appended).ok_or(NoSchedule::Deadlock)?;
     if model.is_coupled {
-        timeline = annealing::search(&model, timeline, effort, &mut random);
+        sequencing = annealing::search(&model, sequencing, effort, &mut random);
     }
-    let timeline = construction::without_late_jobs(&model, timeline).ok_or(NoSchedule::Late)?;
-    Ok(Schedule::of(&model, &timeline))
+    let sequencing = construction::without_late_jobs(&model, sequencing).ok_or(NoSchedule::Late)?;
+    Ok(Schedule::of(&model, &sequencing))
 }

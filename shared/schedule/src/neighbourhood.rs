@@ -1,4 +1,4 @@
-//! The changes that annealing tries on a timeline.
+//! The changes that annealing tries on a sequencing.
 
 use crate::Random;
 use crate::edit::{Edit, Turn};
@@ -6,7 +6,7 @@ use crate::events::{Action, Kind};
 use crate::ids::{ANYWHERE, RobotId};
 use crate::model::Model;
 use crate::problem::{Load, Time};
-use crate::timeline::{EventId, Timeline};
+use crate::sequencing::{EventId, Sequencing};
 
 /// How often each kind of change is tried.
 struct Parameters {
@@ -96,12 +96,12 @@ pub(crate) struct Neighbourhood<'a> {
 }
 
 impl<'a> Neighbourhood<'a> {
-    pub fn new(model: &'a Model<'a>, timeline: &Timeline) -> Self {
+    pub fn new(model: &'a Model<'a>, sequencing: &Sequencing) -> Self {
         let choices = |subjob: usize| {
             model.subjobs[subjob].modes.clone().map(|mode| model.robots_of(mode).len()).sum::<usize>()
         };
         let has_choice = (0..model.subjobs.len()).any(|subjob| choices(subjob) > 1);
-        let jobs_share_a_robot = timeline.itineraries.iter().any(|itinerary| {
+        let jobs_share_a_robot = sequencing.itineraries.iter().any(|itinerary| {
             itinerary.operations.windows(2).any(|pair| model.job_of(pair[0]) != model.job_of(pair[1]))
         });
         let route_share = match (has_choice || jobs_share_a_robot, model.problem.resources.is_empty()) {
@@ -111,7 +111,7 @@ impl<'a> Neighbourhood<'a> {
         };
         let mut neighbourhood =
             Neighbourhood { model, critical_takes: Vec::new(), critical_visits: Vec::new(), route_share };
-        neighbourhood.follow(timeline);
+        neighbourhood.follow(sequencing);
         neighbourhood
     }
 
@@ -120,11 +120,11 @@ impl<'a> Neighbourhood<'a> {
     }
 
     /// Finds the critical path: that to a missed window, or else to the last end.
-    pub fn follow(&mut self, timeline: &Timeline) {
+    pub fn follow(&mut self, sequencing: &Sequencing) {
         self.critical_takes.clear();
         self.critical_visits.clear();
-        let times = &timeline.times;
-        let itineraries = &timeline.itineraries;
+        let times = &sequencing.times;
+        let itineraries = &sequencing.itineraries;
         let last = RobotId::all(times.ends.len()).max_by_key(|&robot| times.ends[robot]);
         let last = last.map(|robot| EventId::new(robot, itineraries[robot].events.len()));
         let mut next = times.late.or(last);
@@ -148,48 +148,48 @@ impl<'a> Neighbourhood<'a> {
     }
 
     /// Makes a random change. Says whether it is worth computing the times.
-    pub fn propose(&self, timeline: &mut Timeline, edit: &mut Edit, random: &mut Random) -> bool {
+    pub fn propose(&self, sequencing: &mut Sequencing, edit: &mut Edit, random: &mut Random) -> bool {
         if !random.chance(self.route_share) {
-            return self.reorder(timeline, edit, random).is_some();
+            return self.reorder(sequencing, edit, random).is_some();
         }
         let visit = match &self.critical_visits[..] {
             critical if !critical.is_empty() && random.chance(PARAMETERS.critical) => {
                 Some(random.pick(critical))
             }
-            _ => any_visit(timeline, random),
+            _ => any_visit(sequencing, random),
         };
         let Some(visit) = visit else { return false };
-        let job =
-            &self.model.jobs[self.model.job_of(timeline.itineraries[visit.robot].operations[visit.position])];
+        let job = &self.model.jobs
+            [self.model.job_of(sequencing.itineraries[visit.robot].operations[visit.position])];
         let turn = match random.below(ROUTE_CHANGES) {
             _ if job.is_fixed => None,
-            0..RECIPE_BELOW if job.recipes.len() > 1 => self.change_recipe(timeline, edit, random, visit),
-            0..EXCHANGE_BELOW => self.exchange(timeline, edit, random, visit),
-            EXCHANGE_BELOW..SHIFT_BELOW => self.shift(timeline, edit, random, visit),
-            _ => self.relocate(timeline, edit, random, visit),
+            0..RECIPE_BELOW if job.recipes.len() > 1 => self.change_recipe(sequencing, edit, random, visit),
+            0..EXCHANGE_BELOW => self.exchange(sequencing, edit, random, visit),
+            EXCHANGE_BELOW..SHIFT_BELOW => self.shift(sequencing, edit, random, visit),
+            _ => self.relocate(sequencing, edit, random, visit),
         };
-        turn.is_some_and(|turn| edit.finish(self.model, timeline, turn))
+        turn.is_some_and(|turn| edit.finish(self.model, sequencing, turn))
     }
 
     /// Moves a few takes to another place in their resource's order, or a ride to another vehicle.
-    fn reorder(&self, timeline: &mut Timeline, edit: &mut Edit, random: &mut Random) -> Option<()> {
+    fn reorder(&self, sequencing: &mut Sequencing, edit: &mut Edit, random: &mut Random) -> Option<()> {
         let is_critical = !self.critical_takes.is_empty()
             && (self.route_share == 0.0 || random.chance(PARAMETERS.critical));
         let take = if is_critical {
             random.pick(&self.critical_takes)
         } else {
-            let order = timeline.orders.get(random.below(timeline.orders.len()))?;
+            let order = sequencing.orders.get(random.below(sequencing.orders.len()))?;
             *order.get(random.below(order.len()))?
         };
-        let event = timeline.itineraries[take.robot()].events[take.index()];
+        let event = sequencing.itineraries[take.robot()].events[take.index()];
         let Action::Take { resource, tag, .. } = event.action else { return None };
         let has_setup = !self.model.problem.resources[resource].setup.is_empty();
         if has_setup && self.model.problem.resources.len() > 1 && random.chance(PARAMETERS.other_vehicle) {
-            edit.set_vehicle(timeline, tag, random.below(VEHICLE_CHOICES) as u8);
-            edit.route(timeline, take.robot());
-            return edit.finish(self.model, timeline, Turn::AsBefore).then_some(());
+            edit.set_vehicle(sequencing, tag, random.below(VEHICLE_CHOICES) as u8);
+            edit.route(sequencing, take.robot());
+            return edit.finish(self.model, sequencing, Turn::AsBefore).then_some(());
         }
-        let order = edit.order(timeline, resource);
+        let order = edit.order(sequencing, resource);
         let at = order.iter().position(|other| *other == take)?;
         // Set-up times reward long moves of whole runs; without them, most gains are between neighbours.
         let length = if has_setup { 1 + random.below(PARAMETERS.longest_run) } else { 1 };
@@ -206,26 +206,26 @@ impl<'a> Neighbourhood<'a> {
         Some(())
     }
 
-    fn operation(&self, timeline: &Timeline, visit: Visit) -> &'a crate::model::FlatOperation {
-        &self.model.operations[timeline.itineraries[visit.robot].operations[visit.position]]
+    fn operation(&self, sequencing: &Sequencing, visit: Visit) -> &'a crate::model::FlatOperation {
+        &self.model.operations[sequencing.itineraries[visit.robot].operations[visit.position]]
     }
 
     /// When a subjob's first operation starts.
-    fn start(&self, timeline: &Timeline, edit: &Edit, robot: RobotId, subjob: usize) -> Option<Time> {
-        let itinerary = edit.original(timeline, robot);
+    fn start(&self, sequencing: &Sequencing, edit: &Edit, robot: RobotId, subjob: usize) -> Option<Time> {
+        let itinerary = edit.original(sequencing, robot);
         let entry = itinerary.activities.iter().find(|entry| {
             matches!(entry.kind, Kind::Operation(_))
                 && self.model.operations[itinerary.operations[entry.position]].subjob == subjob
         })?;
-        Some(timeline.times.start(self.model, robot, entry))
+        Some(sequencing.times.start(self.model, robot, entry))
     }
 
-    fn remove(&self, timeline: &mut Timeline, edit: &mut Edit, robot: RobotId, subjob: usize) {
-        edit.route(timeline, robot).retain(|&op| self.model.operations[op].subjob != subjob);
+    fn remove(&self, sequencing: &mut Sequencing, edit: &mut Edit, robot: RobotId, subjob: usize) {
+        edit.route(sequencing, robot).retain(|&op| self.model.operations[op].subjob != subjob);
     }
 
-    fn insert(&self, timeline: &mut Timeline, edit: &mut Edit, placement: &Placement) {
-        let route = edit.route(timeline, placement.robot);
+    fn insert(&self, sequencing: &mut Sequencing, edit: &mut Edit, placement: &Placement) {
+        let route = edit.route(sequencing, placement.robot);
         let at = route.iter().position(|&op| Some(op) == placement.before).unwrap_or(route.len());
         route.splice(at..at, self.model.modes[placement.mode].operations.clone());
     }
@@ -233,7 +233,7 @@ impl<'a> Neighbourhood<'a> {
     /// The subjob in a robot's route, in the first gap at about `time` where there is room for it.
     fn place(
         &self,
-        timeline: &Timeline,
+        sequencing: &Sequencing,
         edit: &Edit,
         robot: RobotId,
         mode: usize,
@@ -243,13 +243,13 @@ impl<'a> Neighbourhood<'a> {
         let own = &model.operations[model.modes[mode].operations.clone()];
         let first = &own[0];
         let last = &own[own.len() - 1];
-        let present = &timeline.itineraries[robot].operations;
+        let present = &sequencing.itineraries[robot].operations;
         let apart = &model.subjobs[first.subjob].apart;
         if !apart.is_empty() && present.iter().any(|&op| apart.contains(&model.operations[op].subjob)) {
             return None;
         }
         let spec = &model.problem.robots[robot];
-        let itinerary = edit.original(timeline, robot);
+        let itinerary = edit.original(sequencing, robot);
         let closed = if model.problem.initial_first { spec.initial.len() } else { 0 };
         let mut at = spec.start;
         let mut free = spec.ready;
@@ -262,7 +262,7 @@ impl<'a> Neighbourhood<'a> {
             if edit.is_changed(robot) && !present.contains(&number) {
                 continue;
             }
-            let start = timeline.times.start(model, robot, entry);
+            let start = sequencing.times.start(model, robot, entry);
             if start >= time && !tied && entry.position >= closed && load.fits(&first.spec.most_load) {
                 before = Some(number);
                 break;
@@ -283,7 +283,7 @@ impl<'a> Neighbourhood<'a> {
     /// The best of a few random robots and modes for a subjob.
     fn tournament(
         &self,
-        timeline: &Timeline,
+        sequencing: &Sequencing,
         edit: &Edit,
         random: &mut Random,
         subjob: usize,
@@ -294,7 +294,7 @@ impl<'a> Neighbourhood<'a> {
         let entries = (0..=random.below(PARAMETERS.tournament.min(robots))).filter_map(|_| {
             let mode = modes.start + random.below(modes.len());
             let robots = self.model.robots_of(mode);
-            self.place(timeline, edit, *robots.get(random.below(robots.len()))?, mode, time)
+            self.place(sequencing, edit, *robots.get(random.below(robots.len()))?, mode, time)
         });
         entries.min_by_key(|placement| placement.estimate)
     }
@@ -310,16 +310,16 @@ impl<'a> Neighbourhood<'a> {
     /// Gives a subjob to any robot, at about the same time or at another.
     fn relocate(
         &self,
-        timeline: &mut Timeline,
+        sequencing: &mut Sequencing,
         edit: &mut Edit,
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let subjob = self.operation(timeline, visit).subjob;
-        let start = self.start(timeline, edit, visit.robot, subjob)?;
+        let subjob = self.operation(sequencing, visit).subjob;
+        let start = self.start(sequencing, edit, visit.robot, subjob)?;
         let first = self.model.modes[self.model.subjobs[subjob].modes.start].operations.start;
         let awaited =
-            self.model.operations[first].after.iter().filter_map(|&step| timeline.times.signals[step]);
+            self.model.operations[first].after.iter().filter_map(|&step| sequencing.times.signals[step]);
         let released = awaited.map(|(end, _)| end).max();
         let (time, is_moved) = match (random.below(PARAMETERS.keeps_time_one_in), released) {
             (0, _) => (start, false),
@@ -327,11 +327,11 @@ impl<'a> Neighbourhood<'a> {
                 released + (random.unit() * PARAMETERS.longest_wait * (start - released) as f64) as Time,
                 true,
             ),
-            (_, None) => ((random.unit() * timeline.times.makespan() as f64) as Time, true),
+            (_, None) => ((random.unit() * sequencing.times.makespan() as f64) as Time, true),
         };
-        self.remove(timeline, edit, visit.robot, subjob);
-        let placement = self.tournament(timeline, edit, random, subjob, time)?;
-        self.insert(timeline, edit, &placement);
+        self.remove(sequencing, edit, visit.robot, subjob);
+        let placement = self.tournament(sequencing, edit, random, subjob, time)?;
+        self.insert(sequencing, edit, &placement);
         Some(if is_moved && random.chance(PARAMETERS.waiting) {
             Turn::Moved { subjob, time }
         } else {
@@ -342,15 +342,15 @@ impl<'a> Neighbourhood<'a> {
     /// Swaps two subjobs of two robots, or of one.
     fn exchange(
         &self,
-        timeline: &mut Timeline,
+        sequencing: &mut Sequencing,
         edit: &mut Edit,
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let subjob = self.operation(timeline, visit).subjob;
-        let start = self.start(timeline, edit, visit.robot, subjob)?;
-        let rival = self.tournament(timeline, edit, random, subjob, start)?;
-        let operations = &timeline.itineraries[rival.robot].operations;
+        let subjob = self.operation(sequencing, visit).subjob;
+        let start = self.start(sequencing, edit, visit.robot, subjob)?;
+        let rival = self.tournament(sequencing, edit, random, subjob, start)?;
+        let operations = &sequencing.itineraries[rival.robot].operations;
         let near = operations.iter().position(|&op| Some(op) == rival.before).unwrap_or(operations.len());
         let position = if random.chance(PARAMETERS.simultaneous) {
             near.saturating_sub(random.below(2))
@@ -361,14 +361,14 @@ impl<'a> Neighbourhood<'a> {
         if other.subjob == subjob || self.model.jobs[other.id.job].is_fixed {
             return None;
         }
-        let other_start = self.start(timeline, edit, rival.robot, other.subjob)?;
+        let other_start = self.start(sequencing, edit, rival.robot, other.subjob)?;
         let other_mode = self.mode_for(random, visit.robot, other.subjob)?;
-        self.remove(timeline, edit, visit.robot, subjob);
-        self.remove(timeline, edit, rival.robot, other.subjob);
-        let first = self.place(timeline, edit, rival.robot, rival.mode, other_start)?;
-        let second = self.place(timeline, edit, visit.robot, other_mode, start)?;
+        self.remove(sequencing, edit, visit.robot, subjob);
+        self.remove(sequencing, edit, rival.robot, other.subjob);
+        let first = self.place(sequencing, edit, rival.robot, rival.mode, other_start)?;
+        let second = self.place(sequencing, edit, visit.robot, other_mode, start)?;
         for placement in if other_start < start { [first, second] } else { [second, first] } {
-            self.insert(timeline, edit, &placement);
+            self.insert(sequencing, edit, &placement);
         }
         Some(any_turn(random))
     }
@@ -376,18 +376,18 @@ impl<'a> Neighbourhood<'a> {
     /// Moves one operation past a few of other subjobs in its route.
     fn shift(
         &self,
-        timeline: &mut Timeline,
+        sequencing: &mut Sequencing,
         edit: &mut Edit,
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let subjob = self.operation(timeline, visit).subjob;
+        let subjob = self.operation(sequencing, visit).subjob;
         let at = visit.position;
         let goes_further = random.below(2);
         let distance = 1 + goes_further * random.below(PARAMETERS.longest_shift);
         let forward = random.chance(PARAMETERS.later);
         let span = if forward { at..at + distance + 1 } else { at.checked_sub(distance)?..at + 1 };
-        let passed = timeline.itineraries[visit.robot].operations.get(span.clone())?;
+        let passed = sequencing.itineraries[visit.robot].operations.get(span.clone())?;
         let is_blocked =
             |&op: &usize| self.model.problem.initial_first && self.model.jobs[self.model.job_of(op)].is_fixed;
         if passed.iter().filter(|&&op| self.model.operations[op].subjob == subjob).count() > 1
@@ -395,7 +395,7 @@ impl<'a> Neighbourhood<'a> {
         {
             return None;
         }
-        let operations = &mut edit.route(timeline, visit.robot)[span];
+        let operations = &mut edit.route(sequencing, visit.robot)[span];
         if forward {
             operations.rotate_left(1)
         } else {
@@ -407,32 +407,32 @@ impl<'a> Neighbourhood<'a> {
     /// Does a job by another recipe, where possible with the same robots at the same times.
     fn change_recipe(
         &self,
-        timeline: &mut Timeline,
+        sequencing: &mut Sequencing,
         edit: &mut Edit,
         random: &mut Random,
         visit: Visit,
     ) -> Option<Turn> {
-        let id = self.operation(timeline, visit).id;
+        let id = self.operation(sequencing, visit).id;
         let recipes = &self.model.jobs[id.job].recipes;
         let new = (id.recipe + 1 + random.below(recipes.len() - 1)) % recipes.len();
         let mut old = Vec::new();
         for subjob in recipes[id.recipe].clone() {
             let does = |robot: &RobotId| {
-                timeline.itineraries[*robot]
+                sequencing.itineraries[*robot]
                     .operations
                     .iter()
                     .any(|&op| self.model.operations[op].subjob == subjob)
             };
-            let robot = RobotId::all(timeline.itineraries.len()).find(does)?;
-            old.push((robot, self.start(timeline, edit, robot, subjob)?));
-            self.remove(timeline, edit, robot, subjob);
+            let robot = RobotId::all(sequencing.itineraries.len()).find(does)?;
+            old.push((robot, self.start(sequencing, edit, robot, subjob)?));
+            self.remove(sequencing, edit, robot, subjob);
         }
         for (at, subjob) in recipes[new].clone().enumerate() {
             let (robot, time) = old[at.min(old.len() - 1)];
             let same = self.mode_for(random, robot, subjob).filter(|_| random.chance(PARAMETERS.same_robot));
-            let same = same.and_then(|mode| self.place(timeline, edit, robot, mode, time));
-            let placement = same.or_else(|| self.tournament(timeline, edit, random, subjob, time))?;
-            self.insert(timeline, edit, &placement);
+            let same = same.and_then(|mode| self.place(sequencing, edit, robot, mode, time));
+            let placement = same.or_else(|| self.tournament(sequencing, edit, random, subjob, time))?;
+            self.insert(sequencing, edit, &placement);
         }
         Some(Turn::NotBeforeArrival)
     }
@@ -442,8 +442,8 @@ fn any_turn(random: &mut Random) -> Turn {
     if random.chance(PARAMETERS.same_turn) { Turn::AsBefore } else { Turn::NotBeforeArrival }
 }
 
-fn any_visit(timeline: &Timeline, random: &mut Random) -> Option<Visit> {
-    let robot = RobotId(random.below(timeline.itineraries.len()));
-    let count = timeline.itineraries.get(robot.0)?.operations.len();
+fn any_visit(sequencing: &Sequencing, random: &mut Random) -> Option<Visit> {
+    let robot = RobotId(random.below(sequencing.itineraries.len()));
+    let count = sequencing.itineraries.get(robot.0)?.operations.len();
     (count > 0).then(|| Visit { robot, position: random.below(count) })
 }

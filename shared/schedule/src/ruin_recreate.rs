@@ -20,7 +20,7 @@ struct Parameters {
     /// The default effort: rounds for each pair of jobs, and positions looked at in all.
     rounds_per_pair: f64,
     work: f64,
-    /// The share of the effort that routes get where annealing on the timeline follows.
+    /// The share of the effort that routes get where annealing on the sequencing follows.
     coupled_share: f64,
     /// How much longer the search goes on while jobs are left out.
     persistence: f64,

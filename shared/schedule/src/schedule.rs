@@ -4,7 +4,7 @@ use crate::events::{Action, Kind};
 use crate::ids::{JobId, RobotId};
 use crate::model::Model;
 use crate::problem::Time;
-use crate::timeline::Timeline;
+use crate::sequencing::Sequencing;
 
 /// What all robots do. They travel between their activities, and after the last to their ends.
 #[derive(Clone, Debug, PartialEq)]
@@ -42,7 +42,7 @@ pub struct ActivityId {
 }
 
 impl Schedule {
-    pub(crate) fn of(model: &Model<'_>, Timeline { itineraries, times, .. }: &Timeline) -> Self {
+    pub(crate) fn of(model: &Model<'_>, Sequencing { itineraries, times, .. }: &Sequencing) -> Self {
         let mut is_done = vec![false; model.jobs.len()];
         let mut activities = Vec::new();
         for (robot, itinerary) in RobotId::each(itineraries) {

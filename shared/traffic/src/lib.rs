@@ -17,13 +17,12 @@
 //! # Method
 //!
 //! Prioritised planning finds the first routes, or LaCAM where that fails. Restarts with other priorities and then
-//! large neighbourhood search improve them. On a crowded map, [`dispatch`] also chooses who does which stops.
+//! large neighbourhood search improve them. On a crowded map, [`reassign`] also chooses who does which stops.
 //! The result depends only on the arguments.
 
 mod action;
 mod attempts;
 mod critical_path;
-mod dispatch;
 mod distances;
 mod improve;
 mod lacam;
@@ -33,6 +32,7 @@ mod neighbourhood;
 mod pibt;
 mod prioritised;
 mod problem;
+mod reassign;
 mod reservations;
 mod retime;
 mod search;
@@ -42,12 +42,12 @@ mod trips;
 mod turns;
 mod work;
 
-pub use dispatch::dispatch;
 pub use problem::{
     Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time, UNLIMITED,
     Zone,
 };
-pub use trips::{CanHandOver, Dispatched, Trip, Visit};
+pub use reassign::reassign;
+pub use trips::{CanHandOver, Reassigned, Trip, Visit};
 
 use lamma_roadmap::Random;
 use model::Model;

@@ -52,7 +52,7 @@ pub(crate) fn holds(model: &Model, state: &State, actions: &[Action], until: Tim
 }
 
 #[derive(Clone)]
-struct Timeline {
+struct Occupancy {
     capacity: u32,
     /// Each with its robot, sorted by start.
     held: Vec<(Interval, usize)>,
@@ -63,7 +63,7 @@ struct Timeline {
     places: Vec<usize>,
 }
 
-impl Timeline {
+impl Occupancy {
     fn update(&mut self, ends: &mut Vec<Time>) {
         ends.clear();
         ends.extend(self.held.iter().map(|(held, _)| held.until));
@@ -88,7 +88,7 @@ impl Timeline {
 
 #[derive(Clone)]
 pub(crate) struct Reservations<'w> {
-    timelines: Vec<Timeline>,
+    occupancies: Vec<Occupancy>,
     scratch: Vec<Time>,
     work: &'w Work<'w>,
 }
@@ -97,21 +97,21 @@ impl<'w> Reservations<'w> {
     /// Each robot holds its start until it is ready.
     pub fn new(model: &Model, work: &'w Work<'w>) -> Self {
         work.spend(model.capacity.len());
-        let timeline = |&capacity| Timeline {
+        let occupancy = |&capacity| Occupancy {
             capacity,
             held: Vec::new(),
             safe: vec![ALWAYS],
             zone: None,
             places: Vec::new(),
         };
-        let mut timelines: Vec<Timeline> = model.capacity.iter().map(timeline).collect();
+        let mut occupancies: Vec<Occupancy> = model.capacity.iter().map(occupancy).collect();
         for (place, zone) in
             model.zones.iter().enumerate().filter_map(|(place, zone)| Some((place, (*zone)?)))
         {
-            timelines[place].zone = Some(zone);
-            timelines[zone].places.push(place);
+            occupancies[place].zone = Some(zone);
+            occupancies[zone].places.push(place);
         }
-        let mut reservations = Reservations { timelines, scratch: Vec::new(), work };
+        let mut reservations = Reservations { occupancies, scratch: Vec::new(), work };
         for robot in 0..model.robots.len() {
             let start = model.start(robot);
             reservations.add(robot, &holds(model, &State { time: 0, ..start }, &[], start.time));
@@ -131,33 +131,33 @@ impl<'w> Reservations<'w> {
 
     fn change(&mut self, holds: &[Hold], change: impl Fn(&mut Vec<(Interval, usize)>, Interval)) {
         for hold in holds {
-            let timeline = &mut self.timelines[hold.resource];
-            if timeline.capacity != UNLIMITED && hold.during.from < hold.during.until {
-                change(&mut timeline.held, hold.during);
+            let occupancy = &mut self.occupancies[hold.resource];
+            if occupancy.capacity != UNLIMITED && hold.during.from < hold.during.until {
+                change(&mut occupancy.held, hold.during);
                 self.update(hold.resource);
             }
         }
     }
 
     fn update(&mut self, resource: usize) {
-        let timeline = &mut self.timelines[resource];
-        timeline.update(&mut self.scratch);
-        self.work.spend(1 + timeline.held.len() / 16);
-        if let Some(zone) = timeline.zone {
+        let occupancy = &mut self.occupancies[resource];
+        occupancy.update(&mut self.scratch);
+        self.work.spend(1 + occupancy.held.len() / 16);
+        if let Some(zone) = occupancy.zone {
             let pairs = self
                 .safe(resource)
                 .iter()
                 .flat_map(|own| self.safe(zone).iter().map(move |other| (own, other)));
             let both = pairs.map(|(a, b)| Interval { from: a.from.max(b.from), until: a.until.min(b.until) });
-            self.timelines[resource].safe = both.filter(|both| both.from < both.until).collect();
+            self.occupancies[resource].safe = both.filter(|both| both.from < both.until).collect();
         }
-        for at in 0..self.timelines[resource].places.len() {
-            self.update(self.timelines[resource].places[at]);
+        for at in 0..self.occupancies[resource].places.len() {
+            self.update(self.occupancies[resource].places[at]);
         }
     }
 
     pub fn safe(&self, resource: usize) -> &[Interval] {
-        &self.timelines[resource].safe
+        &self.occupancies[resource].safe
     }
 
     /// The first time from `earliest` on when the resource has room for `duration`.
@@ -174,7 +174,7 @@ impl<'w> Reservations<'w> {
     pub fn blockers(&self, hold: &Hold) -> impl Iterator<Item = usize> {
         let Interval { from, until } = hold.during;
         let fits = self.first_gap(hold.resource, from, until - from) == from;
-        let held = if fits { &[][..] } else { &self.timelines[hold.resource].held };
+        let held = if fits { &[][..] } else { &self.occupancies[hold.resource].held };
         held.iter().filter(move |(held, _)| held.from < until && from < held.until).map(|&(_, robot)| robot)
     }
 }

@@ -1,4 +1,4 @@
-//! What the dispatcher takes and returns.
+//! What reassignment takes and returns.
 
 use std::ops::Range;
 
@@ -24,7 +24,7 @@ impl Trip {
 /// Whether the load of a trip of two stops can be put down at a place, for another robot to pick it up.
 pub type CanHandOver<'a> = &'a dyn Fn(&Trip, Place) -> bool;
 
-/// What a robot does at a stop of dispatched routes.
+/// What a robot does at a stop of reassigned routes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Visit {
     /// The problem's stop.
@@ -46,7 +46,7 @@ impl Visit {
 
 /// Routes in which robots do each other's stops.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Dispatched {
+pub struct Reassigned {
     /// For each robot, in order.
     pub visits: Vec<Vec<Visit>>,
     /// Their steps count a robot's stops by that list.

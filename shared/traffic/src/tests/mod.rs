@@ -3,5 +3,5 @@
 mod builders;
 mod cases;
 mod checker;
-mod dispatch;
 mod properties;
+mod reassign;

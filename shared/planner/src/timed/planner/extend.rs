@@ -135,7 +135,7 @@ impl<'a> Extender<'a> {
             path.extend(back.map(|(_, operator)| operator));
             path.reverse();
             let feasible = self.prefix.replace(mark, &path)
-                && strategy.bound.is_none_or(|bound| self.prefix.timeline.makespan() < bound)
+                && strategy.bound.is_none_or(|bound| self.prefix.timetable.makespan() < bound)
                 && !(self.relaxation.bias.punctual && self.prefix.is_late());
             reached = feasible.then_some(edge);
         }
@@ -146,7 +146,7 @@ impl<'a> Extender<'a> {
     fn expand(&mut self, node: u32, goals: &[FactId], strategy: Strategy, open: &mut [OpenList<Edge>; 2]) {
         let (task, mut applicable) = (self.prefix.task, Vec::new());
         let (estimate, relaxed) = if strategy.untimed {
-            self.prefix.timeline.work += self.untimed.work() / 8;
+            self.prefix.timetable.work += self.untimed.work() / 8;
             self.untimed.set_goals(goals.iter().copied());
             (self.untimed.hff(self.prefix.state(), &mut Vec::new()), self.untimed.relaxed_plan())
         } else {
@@ -154,16 +154,19 @@ impl<'a> Extender<'a> {
         };
         let Some(estimate) = estimate else { return };
         self.prepared.successors.applicable(task, self.prefix.state(), &mut applicable);
-        self.prefix.timeline.work += 50 + 2 * applicable.len() as u64;
-        let timeline = &self.prefix.timeline;
+        self.prefix.timetable.work += 50 + 2 * applicable.len() as u64;
+        let timetable = &self.prefix.timetable;
         let ends =
-            applicable.iter().filter(|&o| timeline.activity(*o).part == Part::End && !relaxed.contains(o));
+            applicable.iter().filter(|&o| timetable.activity(*o).part == Part::End && !relaxed.contains(o));
         let helpful = relaxed.iter().filter(|&&operator| task.applicable(self.prefix.state(), operator));
         let mut preferred: Vec<OperatorId> = helpful.chain(ends).copied().collect();
         // Ends come last, so that what a running action provides is used while it lasts.
         preferred.sort_by_cached_key(|&operator| {
-            let activity = timeline.activity(operator);
-            (activity.part == Part::End, timeline.earliest(activity, activity.length(&timeline.numbers), 0).0)
+            let activity = timetable.activity(operator);
+            (
+                activity.part == Part::End,
+                timetable.earliest(activity, activity.length(&timetable.numbers), 0).0,
+            )
         });
         preferred.into_iter().for_each(|operator| open[0].push(estimate, (node, operator)));
         applicable.into_iter().for_each(|operator| open[1].push(estimate, (node, operator)));
@@ -179,9 +182,9 @@ struct Seen {
 impl Seen {
     fn visit(&mut self, prefix: &Prefix<'_>, reopen: bool) -> bool {
         let (state, _) = self.states.insert(prefix.state(), StateId(0), OperatorId(0));
-        let times = prefix.timeline.entries.iter().map(|entry| entry.time + entry.length);
+        let times = prefix.timetable.entries.iter().map(|entry| entry.time + entry.length);
         let (makespan, sum) =
-            if reopen { (prefix.timeline.makespan(), times.fold(0, Ticks::saturating_add)) } else { (0, 0) };
+            if reopen { (prefix.timetable.makespan(), times.fold(0, Ticks::saturating_add)) } else { (0, 0) };
         let Some(best) = self.times.get_mut(state.0 as usize) else {
             self.times.push((makespan, sum));
             return true;

@@ -50,9 +50,9 @@ impl<'a> Incumbent<'a> {
     /// Offers a scheduled plan; says whether it is valid.
     pub fn offer(&mut self, prefix: &Prefix<'_>, origins: &BTreeMap<Name, Origin>) -> bool {
         let mut steps: BTreeMap<usize, TimedStep> = BTreeMap::new();
-        for entry in &prefix.timeline.entries {
+        for entry in &prefix.timetable.entries {
             let act = prefix.task.act(entry.operator);
-            let (origin, start) = (&origins[&act.action], prefix.timeline.entries[entry.start].time);
+            let (origin, start) = (&origins[&act.action], prefix.timetable.entries[entry.start].time);
             let length = match origin.part {
                 Part::Instant => None,
                 Part::Whole => Some(entry.length),

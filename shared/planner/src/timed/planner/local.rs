@@ -88,7 +88,7 @@ impl<'a> LocalSearch<'a> {
     }
 
     fn work(&self) -> u64 {
-        self.extender.prefix.timeline.work
+        self.extender.prefix.timetable.work
     }
 
     /// Makes the steps the current prefix, if they can be scheduled.
@@ -97,37 +97,37 @@ impl<'a> LocalSearch<'a> {
     }
 
     fn busy_time(&self) -> f64 {
-        let timeline = &self.extender.prefix.timeline;
-        let steps = timeline
+        let timetable = &self.extender.prefix.timetable;
+        let steps = timetable
             .entries
             .iter()
-            .filter(|e| !matches!(timeline.activity(e.operator).part, Part::End | Part::Literal(_)));
+            .filter(|e| !matches!(timetable.activity(e.operator).part, Part::End | Part::Literal(_)));
         steps.map(|entry| entry.length as f64 + 1.0).sum()
     }
 
     /// Rates the current prefix.
     pub fn candidate(&mut self) -> Candidate {
         let (steps, work) = (self.extender.prefix.operators(), self.busy_time() / self.parallelism);
-        let Prefix { timeline, task, .. } = &mut self.extender.prefix;
-        let achievers = timeline.entries.iter().rev().flat_map(|entry| {
+        let Prefix { timetable, task, .. } = &mut self.extender.prefix;
+        let achievers = timetable.entries.iter().rev().flat_map(|entry| {
             self.editor
                 .goals_of(entry.operator)
-                .map(|goal| (goal, entry.time + entry.length - timeline.model.now))
+                .map(|goal| (goal, entry.time + entry.length - timetable.model.now))
         });
         let mut times: Vec<_> = achievers.collect();
         times.sort_by_key(|(goal, _)| *goal);
         times.dedup_by_key(|(goal, _)| *goal);
         let squares: f64 = times.iter().map(|(_, time)| (*time as f64).powi(2)).sum();
         let goal_time = (squares / task.goal.len().max(1) as f64).sqrt();
-        let (makespan, lateness) = (timeline.makespan(), timeline.lateness());
-        let objective = timeline.objective(makespan);
+        let (makespan, lateness) = (timetable.makespan(), timetable.lateness());
+        let objective = timetable.objective(makespan);
         // Time breaks ties even under a metric that ignores it.
-        let per_tick = ((timeline.objective(makespan + 1000) - objective) / 1e3).max(1e-9);
+        let per_tick = ((timetable.objective(makespan + 1000) - objective) / 1e3).max(1e-9);
         let extra = GOAL_TIME_WEIGHT * goal_time + WORK_WEIGHT * work;
         let penalty =
             if lateness > 0 { LATENESS_WEIGHT * seconds(lateness) + 0.1 * objective.abs() } else { 0.0 };
-        let starts = timeline.entries.iter().map(|entry| entry.time).collect();
-        timeline.work += 50 + 3 * steps.len() as u64;
+        let starts = timetable.entries.iter().map(|entry| entry.time).collect();
+        timetable.work += 50 + 3 * steps.len() as u64;
         Candidate {
             steps,
             starts,
@@ -167,7 +167,7 @@ impl<'a> LocalSearch<'a> {
         accept: &mut dyn FnMut(&Prefix<'_>) -> bool,
     ) -> Result<Candidate, GaveUp> {
         self.load(&start.steps);
-        let now = self.extender.prefix.timeline.model.now;
+        let now = self.extender.prefix.timetable.model.now;
         self.parallelism = (self.busy_time() / (start.makespan - now + 1) as f64).max(1.0);
         let mut accepted = self.load(&start.steps).unwrap_or(start);
         let mut current = accepted.clone();
@@ -260,7 +260,7 @@ impl<'a> LocalSearch<'a> {
         if work > MAX_ELIMINATION_WORK {
             return candidate;
         }
-        prefix.timeline.work += work;
+        prefix.timetable.work += work;
         let shorter = eliminate(prefix.task, candidate.steps.clone());
         self.load(&shorter).filter(|shorter| shorter.score <= candidate.score).unwrap_or(candidate)
     }
@@ -275,7 +275,7 @@ impl<'a> LocalSearch<'a> {
     ) -> Result<Option<Candidate>, GaveUp> {
         let Self { extender, random, editor, .. } = self;
         let task = extender.prefix.task;
-        extender.prefix.timeline.work += 50 + 3 * of.steps.len() as u64;
+        extender.prefix.timetable.work += 50 + 3 * of.steps.len() as u64;
         let mut order: Vec<usize> = (0..of.steps.len()).collect();
         if !random.one_in(4) {
             order.sort_by_key(|&at| of.starts[at]);

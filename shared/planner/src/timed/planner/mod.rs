@@ -20,7 +20,7 @@ mod relaxed;
 mod routes;
 mod stage;
 mod syntax;
-mod timeline;
+mod timetable;
 mod windows;
 
 use std::borrow::Cow;

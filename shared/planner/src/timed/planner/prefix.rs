@@ -1,26 +1,26 @@
 //! A plan under construction: its operators, the state after each, and their schedule.
 
 use super::model::Model;
-use super::timeline::Timeline;
+use super::timetable::Timetable;
 use crate::task::{FactId, OperatorId, Task};
 
 pub(super) struct Prefix<'a> {
     pub task: &'a Task,
-    pub timeline: Timeline<'a>,
+    pub timetable: Timetable<'a>,
     states: Vec<u64>,
 }
 
 impl<'a> Prefix<'a> {
     pub fn new(task: &'a Task, model: &'a Model) -> Self {
-        Prefix { task, timeline: Timeline::new(model), states: task.init.clone() }
+        Prefix { task, timetable: Timetable::new(model), states: task.init.clone() }
     }
 
     pub fn len(&self) -> usize {
-        self.timeline.entries.len()
+        self.timetable.entries.len()
     }
 
     pub fn operators(&self) -> Vec<OperatorId> {
-        self.timeline.entries.iter().map(|entry| entry.operator).collect()
+        self.timetable.entries.iter().map(|entry| entry.operator).collect()
     }
 
     pub fn state(&self) -> &[u64] {
@@ -42,36 +42,36 @@ impl<'a> Prefix<'a> {
 
     /// Appends an operator if it is applicable and can be scheduled.
     pub fn push(&mut self, operator: OperatorId) -> bool {
-        if !self.task.applicable(self.state(), operator) || !self.timeline.push(operator) {
+        if !self.task.applicable(self.state(), operator) || !self.timetable.push(operator) {
             return false;
         }
         let (end, words) = (self.states.len(), self.task.init.len());
         self.states.resize(end + words, 0);
         let (before, next) = self.states.split_at_mut(end);
         self.task.apply(&before[end - words..], operator, next);
-        self.timeline.work += self.step_work();
+        self.timetable.work += self.step_work();
         true
     }
 
     pub fn truncate(&mut self, length: usize) {
-        self.timeline.truncate(length);
+        self.timetable.truncate(length);
         self.states.truncate((length + 1) * self.task.init.len());
     }
 
     /// Replaces everything after the first `kept` operators by `rest`, reusing what is in place already.
     pub fn replace(&mut self, kept: usize, rest: &[OperatorId]) -> bool {
         let same =
-            self.timeline.entries[kept..].iter().zip(rest).take_while(|(a, b)| a.operator == **b).count();
+            self.timetable.entries[kept..].iter().zip(rest).take_while(|(a, b)| a.operator == **b).count();
         self.truncate(kept + same);
         rest[same..].iter().all(|&operator| self.push(operator))
     }
 
     /// Whether a window is missed, or a timed literal that is still to come can no longer happen on time.
     pub fn is_late(&self) -> bool {
-        let timeline = &self.timeline;
+        let timetable = &self.timetable;
         let mut due =
-            timeline.model.literals.iter().filter(|&&literal| self.task.applicable(self.state(), literal));
-        timeline.lateness() > 0
-            || due.any(|&literal| timeline.earliest(timeline.activity(literal), 0, 0).1 > 0)
+            timetable.model.literals.iter().filter(|&&literal| self.task.applicable(self.state(), literal));
+        timetable.lateness() > 0
+            || due.any(|&literal| timetable.earliest(timetable.activity(literal), 0, 0).1 > 0)
     }
 }

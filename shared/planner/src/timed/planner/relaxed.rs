@@ -75,7 +75,7 @@ impl<'a> TimedRelaxation<'a> {
             self.reach(fact, 0, 0, NONE);
         }
         graph.free_nodes.iter().for_each(|&node| self.fire(prefix, node, 0));
-        prefix.timeline.work += (self.labels.len() / 4 + self.missing.len() / 32) as u64;
+        prefix.timetable.work += (self.labels.len() / 4 + self.missing.len() / 32) as u64;
         while open > 0 {
             let Reverse((key, fact)) = self.queue.pop()?;
             if self.labels[fact.index()].key != key {
@@ -83,7 +83,7 @@ impl<'a> TimedRelaxation<'a> {
             }
             open -= usize::from(self.labels[fact.index()].is_goal);
             let waiting = graph.waiting.row(fact.index());
-            prefix.timeline.work += 8 + waiting.len() as u64;
+            prefix.timetable.work += 8 + waiting.len() as u64;
             for &node in waiting {
                 self.missing[node as usize] -= 1;
                 if self.missing[node as usize] == 0 {
@@ -117,10 +117,10 @@ impl<'a> TimedRelaxation<'a> {
         }
         let operator = OperatorId(self.graph.operator_of[node as usize]);
         if operator.0 != NONE {
-            let timeline = &prefix.timeline;
-            let activity = timeline.activity(operator);
-            let length = activity.length(&timeline.numbers);
-            let (start, late) = timeline.earliest(activity, length, time);
+            let timetable = &prefix.timetable;
+            let activity = timetable.activity(operator);
+            let length = activity.length(&timetable.numbers);
+            let (start, late) = timetable.earliest(activity, length, time);
             if late > 0 && self.bias.punctual {
                 return;
             }

@@ -33,7 +33,7 @@ impl<'a> Routes<'a> {
             let to = *changes.next()?;
             let from = *needs.iter().find(|&&fact| variable(fact) == variable(to))?;
             let only_moves = changes.next().is_none() && task.conditional_effects(operator).next().is_none();
-            let is_whole = matches!(prefix.timeline.activity(operator).part, Part::Whole | Part::Instant);
+            let is_whole = matches!(prefix.timetable.activity(operator).part, Part::Whole | Part::Instant);
             (only_moves && is_whole && predicates[from.index()] == predicates[to.index()])
                 .then_some((from.0, (operator, to)))
         };
@@ -58,7 +58,7 @@ impl<'a> Routes<'a> {
     /// Appends an operator and the moves that it needs, or nothing.
     pub fn push(&mut self, prefix: &mut Prefix<'_>, operator: OperatorId) -> bool {
         let (mark, needs) = (prefix.len(), prefix.task.preconditions(operator));
-        prefix.timeline.work += 3;
+        prefix.timetable.work += 3;
         let done = needs.iter().all(|&fact| self.is_destination[fact.index()] || prefix.holds(fact))
             && needs.iter().all(|&fact| self.travel(prefix, fact))
             && prefix.push(operator);
@@ -110,7 +110,7 @@ impl<'a> Routes<'a> {
             if at == to {
                 break;
             }
-            prefix.timeline.work += 8 + self.edges.row(at.index()).len() as u64;
+            prefix.timetable.work += 8 + self.edges.row(at.index()).len() as u64;
             for &(operator, next) in self.edges.row(at.index()) {
                 let distance = self.costs[operator.index()].saturating_add(distance);
                 let mut needs = task.preconditions(operator).iter();

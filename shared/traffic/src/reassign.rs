@@ -9,12 +9,12 @@ use lamma_roadmap::Random;
 use crate::action;
 use crate::model::Model;
 use crate::problem::{Problem, Step, StopId, Time};
-use crate::trips::{CanHandOver, Dispatched, Trip, Visit};
+use crate::trips::{CanHandOver, Reassigned, Trip, Visit};
 use crate::turns::{Router, Situation, Turn};
 use crate::work::Work;
 use crate::{improve, retime};
 
-/// How widely the dispatcher searches.
+/// How wide the search is.
 struct Parameters {
     /// The turns that are routed for each choice.
     tried: usize,
@@ -45,23 +45,24 @@ const PARAMETERS: Parameters = Parameters {
 };
 
 /// Routes with a makespan below `known`; `None` if none were found within `effort`. The trips must cover all stops.
-pub fn dispatch(
+pub fn reassign(
     problem: &Problem,
     trips: &[Trip],
     can_hand_over: CanHandOver<'_>,
     known: Time,
     effort: u64,
     cancelled: &(dyn Fn() -> bool + Sync),
-) -> Option<Dispatched> {
+) -> Option<Reassigned> {
     let work = Work::new(cancelled);
     let mut random = Random::new(0);
     let polishing = (effort as f64 * PARAMETERS.polishing) as u64;
     let model = Model::new(problem, &work).ok()?;
     let router = Router::new(problem, &model, can_hand_over, &work);
-    let mut dispatcher = Dispatcher { model: &model, trips, router, work: &work, limit: effort - polishing };
-    let turns = Vec::from_iter(dispatcher.search(known, &mut random)?.into_iter().map(|choice| choice.turn));
+    let mut reassigner = Reassigner { model: &model, trips, router, work: &work, limit: effort - polishing };
+    let turns =
+        Vec::from_iter(reassigner.best_order(known, &mut random)?.into_iter().map(|choice| choice.turn));
 
-    let (reassigned, visits) = reassigned(problem, &turns);
+    let (reassigned, visits) = with_new_stops(problem, &turns);
     let model = Model::new(&reassigned, &work).ok()?;
     let mut done = vec![0; visits.len()];
     let links = turns.iter().flat_map(|turn| &turn.steps).map(|&(robot, step)| match step {
@@ -74,11 +75,11 @@ pub fn dispatch(
     let routes = retime::schedule(&model, links.collect::<Option<Vec<_>>>()?.into_iter())?;
     let routes = improve::improve(&model, routes, polishing, &work, &mut random);
     (!work.was_cancelled() && action::makespan(&routes) < known)
-        .then(|| Dispatched { visits, routes: action::to_routes(&routes) })
+        .then(|| Reassigned { visits, routes: action::to_routes(&routes) })
 }
 
 /// The problem in which each robot has the stops that the turns give it, and what those stand for.
-fn reassigned(problem: &Problem, turns: &[Turn]) -> (Problem, Vec<Vec<Visit>>) {
+fn with_new_stops(problem: &Problem, turns: &[Turn]) -> (Problem, Vec<Vec<Visit>>) {
     let mut reassigned = problem.clone();
     reassigned.robots.iter_mut().for_each(|robot| robot.stops.clear());
     let mut visits = vec![Vec::new(); problem.robots.len()];
@@ -107,7 +108,7 @@ fn makespan(order: &[Choice]) -> Time {
     order.last().map_or(0, |last| last.turn.after.makespan())
 }
 
-struct Dispatcher<'a> {
+struct Reassigner<'a> {
     model: &'a Model<'a>,
     trips: &'a [Trip],
     router: Router<'a>,
@@ -116,8 +117,8 @@ struct Dispatcher<'a> {
     limit: u64,
 }
 
-impl Dispatcher<'_> {
-    fn search(&mut self, known: Time, random: &mut Random) -> Option<Vec<Choice>> {
+impl Reassigner<'_> {
+    fn best_order(&mut self, known: Time, random: &mut Random) -> Option<Vec<Choice>> {
         let mut best: Option<Vec<Choice>> = None;
         let mut stalled = 0;
         while !self.is_over() && stalled < PARAMETERS.patience * self.trips.len() {

@@ -31,7 +31,7 @@ pub(super) struct Entry {
     delays: usize,
 }
 
-pub(super) struct Timeline<'a> {
+pub(super) struct Timetable<'a> {
     pub model: &'a Model,
     pub entries: Vec<Entry>,
     /// The indices of the starts that have no end yet.
@@ -45,11 +45,11 @@ pub(super) struct Timeline<'a> {
     delay_log: Vec<(usize, Ticks)>,
 }
 
-impl<'a> Timeline<'a> {
+impl<'a> Timetable<'a> {
     pub fn new(model: &'a Model) -> Self {
         let (entries, running, release_log, number_log, delay_log) = Default::default();
         let (numbers, releases) = (model.numbers.clone(), vec![Release::default(); model.resources]);
-        Timeline { model, entries, running, numbers, work: 0, releases, release_log, number_log, delay_log }
+        Timetable { model, entries, running, numbers, work: 0, releases, release_log, number_log, delay_log }
     }
 
     pub fn activity(&self, operator: OperatorId) -> &'a Activity {

@@ -4,7 +4,7 @@ use lamma_roadmap::Random;
 
 use super::builders::{robot, solve, stop, undirected};
 use super::checker::check;
-use crate::{Dispatched, Place, Problem, Robot, Step, Time, Trip, Visit, dispatch};
+use crate::{Place, Problem, Reassigned, Robot, Step, Time, Trip, Visit, reassign};
 
 /// A corridor of eight places with two dead ends of four.
 #[rustfmt::skip]
@@ -25,19 +25,19 @@ fn deliveries(problem: &mut Problem, ways: &[(Place, Place)]) -> Vec<Trip> {
 }
 
 /// The result, checked: its routes keep the rules, and each load gets from its first stop to its last, by candidates.
-fn dispatched(problem: &Problem, trips: &[Trip], hands_over: bool, effort: u64) -> Dispatched {
-    let result = dispatch(problem, trips, &|_, _| hands_over, Time::MAX, effort, &|| false).unwrap();
-    let mut reassigned = problem.clone();
+fn reassigned(problem: &Problem, trips: &[Trip], hands_over: bool, effort: u64) -> Reassigned {
+    let result = reassign(problem, trips, &|_, _| hands_over, Time::MAX, effort, &|| false).unwrap();
+    let mut changed = problem.clone();
     let mut timed = Vec::new();
     for (robot, visits) in result.visits.iter().enumerate() {
-        reassigned.robots[robot].stops = visits.iter().map(|visit| visit.as_stop(problem)).collect();
+        changed.robots[robot].stops = visits.iter().map(|visit| visit.as_stop(problem)).collect();
         for step in &result.routes.steps[robot] {
             if let Step::Stop { index, start } = *step {
                 timed.push((start, robot, index, visits[index]));
             }
         }
     }
-    check(&reassigned, &result.routes);
+    check(&changed, &result.routes);
     timed.sort_by_key(|visit| visit.0);
     for trip in trips {
         let is_own = |visit: &Visit| visit.stop.robot == trip.robot && trip.stops.contains(&visit.stop.stop);
@@ -62,7 +62,7 @@ fn the_robot_in_the_way_does_the_trip_itself() {
     let mut problem = undirected(&[(0, 1), (1, 2), (2, 3)], vec![robot(0, None), robot(1, None)]);
     let trips = deliveries(&mut problem, &[(2, 3)]);
     assert!(solve(&problem, 0).is_err());
-    assert_eq!(dispatched(&problem, &trips, false, 100_000).routes.makespan, 4);
+    assert_eq!(reassigned(&problem, &trips, false, 100_000).routes.makespan, 4);
 }
 
 #[test]
@@ -70,8 +70,8 @@ fn a_load_is_handed_to_the_robot_that_cannot_make_way() {
     let line = [(0, 1), (1, 2), (2, 3), (3, 4)];
     let mut problem = undirected(&line, vec![robot(0, None), robot(3, None)]);
     let trips = deliveries(&mut problem, &[(0, 4)]);
-    assert_eq!(dispatch(&problem, &trips, &|_, _| false, Time::MAX, 100_000, &|| false), None);
-    let result = dispatched(&problem, &trips, true, 100_000);
+    assert_eq!(reassign(&problem, &trips, &|_, _| false, Time::MAX, 100_000, &|| false), None);
+    let result = reassigned(&problem, &trips, true, 100_000);
     assert_eq!(Vec::from_iter(result.visits.iter().map(Vec::len)), [2, 2]);
 }
 
@@ -80,7 +80,7 @@ fn a_robot_finishes_its_own_trip_first_and_reaches_its_end() {
     let mut problem = undirected(&DEAD_ENDS, vec![robot(0, Some(11)), Robot { ready: 50, ..robot(7, None) }]);
     let mut trips = deliveries(&mut problem, &[(4, 3), (0, 1)]);
     trips[0].candidates = vec![0];
-    let result = dispatched(&problem, &trips, false, 100_000);
+    let result = reassigned(&problem, &trips, false, 100_000);
     assert_eq!(Vec::from_iter(result.visits[0].iter().map(|visit| visit.stop.robot)), [0, 0, 1, 1]);
 }
 
@@ -95,7 +95,7 @@ fn crowded_dead_ends_take_less_time_than_with_fixed_robots() {
         let trips = deliveries(&mut problem, &ways);
         let fixed = solve(&problem, 300_000).unwrap().makespan;
         for hands_over in [false, true] {
-            let makespan = dispatched(&problem, &trips, hands_over, 300_000).routes.makespan;
+            let makespan = reassigned(&problem, &trips, hands_over, 300_000).routes.makespan;
             assert!(4 * makespan <= 3 * fixed, "seed {seed}: {makespan} against {fixed}");
         }
     }

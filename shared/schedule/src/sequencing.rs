@@ -31,7 +31,7 @@ impl EventId {
 }
 
 #[derive(Clone)]
-pub(crate) struct Timeline {
+pub(crate) struct Sequencing {
     pub itineraries: Vec<Itinerary>,
     /// For each resource: its takes in order.
     pub orders: Vec<Vec<EventId>>,
