@@ -110,6 +110,7 @@ impl Roadmap {
             own.sort_unstable();
             own.dedup();
         }
+        // Nobody ever waits for a place that holds any number of robots, so it needs no reservations.
         let own = |(place, &room): (Place, &u32)| if room < UNLIMITED { vec![place] } else { Vec::new() };
         let resources = capacity.iter().enumerate().map(own).collect();
         let lanes = links().filter_map(|link| link.lane).max().map_or(0, |last| last as usize + 1);
@@ -252,6 +253,7 @@ impl Roadmap {
 
     /// The first move of a shortest way.
     pub(crate) fn next_move(&self, graph: usize, from: Place, distances: &[Time]) -> Option<&Link> {
+        // Only a move that gets strictly closer counts, so that a path cannot run in a circle.
         let closer = self.moves(graph, from).filter(|link| distances[link.to] < distances[from]);
         let total = |link: &Link| link.duration + distances[link.to];
         closer.min_by(|a, b| total(a).total_cmp(&total(b)))

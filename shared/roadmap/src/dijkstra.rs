@@ -38,6 +38,7 @@ impl Dijkstra {
     pub fn relax(&mut self, node: usize, distance: f64) -> bool {
         let is_shorter = distance < self.distances[node];
         if is_shorter {
+            debug_assert!(distance.is_sign_positive(), "the heap cannot order {distance}");
             self.distances[node] = distance;
             self.open.push(Reverse((distance.to_bits(), node)));
         }

@@ -25,10 +25,12 @@ pub(crate) fn first<'m>(model: &'m Model, work: &Work, random: &mut Random) -> O
     let mut head_starts: Vec<Vec<Time>> = model.legs.iter().map(|legs| vec![0; legs.len()]).collect();
     let mut lacam_effort = effort / 100;
     for attempt in 1..=PATIENCE {
+        // No single order of priorities may use up the effort.
         work.allow(effort / 4);
         match prioritised::plan(model, &head_starts, work, random) {
             Ok(routes) => return retime::compact(model, &routes),
             Err(stuck) => {
+                // Old head starts fade, or else all legs would end up with one and the order would stop changing.
                 head_starts.iter_mut().flatten().for_each(|head_start| *head_start -= *head_start / 16);
                 for StopId { robot, stop } in stuck {
                     // The cause may be the leg itself, or a delay on one before it.
@@ -61,6 +63,7 @@ pub(crate) fn best<'m>(
     work: &Work,
     random: &mut Random,
 ) -> Vec<Route<'m>> {
+    // These restarts are judged by the makespan alone.
     if model.objective == Objective::Cost {
         return routes;
     }

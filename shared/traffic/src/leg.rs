@@ -54,6 +54,7 @@ pub(crate) fn legs_of(
     for index in (0..=robot.stops.len()).rev() {
         let stop = robot.stops.get(index);
         let mut table = |metric| match stop.map(|stop| stop.place).or(robot.end) {
+            // Without a battery, a table of energies would cost a search and decide nothing.
             Some(target) if has_battery || metric != Metric::Energy => {
                 distances.to(robot.graph, metric, target, work)
             }

@@ -30,9 +30,11 @@ impl<'p> Model<'p> {
         }
         let places = problem.capacity.len();
         let starters = count_by_place(places, problem.robots.iter().map(|robot| robot.start));
+        // A place that is overfull at the start is closed, so that its robots can only leave.
         let open: Vec<bool> =
             (0..places).map(|place| problem.capacity[place] >= starters[place].max(1)).collect();
         let (graphs, lanes) = links(problem, &open);
+        // Nobody ever waits for what holds all robots, so it needs no reservations.
         let limited = |(&capacity, &starters): (&u32, &u32)| {
             if capacity as usize >= problem.robots.len() { UNLIMITED } else { capacity.max(starters) }
         };
@@ -65,6 +67,7 @@ impl<'p> Model<'p> {
         }
         let timing = critical_path::analyse(&problem.robots, &legs)?;
         let enders = count_by_place(places, problem.robots.iter().filter_map(|robot| robot.end));
+        // A robot holds its end for ever, so the searches would use up their effort in vain.
         if enders.iter().zip(&capacity).any(|(enders, capacity)| enders > capacity) {
             return Err(NoRoutes::GaveUp);
         }
@@ -137,6 +140,7 @@ fn links(problem: &Problem, open: &[bool]) -> (Vec<Vec<Vec<Link>>>, usize) {
                 if edge.to == from || !open[edge.to] {
                     continue;
                 }
+                // The caller's numbers for lanes may have gaps, and ours are indices.
                 let unused = open.len() + lanes.len();
                 links[from].push(Link {
                     kind: Kind::Move { edge: index },

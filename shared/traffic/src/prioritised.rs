@@ -38,6 +38,7 @@ pub(crate) fn plan<'m>(
         let next = candidates.min_by_key(|&robot| planner.priority(robot, &head_starts[robot], random));
         let Some(robot) = next.filter(|_| !work.is_over()) else { break };
         if planner.plan_leg(robot) {
+            // The robot that has moved on may be the one that blocked the others.
             blocked.fill(false);
         } else {
             blocked[robot] = true;
@@ -79,6 +80,7 @@ impl<'m, 'w> Planner<'m, 'w> {
         let mut progress = Vec::new();
         for robot in 0..model.robots.len() {
             let state = model.start(robot);
+            // A robot that is not planned yet can be told to make way, but needs the time to leave.
             committed.add(robot, &Hold::departure(model, robot, &state));
             all.add(robot, &holds(model, &state, &[], FOREVER));
             progress.push(Progress {

@@ -72,6 +72,7 @@ pub fn reassign(
             Some((robot, model.legs[robot][done[robot] - 1].stop.as_ref()?))
         }
     });
+    // The turns' own times are estimates. Only their order is kept, and each step starts as early as that allows.
     let routes = retime::schedule(&model, links.collect::<Option<Vec<_>>>()?.into_iter())?;
     let routes = improve::improve(&model, routes, polishing, &work, &mut random);
     (!work.was_cancelled() && action::makespan(&routes) < known)
@@ -88,6 +89,7 @@ fn with_new_stops(problem: &Problem, turns: &[Turn]) -> (Problem, Vec<Vec<Visit>
         let mut previous: Option<StopId> = None;
         for (&(robot, _), &visit) in robots.zip(&turn.visits) {
             let mut stop = visit.as_stop(problem);
+            // After a hand-over, the next robot has to wait until the load is there.
             stop.after.extend(previous.filter(|previous| previous.robot != robot));
             previous = Some(StopId { robot, stop: visits[robot].len() });
             reassigned.robots[robot].stops.push(stop);
@@ -128,6 +130,7 @@ impl Reassigner<'_> {
                 return None;
             }
             let choices = best.as_deref().unwrap_or_default();
+            // A turn starts from where the turns before it have left the robots, so only a prefix can be kept.
             let kept = choices[..random.below(choices.len())].to_vec();
             stalled += 1;
             if let Some(order) = self.complete(kept, bound, random) {
@@ -181,6 +184,7 @@ impl Reassigner<'_> {
         }
         near.sort_by_key(|(arrival, ..)| *arrival);
         let mut choices = Vec::new();
+        // With few trips left, the same trip is tried again with other random choices.
         for (_, index, robots) in near.iter().cycle().take(near.len().max(PARAMETERS.tried)) {
             if choices.len() == PARAMETERS.tried || self.is_over() {
                 break;
@@ -190,6 +194,7 @@ impl Reassigner<'_> {
             let Some(turn) = self.router.trip(now, trip, robots, pushes, random) else { continue };
             let length = self.length(trip);
             let detours = turn.after.driving - now.driving - length;
+            // Without the trip's own length, or else short trips would always win.
             let delay = (turn.end - length) as f64 + PARAMETERS.detour_weight * detours as f64;
             choices.push((delay, Choice { trip: Some(*index), turn }));
         }

@@ -109,6 +109,7 @@ impl<'m, 'w> Search<'m, 'w> {
                 return None;
             }
             let window = query.windows.get(state.leg - query.from.leg);
+            // The robot stays at its goal, so nobody may have reserved that place for later.
             if window.is_none() && until == FOREVER && self.is_goal(query, &state) {
                 return Some(self.route_to(reserved, index));
             }
@@ -133,6 +134,7 @@ impl<'m, 'w> Search<'m, 'w> {
         self.windows.clear();
         self.windows.extend(query.windows.iter().chain([&arrival]));
         let legs = &self.model.legs[query.robot][query.from.leg..];
+        // A label that is too late for a later stop is then dropped at once, and not only when it gets there.
         for index in (0..query.windows.len()).rev() {
             let gap = legs[index].stop.as_ref().map_or(0, |stop| stop.duration) + legs[index + 1].travel();
             self.windows[index].latest = self.windows[index].latest.min(self.windows[index + 1].latest - gap);
@@ -158,6 +160,7 @@ impl<'m, 'w> Search<'m, 'w> {
     ) {
         let Label { state, until, .. } = self.labels[parent];
         let earliest = state.time.max(window.earliest);
+        // The origin stays taken for a part of the move, which has to fit into its safe interval too.
         let latest = window.latest.min(until - link.vacates).min(query.deadline - link.duration);
         let safe = reserved.safe(link.to);
         let first = safe.partition_point(|safe| safe.until <= earliest + link.duration);
@@ -214,6 +217,7 @@ impl<'m, 'w> Search<'m, 'w> {
         });
         let sibling = self.latest_labels[offset + interval];
         let cost_counts = query.criterion == Criterion::Cost || query.cost_limit.is_finite();
+        // The earlier label can wait for the later one, since both are in the same safe interval.
         let dominates = |(one, one_cost): (&State, f64), (other, other_cost): (&State, f64)| {
             one.leg == other.leg
                 && one.time <= other.time
@@ -236,11 +240,15 @@ impl<'m, 'w> Search<'m, 'w> {
         let bits = |value: f64| u128::from((value as f32).abs().to_bits());
         let (time, total) = (bits((arrival - query.from.time) as f64), bits(total_cost));
         let stops_left = stops_left.min(u16::MAX.into()) as u128;
+        // By time, fewer stops left come first: the search goes on from the first arrival at a stop, and returns to
+        // later ones only if that leads nowhere.
         let rank = match query.criterion {
             Criterion::Time if parking => stops_left << 64 | total << 32 | time,
             Criterion::Time => stops_left << 64 | time << 32 | total,
             Criterion::Cost => total << 48 | stops_left << 32 | time,
         };
+        // Of equal labels the one nearest to the target comes first. Chance decides the rest, so that another attempt
+        // takes another of the equally good ways.
         let key = rank << 48 | bits(distance as f64) << 16 | u128::from(self.random.bits() >> 16);
         self.open.push(Reverse((key, self.labels.len())));
         self.latest_labels[offset + interval] = Some(self.labels.len());

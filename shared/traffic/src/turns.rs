@@ -140,6 +140,7 @@ impl<'a> Router<'a> {
         random: &mut Random,
     ) -> Vec<usize> {
         let mut carriers = robots.to_vec();
+        // The sort is stable, so this breaks its ties.
         random.shuffle(&mut carriers);
         if let Some(place) = first.elsewhere {
             let way = self.way(trip, place);
@@ -246,6 +247,7 @@ impl<'a> Router<'a> {
         let head_starts = Vec::from_iter(model.legs.iter().map(|legs| vec![0; legs.len()]));
         work.allow(SEARCHING * size);
         let mut routes = prioritised::plan(&model, &head_starts, work, random).ok();
+        // LaCAM's routes are long. Where the load can be left earlier instead, that is tried first.
         if routes.is_none() && is_needed {
             work.allow(SEARCHING * size);
             let long = lacam::plan(&model, work, random);
