@@ -52,7 +52,7 @@ class Commands(Warehouse):
     def test_the_tutorial(self) -> None:
         os.mkdir("empty")
         os.chdir("empty")
-        page = (PACKAGE / "../../docs/standing-teams.md").read_text()
+        page = (PACKAGE / "../../docs/standing-tutorial.md").read_text()
         program, commands = (re.findall(f"```{kind}\n(.*?)```", page, re.DOTALL)[0] for kind in ("python", "sh"))
         self.assertLessEqual(len(program.splitlines()), 20)
         self.assertLessEqual(len(commands.splitlines()), 5)
