@@ -25,12 +25,15 @@ const GROUPS: [(&str, &[&str]); 8] = [
 ];
 
 /// What most people need of the commands with dozens of options.
-const COMMON_OPTIONS: [(&str, &str); 5] = [
+const COMMON_OPTIONS: [(&str, &str); 8] = [
     ("run", "world goal scene team pddl lm effort executor fault time-limit report format"),
     ("solve", "world goal scene team pddl lm effort time-limit plan-file format"),
     ("up", "world scene team run-dir executor equipment http foreground step-ms lm format"),
     ("fault", "world goal scene team pddl tasks fault recovery jobs out format"),
     ("bench", "tasks mat-thor robots codmap only method lm jobs out format"),
+    ("prepare", "world goal scene team pddl away run-dir executor lm time-limit"),
+    ("new", "world example map fleet robot-size controlled robots goals seed secure"),
+    ("scale", "world example scene goal agents repeats workers bus run-dir format"),
 ];
 
 const WIDEST: usize = 100;
@@ -113,8 +116,8 @@ mod tests {
                     |line: &str| line.split_whitespace().next() == Some(format!("--{option}").as_str());
                 assert!(short.lines().any(is_listed), "{name} --{option}: {short}");
             }
-            assert!(!short.contains("--lm-price") && short.contains("--help` has all"), "{short}");
-            assert!(long.contains("--lm-price") && !long.contains("--help` has all"), "{long}");
+            assert!(!short.contains("--verbose") && short.contains("--help` has all"), "{short}");
+            assert!(long.contains("--verbose") && !long.contains("--help` has all"), "{long}");
         }
     }
 
