@@ -93,10 +93,16 @@ impl Crate {
         self.cycles(&self.arrows())
     }
 
-    /// The same among the folders of `src`, each taken as a whole.
+    /// The same among the folders of one folder, each taken as a whole.
     pub fn folder_circles(&self) -> Vec<String> {
-        let is_folder =
-            |top: &&Place| top.len() == 1 && self.modules.keys().any(|p| p.len() > 1 && p.starts_with(top));
+        let deepest = self.modules.keys().map(Vec::len).max().unwrap_or(0);
+        (1..deepest).flat_map(|depth| self.folder_circles_at(depth)).collect()
+    }
+
+    fn folder_circles_at(&self, depth: usize) -> Vec<String> {
+        let is_folder = |top: &&Place| {
+            top.len() == depth && self.modules.keys().any(|p| p.len() > depth && p.starts_with(top))
+        };
         let folders: Vec<&Place> = self.modules.keys().filter(is_folder).collect();
         let folder_of = |place: &Place| folders.iter().copied().find(|folder| place.starts_with(folder));
         let mut arrows: BTreeMap<_, _> = folders.iter().map(|folder| (*folder, BTreeSet::new())).collect();
@@ -215,5 +221,16 @@ fn folders_can_form_a_circle_where_files_do_not() {
     }
     assert!(one.folder_circles().is_empty());
     one.add("b/y.rs", "b/y.rs", "use crate::a::z;");
+    assert_eq!((one.circles().len(), one.folder_circles().len()), (0, 2));
+}
+
+#[test]
+fn so_can_the_folders_within_a_folder() {
+    let mut one = Crate::default();
+    for file in ["top/mod.rs", "top/a/mod.rs", "top/b/mod.rs", "top/a/z.rs"] {
+        one.add(file, file, "");
+    }
+    one.add("top/a/x.rs", "top/a/x.rs", "use crate::top::b::y;");
+    one.add("top/b/y.rs", "top/b/y.rs", "use crate::top::a::z;");
     assert_eq!((one.circles().len(), one.folder_circles().len()), (0, 2));
 }
