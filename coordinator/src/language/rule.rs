@@ -304,3 +304,18 @@ impl Lifter<'_> {
         <[_; 1]>::try_from(parts).map_or_else(Formula::And, |[only]| only)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::parse_condition;
+
+    use super::*;
+
+    #[test]
+    fn an_object_is_generalised_in_every_term_but_not_a_predicate_of_its_name() {
+        let condition =
+            parse_condition("(or (Lift lift) (= LIFT r1) (> (+ (load lift) 1) (load r1)))").unwrap();
+        let general = generalised(&condition, &Name::new("lift"), &Name::new("x"));
+        assert_eq!(general.to_string(), "(or (Lift ?x) (= ?x r1) (> (+ (load ?x) 1) (load r1)))");
+    }
+}
