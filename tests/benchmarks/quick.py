@@ -20,6 +20,7 @@ from sites.grid import Size
 
 HERE = Path(__file__).resolve().parent
 CASES = HERE.parents[1] / "deploy/lamma/tests/cases"
+QUICK = "--effort=quick"
 # Writes what a task needs into an empty folder, and gives the arguments of `lamma run` there.
 Task = Callable[[program.Lamma, Path], list[str]]
 
@@ -30,6 +31,12 @@ def shipped(example: str, robots: int, goals: int, *options: str) -> Task:
         return ["--world=w", *options]
 
     return write
+
+
+def crowded(lamma: program.Lamma, folder: Path) -> list[str]:
+    site = CASES / "fleets/crowded-map/map.geojson"
+    lamma.output("new", "--world", folder / "w", "--map", site, "--robots=9", "--goals=8", "--seed=1")
+    return ["--world=w", QUICK]
 
 
 def twist(name: str, robots: int, jobs: int, *options: str) -> Task:
@@ -49,17 +56,24 @@ def household(instruction: str, team: str, *options: str) -> Task:
 
 
 CHORES = "Wash the plate, slice the bread and put the egg in the microwave"
-QUICK = "--effort=quick"
+COOKING = "Cook the potato, fill the mug with coffee and toast the bread"
+TIDY = (
+    "Put the tomato, the apple, the lettuce, the bread and the potato in the fridge, "
+    "switch off the light and wash the plate"
+)
 TASKS: dict[str, Task] = {
     "warehouse": shipped("warehouse", 12, 24),
     "small-warehouse": shipped("warehouse", 3, 4),
     "hospital": shipped("hospital", 8, 12),
     "assembly": shipped("assembly", 4, 4),
     "traffic": shipped("traffic", 16, 16),
+    "crowded": crowded,
     "fridge": household("Put the tomato, the apple and the lettuce in the fridge", "robot1,robot2"),
     "fridge-travel": household("Put the tomato, the apple and the lettuce in the fridge", "robot1,robot2", "--travel"),
     # Without improvers, which would make up for a missing allocator.
     "chores": household(CHORES, "robot1,robot2,robot3", QUICK, "--no-improve"),
+    "cooking": household(COOKING, "robot1,robot2,robot3", QUICK, "--no-improve"),
+    "tidy": household(TIDY, "robot1,robot2,robot3", QUICK, "--no-improve"),
     "held": twist("held", 4, 8, QUICK, "--no-improve"),
     "heading": twist("heading", 4, 8, QUICK),
     "stock": twist("stock", 4, 8, QUICK),
@@ -68,6 +82,7 @@ TASKS: dict[str, Task] = {
     "towers": pddl(HERE / "tasks/towers", "--agent-type=arm", QUICK),
     "priced-towers": pddl(HERE / "tasks/priced-towers", "--agent-type=arm", QUICK),
     "tiles": pddl(HERE / "tasks/tiles", "--agent-type=arm", QUICK),
+    "carts": pddl(HERE / "tasks/carts", "--agent-type=porter", QUICK),
 }
 
 

@@ -19,6 +19,7 @@ use super::traffic::Traffic;
 use super::trips::trips;
 use super::unfit::Unfit;
 use crate::plan::draft::is_done_already;
+use crate::plan::stages::PlanningStage;
 
 /// The router's effort at the scheduler's default effort.
 const ROUTING: f64 = 1e7;
@@ -149,7 +150,7 @@ fn attempt(
     let left_out = schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect();
     let frame = &with_searchers(frame, analysis, paths, &stops);
     let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out };
-    if !analysis.map.has_traffic() {
+    if !analysis.map.has_traffic() || PlanningStage::Router.is_off() {
         return scheduled.solution(&stops, on_best_ways(analysis, paths, &stops, frame));
     }
     let effort = if budget.is_online { ONLINE_ROUTING } else { ROUTING * budget.factor };
@@ -160,7 +161,7 @@ fn attempt(
         .and_then(|starts| scheduled.solution(&stops, starts));
     let makespan = routed.as_ref().map_or(Time::MAX, |routed| routed.makespan);
     let is_crowded = makespan as f64 > CROWDED * schedule.makespan as f64;
-    let may_choose = !frame.is_assigned && !settings.keeps_routes;
+    let may_choose = !frame.is_assigned && !settings.keeps_routes && !PlanningStage::Reassignment.is_off();
     if is_crowded && may_choose && seed == 0 && !budget.is_online && !stop() {
         let effort = (REASSIGNING * effort) as u64;
         if let Some(better) = scheduled.reassigned(&traffic, &stops, makespan, effort, &cancelled) {

@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use crate::mission::result::Origin;
 
-/// An allocator or an improver.
+/// An allocator, an improver, or a part of one that can be left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum PlanningStage {
     Scheduler,
@@ -19,10 +19,20 @@ pub(crate) enum PlanningStage {
     Relocation,
     Reinsertion,
     LocalSearch,
+    /// Without it, a standing team plans in rounds.
+    Dispatcher,
+    /// The scheduler's routes through traffic, and its choice of other robots on a crowded map.
+    Router,
+    Reassignment,
+    /// The sequential auction's first round of bids, and the assignment by their estimates.
+    Survey,
+    Assignment,
+    /// A plan made goal by goal, from which `SatWindows` goes on if it is shorter than the given one.
+    GoalAuction,
 }
 
 /// Each stage with its name in results, in the event log and for the switch.
-const NAMES: [(PlanningStage, &str); 11] = [
+const NAMES: [(PlanningStage, &str); 17] = [
     (PlanningStage::Scheduler, "scheduler"),
     (PlanningStage::Insertion, "insertion"),
     (PlanningStage::Sequential, "sequential"),
@@ -34,6 +44,12 @@ const NAMES: [(PlanningStage, &str); 11] = [
     (PlanningStage::Relocation, "relocation"),
     (PlanningStage::Reinsertion, "reinsertion"),
     (PlanningStage::LocalSearch, "local-search"),
+    (PlanningStage::Dispatcher, "dispatcher"),
+    (PlanningStage::Router, "router"),
+    (PlanningStage::Reassignment, "reassignment"),
+    (PlanningStage::Survey, "survey"),
+    (PlanningStage::Assignment, "assignment"),
+    (PlanningStage::GoalAuction, "goal-auction"),
 ];
 
 /// It belongs to the process and not to a run's options, so that no stored run or team depends on it.

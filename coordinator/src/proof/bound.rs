@@ -7,6 +7,7 @@ use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::heuristic::{Costs, Estimate, Heuristic, LandmarkCut};
 use lamma_planner::{GroundLimits, Makespan, MakespanLimits, Milestone, OperatorId, Plan, Scheduler, Task};
 
+use crate::plan::stages::PlanningStage;
 use crate::proof::travel_bound::travel_floor;
 use crate::team::Team;
 use crate::team::problem::joint_problem;
@@ -101,7 +102,13 @@ impl JointTask {
             return Some(self.proved(Makespan { lower_bound: Some(from), schedule: None }, floor));
         }
         let operators = self.task.trace(plan).unwrap_or_default();
-        Some(self.proved(scheduler.improve(&operators, makespan, from, limits, cancel), floor))
+        let uses_auction = !PlanningStage::GoalAuction.is_off();
+        Some(
+            self.proved(
+                scheduler.improve_with(uses_auction, &operators, makespan, from, limits, cancel),
+                floor,
+            ),
+        )
     }
 
     /// The scheduler gives every step to a robot, so with equipment it proves no more than the `known` bound.

@@ -13,6 +13,7 @@ use crate::plan::allocation::AllocationRule;
 use crate::plan::draft::Draft;
 use crate::plan::lots::{Lot, depths};
 use crate::plan::request::{LeftOut, Scope};
+use crate::plan::stages::PlanningStage;
 use crate::plan::trace::Trace;
 use crate::proof::relaxation::is_unreachable;
 
@@ -124,7 +125,8 @@ impl Market<'_> {
     async fn sell_wave(&mut self, lots: &[usize], reached: Reached) -> Result<(), Unsold> {
         let mut rest = lots.to_vec();
         self.assign_lots(lots).await;
-        if reached == Reached::MayBeUndone && self.request.scope != Scope::KeptOnly {
+        let is_open = reached == Reached::MayBeUndone && self.request.scope != Scope::KeptOnly;
+        if is_open && !PlanningStage::Survey.is_off() {
             self.survey(lots).await;
             self.exchange.enter(Stage::Planning).await;
             let surveyed = self.draft.steps.len();
@@ -141,7 +143,8 @@ impl Market<'_> {
             for &lot in solo[..urgent].iter().chain(&shared) {
                 self.sell(lot, reached).await?;
             }
-            let slots = self.assign(&solo[urgent..]);
+            let slots =
+                if PlanningStage::Assignment.is_off() { Vec::new() } else { self.assign(&solo[urgent..]) };
             let routed: BTreeSet<usize> = slots.iter().map(|slot| slot.job).collect();
             let moved = self.draft.steps[surveyed..].iter().map(|step| step.agent).collect();
             rest = self.award_slots(&slots, moved).await;

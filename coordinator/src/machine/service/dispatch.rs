@@ -15,6 +15,7 @@ use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
 use crate::mission::understand::MissionSpec;
 use crate::plan::allocation::AllocationRule;
+use crate::plan::stages::PlanningStage;
 
 impl Coordinator {
     /// Notes progress. A refused step ends the epoch.
@@ -35,6 +36,9 @@ impl Coordinator {
 impl Service {
     /// Why steps may not be chosen one by one: the baselines and the policy without recovery are defined on whole plans.
     pub fn objection_to_dispatching(&self) -> Option<&'static str> {
+        if PlanningStage::Dispatcher.is_off() {
+            return Some("the dispatcher is switched off");
+        }
         let core = &self.core;
         let is_usual_method = !core.is_written()
             && !self.has_own_method()

@@ -7,7 +7,7 @@ use super::limits::WORK_PER_LITERAL;
 use super::sat::{Found, Fuel};
 use super::windows::Windows;
 use super::{Answer, Asked, Makespan, MakespanLimits, Schedule, Scheduler};
-use crate::search::{Limits, eliminate, spread};
+use crate::search::eliminate;
 use crate::task::OperatorId;
 
 /// The most work on the bound before anything else: a small task is solved by that, schedule and proof in one. A
@@ -17,14 +17,10 @@ const FIRST_RAISE: u64 = 4_000_000;
 /// Work of the first round; each round does twice as much.
 const ROUND: u64 = 200_000;
 
-/// The most work that a plan of another kind may take.
-const SPREAD: u64 = 4_000_000;
-
 /// The most work that a first plan goal by goal may take.
 const FIRST_AUCTION: u64 = 10_000_000;
 
-/// Operators looked at that count as a unit of work, where all of the goal is wanted, and where a part of it is.
-const OPERATORS_A_UNIT: u64 = 4;
+/// Operators looked at that count as a unit of work.
 const OPERATORS_A_UNIT_OF_BIDS: u64 = 12;
 
 /// Operators that a look for a bid counts for at least: the schedule is worked out anew for each.
@@ -66,6 +62,20 @@ impl Scheduler<'_> {
         limits: &MakespanLimits,
         cancel: &AtomicBool,
     ) -> Makespan {
+        self.improve_with(true, plan, makespan, from, limits, cancel)
+    }
+
+    /// The same, where benchmarks can leave out the plan that is made goal by goal.
+    #[doc(hidden)]
+    pub fn improve_with(
+        &self,
+        uses_auction: bool,
+        plan: &[OperatorId],
+        makespan: u32,
+        from: u32,
+        limits: &MakespanLimits,
+        cancel: &AtomicBool,
+    ) -> Makespan {
         if !self.is_plain() || !self.task.leads_to(&self.task.init, plan, &self.task.goal) {
             return self.shortest(from, Some(makespan), limits, cancel);
         }
@@ -80,8 +90,7 @@ impl Scheduler<'_> {
         }
         windows.bound = proof.bound;
         let mut auction = None;
-        if before > proof.bound {
-            self.rival(self.spread(limits, cancel), &mut windows);
+        if before > proof.bound && uses_auction {
             auction = Auction::new(self.task, &self.model.agent_of, plan, limits.time, cancel);
         }
         if let Some(auction) = &mut auction {
@@ -162,19 +171,5 @@ impl Scheduler<'_> {
             proof.asked = None;
         }
         None
-    }
-
-    /// Another plan, one that gives all agents something to do.
-    fn spread(&self, limits: &MakespanLimits, cancel: &AtomicBool) -> Option<Vec<OperatorId>> {
-        if self.model.agents < 2 {
-            return None;
-        }
-        let looks = limits.work.min(SPREAD) * OPERATORS_A_UNIT;
-        let limits = Limits {
-            expansions: Some(looks / self.task.operators.len().max(1) as u64),
-            time: limits.time.map(|time| time / 4),
-            ..Limits::default()
-        };
-        spread(self.task, &self.model.agent_of, &limits, cancel)
     }
 }

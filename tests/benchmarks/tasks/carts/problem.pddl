@@ -1,0 +1,10 @@
+(define (problem ring) (:domain carts)
+  (:objects p1 p2 p3 - porter c1 c2 c3 - cart k1 k2 k3 k4 k5 k6 k7 - crate y1 y2 y3 y4 y5 y6 - yard)
+  (:init
+    (road y1 y2) (road y2 y3) (road y3 y4) (road y4 y5) (road y5 y6) (road y6 y1)
+    (road y2 y1) (road y3 y2) (road y4 y3) (road y5 y4) (road y6 y5) (road y1 y6)
+    (stands p1 y6) (stands p2 y3) (stands p3 y1)
+    (parked c1 y4) (unused c1) (parked c2 y2) (unused c2) (parked c3 y6) (unused c3)
+    (lies k1 y3) (lies k2 y6) (lies k3 y6) (lies k4 y6) (lies k5 y2) (lies k6 y2) (lies k7 y5))
+  (:goal (and (lies k1 y6) (lies k2 y2) (lies k3 y2) (lies k4 y2) (lies k5 y6) (lies k6 y1) (lies k7 y2)
+              (parked c1 y5) (parked c2 y1) (parked c3 y3) (stands p1 y2) (stands p2 y1))))
