@@ -6,13 +6,13 @@
 
 use std::cell::OnceCell;
 
+use crate::Random;
 use crate::classes::Classes;
 use crate::effort::Effort;
 use crate::ids::{JobId, RobotId};
 use crate::insertion::{Inserter, Insertion, Weighing};
 use crate::model::Model;
 use crate::problem::{NEVER, Operation, Time};
-use crate::random::Random;
 use crate::route::Route;
 
 /// The weights and limits of the search.
@@ -20,7 +20,7 @@ struct Parameters {
     /// The default effort: rounds for each pair of jobs, and positions looked at in all.
     rounds_per_pair: f64,
     work: f64,
-    /// The share of the effort that routes get where annealing on the timeline follows.
+    /// The share of the effort that routes get where annealing on the sequencing follows.
     coupled_share: f64,
     /// How much longer the search goes on while jobs are left out.
     persistence: f64,

@@ -4,7 +4,7 @@
 //!
 //! # Rules
 //!
-//! - A move takes its target at its start, and frees its origin [`Edge::vacates`] later. Intervals are half-open.
+//! - A move takes its target at its start, and frees its origin [`vacates`](lamma_roadmap::Edge::vacates) later. Intervals are half-open.
 //!   So a robot never enters a place at the moment another starts to leave it: no following, swaps or rotations.
 //! - A robot occupies its start from time 0 and its last place for ever. Robots with nothing left to do make way,
 //!   and return to their [`Robot::end`].
@@ -17,13 +17,12 @@
 //! # Method
 //!
 //! Prioritised planning finds the first routes, or LaCAM where that fails. Restarts with other priorities and then
-//! large neighbourhood search improve them. On a crowded map, [`dispatch`] also chooses who does which stops.
+//! large neighbourhood search improve them. On a crowded map, [`reassign`] also chooses who does which stops.
 //! The result depends only on the arguments.
 
 mod action;
 mod attempts;
 mod critical_path;
-mod dispatch;
 mod distances;
 mod improve;
 mod lacam;
@@ -33,6 +32,7 @@ mod neighbourhood;
 mod pibt;
 mod prioritised;
 mod problem;
+mod reassign;
 mod reservations;
 mod retime;
 mod search;
@@ -42,14 +42,14 @@ mod trips;
 mod turns;
 mod work;
 
-pub use dispatch::dispatch;
 pub use problem::{
     Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time, UNLIMITED,
     Zone,
 };
-pub use trips::{CanHandOver, Dispatched, Trip, Visit};
+pub use reassign::reassign;
+pub use trips::{CanHandOver, Reassigned, Trip, Visit};
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 use model::Model;
 use work::Work;
 

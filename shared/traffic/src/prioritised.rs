@@ -4,7 +4,7 @@
 //! A new leg yields to committed routes only; the robots whose escapes it crosses get new ones. A robot that finds no
 //! escape gets out of the way first. So no robot is ever trapped, and idle robots make way.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::action::{self, FOREVER, Route, State};
 use crate::model::Model;
@@ -38,6 +38,7 @@ pub(crate) fn plan<'m>(
         let next = candidates.min_by_key(|&robot| planner.priority(robot, &head_starts[robot], random));
         let Some(robot) = next.filter(|_| !work.is_over()) else { break };
         if planner.plan_leg(robot) {
+            // The robot that has moved on may be the one that blocked the others.
             blocked.fill(false);
         } else {
             blocked[robot] = true;
@@ -79,6 +80,7 @@ impl<'m, 'w> Planner<'m, 'w> {
         let mut progress = Vec::new();
         for robot in 0..model.robots.len() {
             let state = model.start(robot);
+            // A robot that is not planned yet can be told to make way, but needs the time to leave.
             committed.add(robot, &Hold::departure(model, robot, &state));
             all.add(robot, &holds(model, &state, &[], FOREVER));
             progress.push(Progress {
@@ -191,7 +193,7 @@ impl<'m, 'w> Planner<'m, 'w> {
         let model = self.model;
         let [own, others] = [robot, other].map(|robot| &model.legs[robot][self.progress[robot].state.leg]);
         let applies = matches!(goal, Goal::End) && own.stop.is_none();
-        let end = model.robots[other].end.map(|end| end as usize);
+        let end = model.robots[other].end;
         let end = end.filter(|&end| applies && model.capacity[end] == 1);
         move |place| {
             end.is_some_and(|end| own.time_from(place) >= others.time_from(place) + own.time_from(end))

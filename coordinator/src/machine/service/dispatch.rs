@@ -13,8 +13,9 @@ use crate::dispatch::{Committed, Semantics};
 use crate::machine::phase::{HandedOut, Phase};
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
-use crate::mission::understand::Understanding;
+use crate::mission::understand::MissionSpec;
 use crate::plan::allocation::AllocationRule;
+use crate::plan::stages::PlanningStage;
 
 impl Coordinator {
     /// Notes progress. A refused step ends the epoch.
@@ -35,6 +36,9 @@ impl Coordinator {
 impl Service {
     /// Why steps may not be chosen one by one: the baselines and the policy without recovery are defined on whole plans.
     pub fn objection_to_dispatching(&self) -> Option<&'static str> {
+        if PlanningStage::Dispatcher.is_off() {
+            return Some("the dispatcher is switched off");
+        }
         let core = &self.core;
         let is_usual_method = !core.is_written()
             && !self.has_own_method()
@@ -46,7 +50,7 @@ impl Service {
     }
 
     /// Whether the language model has chosen a mission's robots, and may be asked once more after so many tries.
-    pub fn may_reallocate(&self, mission: &Understanding, tries: u32) -> bool {
+    pub fn may_reallocate(&self, mission: &MissionSpec, tries: u32) -> bool {
         self.core.may_reallocate(mission, tries)
     }
 
