@@ -58,14 +58,15 @@ def change(name: str, whole: quick.Run, without: quick.Run) -> tuple[str, str]:
 
 
 def throughput(lamma: program.Lamma, without: str) -> float:
-    """Of ten robots in continuous service; 0 if they fail."""
+    """Of ten robots in continuous service; 0 if they deliver nothing."""
     script = [sys.executable, str(quick.HERE / "teams/service.py"), f"--lamma={lamma.path}"]
     command = [*script, "table", "plain", "--robots=10", "--orders=3"]
     environment = os.environ | {"LAMMA_WITHOUT": without}
     done = subprocess.run(command, env=environment, stdout=subprocess.PIPE, text=True, check=False)
-    if done.returncode != 0:
-        return 0.0
-    table = tables_in(done.stdout)[0]
+    found = tables_in(done.stdout)
+    if not found or not found[0].rows:
+        raise SystemExit("teams/service.py has printed no result")
+    table = found[0]
     return number(table.rows[0][table.head.index("Replayed")]) or 0.0
 
 
