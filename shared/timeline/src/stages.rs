@@ -15,8 +15,9 @@ const MOST_EFFORT: f64 = 120_000_000.0;
 /// What a first plan may take for each job, and at least.
 const FIRST_PLAN_PER_JOB: u64 = 500_000;
 const FIRST_PLAN: u64 = 2_000_000;
-/// A limit counts so many times where robots without a job can take parts of the jobs, since that is likely to pay.
-const WITH_PARTS: u64 = 8;
+/// A search takes at most so many times its limit. It goes beyond the limit only where that is likely to pay: for
+/// patterns, and where robots without a job can take parts of the jobs.
+const MOST_LIMITS: u64 = 8;
 
 /// What calls of the general planner may take where insertion has found no plan.
 const PLANNER: u64 = 20_000_000;
@@ -51,93 +52,96 @@ pub fn search(
     cancel: &AtomicBool,
 ) -> Result<Vec<PlannedStep>, Failure> {
     let mut editor = Editor::new(task, options, time_left, cancel)?;
-    let is_brief = matches!(start, Start::Kept(_)) || options.share < BRIEF_SHARE;
+    let is_repair = matches!(start, Start::Kept(_));
+    let is_brief = is_repair || options.share < BRIEF_SHARE;
     let mut limit = options.limit.unwrap_or(u64::MAX);
+    editor.most_effort = limit.saturating_mul(MOST_LIMITS);
     let first_plan = FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64;
-    let planner = if is_brief { BRIEF_PLANNER } else { PLANNER };
-    let for_patterns = (first_plan + planner).min(limit.saturating_mul(WITH_PARTS));
+    let first_passes = |editor: &mut Editor<'_>| {
+        let mut list = ListScheduler::new(editor, options.seed);
+        editor.allow(first_plan + if is_brief { BRIEF_PLANNER } else { PLANNER });
+        editor.allow_time(0.75);
+        // A repair that needs the planner is better made afresh, without kept steps in its way.
+        list.construct(editor, !is_repair);
+        editor.allow_time(1.0);
+        list
+    };
+
     editor.allow(first_plan.min(limit));
     if let Start::Kept(steps) = start {
         editor.import(steps, true)?;
     }
     let has_given_up = !editor.construct(true);
-    let mut have_patterns_failed = false;
-    if has_given_up && !matches!(start, Start::Rival(_)) {
-        let before = editor.effort();
-        let list = first_passes(&mut editor, for_patterns, options.seed);
-        have_patterns_failed = list.best.is_none();
-        if !have_patterns_failed && list.has_planned() {
-            improve_and_offer(&mut editor, list, options);
-            return editor.solution();
-        }
-        // Nothing shows that the jobs need the planner, so insertion gets all its effort.
-        limit = limit.saturating_add(editor.effort() - before);
-        editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
-        editor.construct(false);
-    }
     let mut is_solved = editor.score().missing == 0;
-    let was_cut_short = editor.is_over();
+    let is_too_hard = !is_solved && (has_given_up || editor.is_over());
     if let Start::Rival(steps) = start {
         editor.consider(steps);
     }
-    // Where only the effort has run out and a rival plan is at hand, nothing speaks against insertion.
-    let suits_insertion = was_cut_short && editor.score().missing == 0;
+    let mut list = None;
+    // A rival plan without teamwork shows a task that suits edits, although a short search has no first plan for it.
+    if is_too_hard && (editor.score().missing > 0 || editor.has_teamwork()) {
+        let before = editor.effort();
+        let patterns = first_passes(&mut editor);
+        if patterns.suits_task() && patterns.ratio(&editor) < 1.0 {
+            improve_and_offer(&mut editor, patterns, options);
+            return editor.solution();
+        }
+        list = Some(patterns);
+        // Nothing speaks for patterns, so insertion gets all its effort.
+        limit = limit.saturating_add(editor.effort() - before);
+        if editor.score().missing > 0 {
+            editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
+            editor.construct(false);
+            is_solved = editor.score().missing == 0;
+        }
+    }
     let has_idle_robots = editor.job_count() < task.robots.len();
     if editor.subdivide() {
-        limit = limit.saturating_mul(if has_idle_robots { WITH_PARTS } else { 1 });
+        limit = limit.saturating_mul(if has_idle_robots { MOST_LIMITS } else { 1 });
         editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
         editor.construct_anew();
         is_solved |= editor.score().missing == 0 && !matches!(start, Start::Rival(_));
     }
     let left = limit.saturating_sub(editor.effort()) as f64;
     let effort = (normal_effort(editor.job_count(), editor.step_count()) * options.share).min(left);
-    let may_compete = !is_brief || editor.has_totals();
-    if is_solved && may_compete && editor.has_teamwork() {
+    let may_compete = (!is_brief || editor.has_totals()) && editor.has_teamwork();
+    if is_solved && may_compete {
         edit_and_list(&mut editor, effort, options.seed);
         return editor.solution();
     }
     // Edits often insert what a first plan has missed, and list scheduling takes nothing from their effort.
     editor.allow(effort as u64);
+    editor.allow_time(if list.is_none() && editor.score().missing > 0 { 0.6 } else { 1.0 });
     editor.improve();
-    let is_doubtful =
-        !is_solved && !suits_insertion && may_compete && (has_given_up || editor.has_teamwork());
-    if !have_patterns_failed && (editor.score().missing > 0 || is_doubtful) {
-        let list = first_passes(&mut editor, for_patterns, options.seed);
-        if editor.score().missing > 0
-            || has_given_up
-            || editor.has_totals()
-            || list.ratio(&editor) < PROMISING
-        {
-            improve_and_offer(&mut editor, list, options);
-        }
+    editor.allow_time(1.0);
+    if list.is_none() && (editor.score().missing > 0 || may_compete) {
+        list = Some(first_passes(&mut editor));
+    }
+    if let Some(list) = list.filter(|list| editor.has_totals() || list.ratio(&editor) < PROMISING) {
+        improve_and_offer(&mut editor, list, options);
     }
     editor.solution()
-}
-
-/// The first plans of list scheduling, with examples from the planner where insertion has none.
-fn first_passes(editor: &mut Editor<'_>, effort: u64, seed: u64) -> ListScheduler {
-    let mut list = ListScheduler::new(editor, seed);
-    editor.allow(effort);
-    editor.allow_time(0.75);
-    list.construct(editor, true);
-    editor.allow_time(1.0);
-    list
 }
 
 /// Improves the plan of list scheduling, if it has one, and takes it if it is better than the editor's.
 fn improve_and_offer(editor: &mut Editor<'_>, mut list: ListScheduler, options: Options) {
     let Some(steps) = list.best.as_ref().map(|best| best.step_count()) else { return };
     let normal = normal_effort(editor.job_count().max(steps / STEPS_OF_A_ROUND), steps);
-    editor.allow(((normal * options.share.max(LEAST_SHARE)) as u64).min(options.limit.unwrap_or(u64::MAX)));
+    let effort = ((normal * options.share.max(LEAST_SHARE)) as u64).min(options.limit.unwrap_or(u64::MAX));
+    editor.allow(effort);
     list.compare_patterns(editor);
     list.explore(editor);
     list.improve(editor);
-    list.offer(editor);
+    if list.offer(editor) {
+        editor.allow((POLISH * effort as f64) as u64);
+        editor.improve();
+    }
 }
 
 /// Edits the plan of insertion, and lets list scheduling compete with it for as long as that seems to pay.
 fn edit_and_list(editor: &mut Editor<'_>, effort: f64, seed: u64) {
     let share = |share: f64| (share * effort) as u64;
+    editor.tighten();
     let mut list = ListScheduler::new(editor, seed);
     // A pass seldom takes a quarter of what the first plans of insertion have taken.
     editor.allow((editor.effort() / 4).clamp(share(FIRST_PASSES), share(IMPROVEMENT)));

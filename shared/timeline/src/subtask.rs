@@ -12,7 +12,7 @@ use lamma_pddl::ast::{
 use lamma_pddl::durative::Moment;
 use lamma_pddl::{Name, Timing};
 use lamma_planner::timed::{Constraints, TemporalOutcome, TemporalPlanner};
-use lamma_planner::{GroundAct, Limits, Outcome, WorldState};
+use lamma_planner::{GroundAct, Limits, Outcome, Unsolvable, WorldState};
 
 use crate::ground::Grounder;
 use crate::ground::condition::{Condition, Number};
@@ -42,6 +42,14 @@ pub(crate) enum Extent {
     Wide,
 }
 
+/// Why the planner has no steps. The problem is only a part of the task, so neither says anything about that.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum NoPlan {
+    /// That was plain before any search.
+    Unreachable,
+    NotFound,
+}
+
 pub(crate) struct Subtask<'a> {
     pub task: &'a Task,
     pub ground: &'a Grounder,
@@ -57,7 +65,12 @@ pub(crate) struct Subtask<'a> {
 
 impl Subtask<'_> {
     /// Steps in the order of their starts, which count from `now`.
-    pub fn solve(&self, extent: Extent, time: Duration, cancel: &AtomicBool) -> Option<Vec<PlannedStep>> {
+    pub fn solve(
+        &self,
+        extent: Extent,
+        time: Duration,
+        cancel: &AtomicBool,
+    ) -> Result<Vec<PlannedStep>, NoPlan> {
         let mut state = self.state();
         let own = self.own_objects();
         let crew = self.crew(&state, &own, extent);
@@ -97,20 +110,31 @@ impl Subtask<'_> {
         let step =
             |act: GroundAct, start| PlannedStep { action: act.action, args: act.args, start, duration: None };
         if self.task.timing.is_empty() {
-            let Ok(Outcome::Found(plan)) = lamma_planner::plan(&domain, &problem, &limits, cancel) else {
-                return None;
+            return match lamma_planner::plan(&domain, &problem, &limits, cancel) {
+                Ok(Outcome::Found(plan)) => Ok(plan
+                    .acts
+                    .into_iter()
+                    .zip(0..)
+                    .map(|(act, start)| step(act, f64::from(start)))
+                    .collect()),
+                Ok(Outcome::Unsolvable(Unsolvable::Unreachable(_))) => Err(NoPlan::Unreachable),
+                _ => Err(NoPlan::NotFound),
             };
-            return Some(
-                plan.acts.into_iter().zip(0..).map(|(act, start)| step(act, f64::from(start))).collect(),
-            );
         }
         let now = self.task.now + self.ground.scale.time(self.now);
         let occupied = |act: &GroundAct| self.occupied(act);
         let planner = TemporalPlanner::new(&domain, &problem, &timing)
             .from_state(&state, now)
             .constraints(Constraints::default().actors(&occupied));
-        let Ok(TemporalOutcome::Found(plan)) = planner.plan(&limits, cancel) else { return None };
-        Some(plan.steps.into_iter().map(|timed| step(timed.act, (timed.start - now).max(0.0))).collect())
+        match planner.plan(&limits, cancel) {
+            Ok(TemporalOutcome::Found(plan)) => Ok(plan
+                .steps
+                .into_iter()
+                .map(|timed| step(timed.act, (timed.start - now).max(0.0)))
+                .collect()),
+            Ok(TemporalOutcome::Unsolvable(Unsolvable::Unreachable(_))) => Err(NoPlan::Unreachable),
+            _ => Err(NoPlan::NotFound),
+        }
     }
 
     fn name(&self, object: Object) -> &Name {

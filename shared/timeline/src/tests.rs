@@ -392,6 +392,14 @@ fn a_time_window_is_waited_for_and_not_missed() {
 }
 
 #[test]
+fn of_many_steps_that_assign_a_number_the_one_with_the_wanted_value_is_taken() {
+    let tune = Action { head: "tune r a", time: "1", ends: "assign (riders) (pace ?r ?a)", ..NONE };
+    let settings: String = (0..12).map(|at| format!("(= (pace r0 p{at}) {})", 20 - at)).collect();
+    let steps = Site::new(&[tune], 12, &[0], &(settings + "(= (riders) 0)"), "(= (riders) 9)").plan();
+    assert_eq!(steps.len(), 1, "{steps:?}");
+}
+
+#[test]
 fn kept_steps_stay_with_their_robot() {
     let facts = links("road", 0..3) + "(lies i0 p3) (lies i1 p3)";
     let mut alone = Site::new(&[], 4, &[0, 3], &facts, "(lies i0 p2)");

@@ -19,7 +19,8 @@ const MANY_CREWS: usize = 40;
 /// Which transitions are listed.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Scope {
-    All,
+    /// Also those that need things at unusual places. No scope but `Crew` lists steps with many possible crews.
+    Unusual,
     /// Of many, those that need no thing at an unusual place.
     Usual,
     /// The same, without stopovers between two values.
@@ -73,11 +74,12 @@ impl Grounder {
     }
 
     /// The operators of all robots that can raise a fluent, or else lower it, but for those with many possible crews.
+    /// Those of the equipment are listed for one actor only.
     pub fn changers(&mut self, fluent: Fluent, is_up: bool) -> Rc<[Rc<Operator>]> {
         if let Some(known) = self.changers.get(&(fluent, is_up)) {
             return known.clone();
         }
-        let search_effort = self.effort - self.setup_effort;
+        let search_effort = self.search_effort();
         let matches = self.matches_on(fluent, is_up, Some(&[]), MOST_BINDINGS);
         let operators: Rc<[_]> = self.operators(matches).into();
         self.setup_effort = self.effort - search_effort;
@@ -116,7 +118,7 @@ impl Grounder {
         let actor = Some(actor);
         let crew = match scope {
             Scope::Crew(objects) => Some(&objects[..]),
-            Scope::Usual | Scope::Between(_) | Scope::All => Some(&[][..]),
+            Scope::Usual | Scope::Between(_) | Scope::Unusual => Some(&[][..]),
         };
         for (symbol, positions) in &group.parts {
             let known = Vec::from_iter(positions.iter().copied().zip(own.key.iter().copied()));
@@ -144,7 +146,7 @@ impl Grounder {
         if matches.len() >= MOST_BINDINGS {
             return None;
         }
-        if *scope != Scope::All
+        if *scope != Scope::Unusual
             && matches.len() > MANY_BINDINGS
             && matches.iter().any(|it| self.is_in_place(it))
         {
@@ -330,7 +332,8 @@ impl Grounder {
                 matches.push(Match { binding: binding.clone(), ..partial });
                 if matches.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             });
-            if outcome.is_break() {
+            // The equipment does the same whoever asks for it, so one actor stands for all.
+            if outcome.is_break() || schema.is_equipment {
                 return;
             }
         }

@@ -191,6 +191,22 @@ impl Schema {
         }
     }
 
+    /// Whether an `over all` condition has a disjunction, and so mentions more than it needs.
+    pub fn has_compound_invariant(&self) -> bool {
+        self.conditions.iter().any(|(phase, formula)| *phase == Phase::During && !formula.is_conjunctive())
+    }
+
+    /// Whether one of its conditions is a `forall` over a predicate or function.
+    pub fn quantifies_over(&self, symbol: Symbol) -> bool {
+        let mut is_found = false;
+        for (_, formula) in &self.conditions {
+            if let Formula::Forall(_, body) = formula {
+                body.visit_symbols(&mut |other| is_found |= other == symbol);
+            }
+        }
+        is_found
+    }
+
     /// Visits what one of its ends mentions without always needing it: in disjunctions and in the conditions of effects.
     pub fn visit_mentioned_symbols(&self, at: Moment, visit: &mut dyn FnMut(Symbol)) {
         let own = if at == Moment::Start { Phase::Start } else { Phase::End };

@@ -193,6 +193,11 @@ impl Grounder {
         self.fluent_ids.get(&self.names.atom(atom).ok()?).copied()
     }
 
+    /// The effort without that for what is kept, such as operators and graphs.
+    pub fn search_effort(&self) -> u64 {
+        self.effort - self.setup_effort
+    }
+
     pub fn is_number(&self, fluent: Fluent) -> bool {
         self.symbols[self.fluents[fluent].symbol].is_number
     }

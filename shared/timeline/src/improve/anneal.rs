@@ -50,6 +50,14 @@ impl Editor<'_> {
         }
     }
 
+    /// Takes out the slack of a first plan, unless edits are going to need it.
+    pub fn tighten(&mut self) {
+        if !self.plan.has_shared_holds(&self.model.ground) {
+            self.spacing = Spacing::Tight;
+            self.compact();
+        }
+    }
+
     fn anneal(&mut self) {
         self.compact();
         let began = self.effort();

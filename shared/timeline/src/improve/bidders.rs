@@ -31,6 +31,8 @@ pub(crate) struct Experience {
     pub length: Ticks,
     /// Whether a bid has needed more robots than those at hand.
     pub needs_others: bool,
+    /// Whether a survey has found no bid for it.
+    was_refused: bool,
 }
 
 impl Editor<'_> {
@@ -140,6 +142,10 @@ impl Editor<'_> {
             if self.model.ground.robots.len() == 0 || self.is_over() {
                 break;
             }
+            // The first survey has asked the same, and a failure takes the whole budget of a bid.
+            if self.experience[job].was_refused && self.experience[job].openings.is_empty() {
+                continue;
+            }
             // A robot like the one that has done the last job is likely to be able to do this one.
             let mut robots = [(); 4].map(|()| self.any_robot());
             robots.sort_by_key(|&robot| {
@@ -149,7 +155,8 @@ impl Editor<'_> {
                 Ok(work) => ends.push(work.end()),
                 Err(Refusal::After(other)) => self.jobs[job].predecessors.push(other),
                 Err(Refusal::Late | Refusal::NoWay) => {
-                    failures += usize::from(self.jobs[job].penalty.is_none())
+                    self.experience[job].was_refused = may_give_up;
+                    failures += usize::from(self.jobs[job].penalty.is_none());
                 }
             }
             if may_give_up && failures >= FAILURES && failures > ends.iter().filter(|&&end| end > 0).count() {

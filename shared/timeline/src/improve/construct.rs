@@ -11,6 +11,10 @@ use crate::value::{Change, NEVER, Ticks};
 
 /// How often a first plan is begun anew, with the jobs that have failed in front.
 const MOST_RESTARTS: usize = 4;
+/// A first plan may take so much search effort, and so much more for each job that has got a bid. Deliveries take a small
+/// part of that. Where bids cost more, few edits would fit into the effort, and patterns do better.
+const PATIENCE: u64 = 2_000_000;
+pub(super) const PATIENCE_PER_BID: u64 = 60_000;
 
 /// Each job goes to the best of a few bidders.
 pub(super) const BY_BIDS: Style = Style {
@@ -27,8 +31,15 @@ pub(super) const BY_BIDS: Style = Style {
 };
 
 impl Editor<'_> {
-    /// With `may_give_up`, nothing is inserted where the first jobs find no bids, and the result is `false`.
+    /// With `may_give_up`, nothing is inserted where bids fail or are costly, and the result is `false`.
     pub fn construct(&mut self, may_give_up: bool) -> bool {
+        self.patience = may_give_up.then(|| self.model.ground.search_effort() + PATIENCE);
+        let has_tried_all = self.try_first_plans(may_give_up);
+        self.patience = None;
+        has_tried_all
+    }
+
+    fn try_first_plans(&mut self, may_give_up: bool) -> bool {
         let mut order = self.open_jobs();
         let Some(ends) = self.survey(&offers(&order), Style { keeps_reserve: false, ..BY_BIDS }, may_give_up)
         else {
@@ -56,6 +67,9 @@ impl Editor<'_> {
             if is_last {
                 break;
             }
+        }
+        if self.patience.is_some_and(|patience| self.model.ground.search_effort() >= patience) {
+            return false;
         }
         let plan = self.first_plan(&order, Style { is_chronological: true, ..BY_BIDS });
         if plan.score < best.score {
@@ -105,6 +119,9 @@ impl Editor<'_> {
         self.insert(&offers(order), style);
         let plan = self.incumbent();
         self.plan.roll_back(&self.model.ground);
+        if plan.score.missing == 0 {
+            self.patience = None;
+        }
         plan
     }
 

@@ -137,7 +137,7 @@ impl Editor<'_> {
         let mut variables = written().filter_map(|fluent| ground.graph_variable(fluent));
         let changes_fact = |of_robot: bool| {
             written().any(|fluent| {
-                !ground.symbols[ground.fluents[fluent].symbol].is_number
+                !ground.is_number(fluent)
                     && ground.graph_variable(fluent).is_none()
                     && ground.robot_in(fluent).is_some() == of_robot
             })
@@ -157,7 +157,7 @@ impl Editor<'_> {
             ));
         }
         let exact = Scale::exact(ground.scale.is_temporal);
-        let network = Network::new(&self.plan, ground, exact, Spacing::Exact);
+        let mut network = Network::new(&self.plan, ground, exact, Spacing::Exact);
         let starts = if exact.is_temporal { network.separated_starts() } else { network.earliest_starts() };
         let planned = network.steps.iter().enumerate().map(|(index, step)| {
             let schema = &ground.schemas[step.operator.schema];

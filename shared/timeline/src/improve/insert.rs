@@ -3,6 +3,7 @@
 use smallvec::SmallVec;
 
 use super::Editor;
+use super::construct::PATIENCE_PER_BID;
 use crate::ground::condition::Condition;
 use crate::ids::{JobId, Map, RobotId, VariableId};
 use crate::plan::Work;
@@ -219,6 +220,9 @@ impl Editor<'_> {
                 }
             }
         }
+        if let (Some(patience), Some(_)) = (&mut self.patience, &best) {
+            *patience += PATIENCE_PER_BID;
+        }
         best.map(|(_, work)| work).ok_or(refusal)
     }
 
@@ -245,6 +249,7 @@ impl Editor<'_> {
             spacing: self.spacing,
             noise: self.noise(round),
             budget,
+            appends: false,
         };
         Search::new(&mut self.model, &mut self.plan.timelines, terms)
     }

@@ -44,8 +44,12 @@ pub(crate) struct Editor<'a> {
     hands_over: bool,
     time_left: &'a dyn Fn() -> Duration,
     cancel: &'a AtomicBool,
+    /// No stage goes on beyond this effort.
+    pub most_effort: u64,
     /// The time that is left to a later stage.
     spared: Duration,
+    /// The search effort at which a first plan is given up, while that is allowed.
+    patience: Option<u64>,
 }
 
 /// The best plan so far.
@@ -87,7 +91,9 @@ impl<'a> Editor<'a> {
             task,
             time_left,
             cancel,
+            most_effort: u64::MAX,
             spared: Duration::ZERO,
+            patience: None,
         })
     }
 
@@ -105,7 +111,7 @@ impl<'a> Editor<'a> {
 
     /// Lets what follows spend so much.
     pub fn allow(&mut self, effort: u64) {
-        self.model.effort_limit = self.effort().saturating_add(effort);
+        self.model.effort_limit = self.effort().saturating_add(effort).min(self.most_effort);
     }
 
     /// Lets what follows take this share of the time that is left.
@@ -115,6 +121,7 @@ impl<'a> Editor<'a> {
 
     pub fn is_over(&self) -> bool {
         self.effort() >= self.model.effort_limit
+            || self.patience.is_some_and(|patience| self.model.ground.search_effort() >= patience)
             || (self.time_left)() <= self.spared
             || self.cancel.load(Ordering::Relaxed)
     }

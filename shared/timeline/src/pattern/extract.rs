@@ -179,7 +179,13 @@ impl Example<'_> {
                 own.push(roles.of((Some(at), object), Source::Free));
             }
         }
-        let enclosing = links.iter().filter(|link| link.consumer == Some(at) && link.is_enclosing);
+        let inputs = || links.iter().filter(|link| link.consumer == Some(at));
+        let comes_with_envelope = |link: &GroundLink| {
+            let supplier = link.suppliers.last();
+            ground.is_number(link.need.fluent)
+                && inputs().any(|other| other.is_enclosing && other.suppliers.last() == supplier)
+        };
+        let enclosing = inputs().filter(|link| link.is_enclosing || comes_with_envelope(link));
         (own.len() <= Slots::MOST).then(|| PatternStep {
             schema: operator.schema,
             roles: own,

@@ -128,6 +128,15 @@ impl<'a> Links<'a> {
         if detail == Detail::Preparation {
             return !self.moves_robot(operator) || self.is_prepared(supplier);
         }
+        // Other jobs may share an enclosing step, and with it all that it supplies.
+        let encloses = |other: &GroundLink| {
+            other.is_enclosing && other.consumer == link.consumer && other.suppliers.contains(&supplier)
+        };
+        // How many facts a quantifier asks for differs from job to job.
+        let schema = &self.ground.schemas[self.steps[consumer].operator.schema];
+        if self.all.iter().any(encloses) || schema.quantifies_over(self.ground.fluents[fluent].symbol) {
+            return false;
+        }
         // The way of a robot, or of what it takes along, differs from job to job.
         if self.moves_robot(operator) && self.ground.graph_variable(fluent).is_some() {
             return false;
@@ -145,7 +154,9 @@ impl<'a> Links<'a> {
             let is_added = operator.shift(fluent) != 0.0;
             return link.consumed > 0.0 && is_added && self.all.iter().any(adds_up);
         }
-        let is_used_up = self.all.iter().any(|other| other.need.fluent == fluent && other.consumed > 0.0);
+        // A load, as opposed to a tool that the robot happens to put away later.
+        let is_given_up = self.all.iter().any(|other| other.need.fluent == fluent && other.consumed > 0.0);
+        let is_used_up = link.consumed > 0.0 || is_of_job && is_given_up;
         is_used_up && (self.changes_world(operator) || operator.robots.len() > 1)
     }
 

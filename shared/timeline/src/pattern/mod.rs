@@ -82,7 +82,7 @@ pub(crate) struct PatternStep {
     pub roles: Vec<Role>,
     /// In the example.
     pub duration: Ticks,
-    /// The predicates of the conditions that an enclosing step provides while it runs.
+    /// The predicates of the conditions that an enclosing step provides while it runs, and the functions that it supplies.
     pub enclosing: Vec<Symbol>,
     pub repetition: Option<Repetition>,
 }

@@ -161,7 +161,13 @@ impl<'a> Network<'a> {
 
     /// The same, but no happening coincides with one that writes a predicate which it merely mentions. PDDL counts that as
     /// interference, even where the fact makes no difference to it.
-    pub fn separated_starts(&self) -> Option<Vec<Ticks>> {
+    pub fn separated_starts(&mut self) -> Option<Vec<Ticks>> {
+        // An invariant may hold from the very moment at which another step's start supplies it. But if it also mentions
+        // what its own step writes, dispatch cannot tell which of the two has to begin first.
+        for precedence in self.precedences.iter_mut().filter(|precedence| precedence.delay == 0) {
+            let schema = &self.ground.schemas[self.steps[precedence.later].operator.schema];
+            precedence.delay = Ticks::from(schema.has_compound_invariant());
+        }
         let mut starts = self.earliest_starts()?;
         let mut happenings = Vec::new();
         for (index, step) in self.steps.iter().enumerate() {
@@ -229,9 +235,10 @@ impl Plan {
         self.move_steps(ground, &moved);
     }
 
-    /// Whether spacing makes a difference: some step changes a shared fact that another has relied on throughout.
+    /// Whether spacing makes a difference: some step changes a shared fact that a robot's step has relied on throughout.
+    /// Nobody follows a step of the equipment as passengers follow each other, so the time after it would only be lost.
     pub fn has_shared_holds(&self, ground: &Grounder) -> bool {
-        self.steps().any(|step| {
+        self.steps().filter(|step| !step.operator.is_equipment()).any(|step| {
             let mut holds = step
                 .operator
                 .needs

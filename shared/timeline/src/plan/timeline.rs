@@ -144,7 +144,12 @@ impl Timeline {
     /// When the last step has used it.
     pub fn last_use(&self) -> Ticks {
         let read = self.reads.iter().rfind(|read| read.until < NEVER).map_or(0, |read| read.until + 1);
-        read.max(self.writes.last().map_or(0, |write| write.time))
+        read.max(self.last_change())
+    }
+
+    /// From when on it has its final value.
+    pub fn last_change(&self) -> Ticks {
+        self.writes.last().map_or(0, |write| write.time)
     }
 
     /// The last read before this time, if it is that of a step which relied on the value throughout.

@@ -49,6 +49,8 @@ pub(super) struct Rating {
     preparation: Ticks,
     duration: Ticks,
     awaits_supply: bool,
+    /// What holds only for a while, and so can be rated only once the robots are known.
+    windows: SmallVec<[(Fluent, Range); 1]>,
     /// The predicate or function of a robot's own for which it has to make a detour.
     pub awaited: Option<Symbol>,
 }
@@ -85,6 +87,8 @@ struct Call<'p> {
     demands: Vec<(Slots, Demand<'p>)>,
     /// Each open slot with its robots, the one that is free soonest first.
     open: Vec<(usize, Vec<(Ticks, RobotId)>)>,
+    /// How many casts may have the same objects. If these are rated wrongly, others are still tried.
+    width: usize,
 }
 
 impl Search<'_> {
@@ -108,14 +112,15 @@ impl Search<'_> {
             (slots.collect(), Demand::Link(link))
         });
         let open = pattern.open_robots(index, cast);
+        let options = pattern.options(&mut self.model.ground, index, cast, MOST_OPTIONS);
         let call = Call {
             pattern,
             index,
             casting,
             demands: conditions.chain(links).chain(duration).collect(),
             open: open.iter().map(|slot| (slot, self.robots_for(pattern, step.roles[slot]))).collect(),
+            width: casting.breadth.div_ceil(options.len().clamp(1, 2)),
         };
-        let options = pattern.options(&mut self.model.ground, index, cast, MOST_OPTIONS);
         let mut options =
             Vec::from_iter(options.into_iter().map(|it| (self.surprises(&call, cast, &it), it)));
         options.sort_by_key(|(surprises, _)| *surprises);
@@ -184,6 +189,7 @@ impl Search<'_> {
             preparation: 0,
             duration: 0,
             awaits_supply: false,
+            windows: SmallVec::new(),
             awaited: None,
         };
         let is_equipment = self.model.ground.schemas[step.schema].is_equipment;
@@ -228,20 +234,21 @@ impl Search<'_> {
     fn choose_robot(
         &mut self,
         call: &Call<'_>,
-        rating: Rating,
+        mut rating: Rating,
         depth: usize,
         best: &mut Vec<(Ticks, Rating)>,
     ) {
         let breadth = call.casting.breadth;
         let bound = |best: &[(Ticks, Rating)]| best.get(breadth - 1).map_or(NEVER, |(value, _)| *value);
         let Some((slot, robots)) = call.open.get(depth) else {
+            self.rate_windows(&mut rating);
             let value = rating.value(call.casting) + self.noise();
             best.insert(best.partition_point(|(other, _)| *other <= value), (value, rating));
             best.truncate(breadth);
             return;
         };
         let later = Slots::from_iter(call.open[depth + 1..].iter().map(|(slot, _)| *slot));
-        let width = if depth == 0 { breadth } else { 1 };
+        let width = if depth == 0 { call.width } else { 1 };
         let mut chosen: Vec<(Ticks, Rating)> = Vec::new();
         for &(free, robot) in robots {
             let mut longer = rating.clone();
@@ -259,6 +266,27 @@ impl Search<'_> {
         }
         for (_, longer) in chosen {
             self.choose_robot(call, longer, depth + 1, best);
+        }
+    }
+
+    /// A step joins an enclosing step that has time for it, or else needs a new one.
+    fn rate_windows(&mut self, rating: &mut Rating) {
+        let (amounts, facts): (SmallVec<[_; 1]>, SmallVec<[_; 1]>) =
+            rating.windows.drain(..).partition(|&(fluent, _)| self.model.ground.is_number(fluent));
+        let is_left =
+            amounts.iter().all(|&(fluent, range)| range.contains(self.timelines.final_value(fluent)));
+        let used_until =
+            amounts.iter().map(|&(fluent, _)| self.timelines.of(fluent).last_use()).fold(0, Ticks::max);
+        for (fluent, range) in facts {
+            let open = self.timelines.of(fluent).earliest(range, rating.start(), rating.duration);
+            if let Some(start) = open.filter(|_| is_left) {
+                rating.shared = start;
+            } else if let Some((end, length)) =
+                self.supply(fluent, range, rating.start().max(used_until), None)
+            {
+                rating.shared = rating.shared.max(end - length);
+                rating.preparation += length;
+            }
         }
     }
 
@@ -317,6 +345,7 @@ impl Search<'_> {
         let ground = &self.model.ground;
         let timeline = self.timelines.of(fluent);
         if call.pattern.steps[call.index].enclosing.contains(&ground.fluents[fluent].symbol) {
+            rating.windows.push((fluent, range));
             return Some(());
         } else if ground.fluents[fluent].is_timed {
             rating.shared = timeline.earliest(range, rating.start(), 0)?;
@@ -367,6 +396,8 @@ impl Search<'_> {
                 .copied()
                 .min_by_key(|&robot| self.timelines.free_from(robot))
         });
+        // The estimate looks only a few steps deep. That the value was in use until late tells of the rest.
+        let from = from.max(self.timelines.of(fluent).last_change());
         let ready = self.reach(fluent, range, from, agent?, 1);
         (ready < CIRCULAR).then_some((ready, work))
     }

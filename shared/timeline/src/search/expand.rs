@@ -86,7 +86,10 @@ impl Search<'_> {
                 continue;
             }
             frontier.note_wait(edge, end - label.time, &mut self.model.ground.effort);
-            let estimate = self.estimate_rest(frontier, own, label.time, end);
+            let mut estimate = self.estimate_rest(frontier, own, label.time, end);
+            if self.terms.appends && frontier.is_own {
+                estimate += self.displacing(&own.operator);
+            }
             // Estimates may be a little high, and they include costs.
             let earliest = if frontier.is_own { estimate } else { end } - own.operator.cost;
             if end < CIRCULAR && earliest - (earliest - label.time) / 4 > self.terms.horizon {

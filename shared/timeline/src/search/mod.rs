@@ -63,6 +63,9 @@ pub(crate) struct Terms<'a> {
     pub noise: Ticks,
     /// The effort that it may spend, apart from that for what is kept.
     pub budget: u64,
+    /// Steps go behind all others of their robots, and into no gap. Trying a condition again for another time then seldom
+    /// helps, so failures are remembered.
+    pub appends: bool,
 }
 
 impl<'a> Terms<'a> {
@@ -82,6 +85,7 @@ impl<'a> Terms<'a> {
             spacing: Spacing::Exact,
             noise: 0,
             budget: u64::MAX,
+            appends: false,
         }
     }
 }
@@ -125,8 +129,6 @@ struct Liberties {
     /// Debts that were not repaid in time.
     bans: Vec<Debt>,
     borrows_nothing: bool,
-    /// Steps go behind all others of their robots, and into no gap.
-    appends: bool,
 }
 
 /// What has been in the way.
@@ -161,8 +163,12 @@ pub(crate) struct Search<'a> {
     aims: Vec<Aim>,
     /// The values from which steps are about to go on. What prepares those steps must leave them as they are.
     sources: Vec<Fluent>,
+    /// The facts that hold, and that the steps which are being prepared need. Steps that undo them are tried last.
+    relied_on: Vec<(Fluent, Range)>,
     liberties: Liberties,
     obstacles: Obstacles,
+    /// How often each fluent could not be brought about, with so many aims above it.
+    failures: Map<(Fluent, usize), usize>,
     /// How many of the aims are about a robot's own state.
     own_aims: usize,
     nested_detours: usize,
@@ -176,15 +182,18 @@ impl<'a> Search<'a> {
     pub fn new(model: &'a mut Model, timelines: &'a mut Timelines, terms: Terms<'a>) -> Self {
         Search {
             first_step: timelines.next_id(),
-            effort_limit: (model.ground.effort - model.ground.setup_effort).saturating_add(terms.budget),
+            effort_limit: model.ground.search_effort().saturating_add(terms.budget),
+            // At the end of a plan, nothing could give back what is borrowed.
+            liberties: Liberties { borrows_nothing: terms.appends, ..Liberties::default() },
             model,
             timelines,
             terms,
             trail: Vec::new(),
             aims: Vec::new(),
             sources: Vec::new(),
-            liberties: Liberties::default(),
+            relied_on: Vec::new(),
             obstacles: Obstacles::default(),
+            failures: Map::default(),
             own_aims: 0,
             nested_detours: 0,
             handed_on: Vec::new(),
@@ -192,9 +201,14 @@ impl<'a> Search<'a> {
         }
     }
 
+    /// Lets what follows spend so much, apart from the effort for what is kept.
+    fn allow(&mut self, effort: u64) {
+        self.effort_limit = self.model.ground.search_effort() + effort;
+    }
+
     fn is_exhausted(&self) -> bool {
         let ground = &self.model.ground;
-        ground.effort - ground.setup_effort > self.effort_limit || ground.effort > self.model.effort_limit
+        ground.search_effort() > self.effort_limit || ground.effort > self.model.effort_limit
     }
 
     fn is_aimed_at(&self, fluent: Fluent) -> bool {
@@ -225,6 +239,32 @@ impl<'a> Search<'a> {
                 && !operator.is_passing(write.fluent)
         };
         operator.writes.iter().any(gives_up) || !self.crew.is_empty() && operator.needs.iter().any(is_lacking)
+    }
+
+    /// The first start from `from` on that the terms allow for a step. A robot that only lends its time to it may do so in
+    /// any gap, since its place and state make no difference.
+    fn earliest_start(&self, operator: &Operator, from: Ticks) -> Ticks {
+        if !self.terms.appends {
+            return from;
+        }
+        let used = || {
+            operator
+                .needs
+                .iter()
+                .map(|need| need.fluent)
+                .chain(operator.writes.iter().map(|write| write.fluent))
+        };
+        let has_state = |&&robot: &&RobotId| {
+            used().any(|fluent| {
+                self.model.ground.robot_in(fluent) == Some(robot) && !operator.is_passing(fluent)
+            })
+        };
+        operator
+            .robots
+            .iter()
+            .filter(has_state)
+            .map(|&robot| self.timelines.free_from(robot))
+            .fold(from, Ticks::max)
     }
 
     fn debts(&self) -> &[Debt] {

@@ -86,7 +86,7 @@ impl Model {
         if let Some(known) = self.graphs.get(&key) {
             return Some(known.clone());
         }
-        let search_effort = self.ground.effort - self.ground.setup_effort;
+        let search_effort = self.ground.search_effort();
         let (robots, scope) = match &key.1 {
             Actors::These(robots) => (robots.to_vec(), Scope::Usual),
             Actors::Crew(objects) => (
@@ -94,7 +94,7 @@ impl Model {
                 Scope::Crew(objects.clone()),
             ),
             &Actors::Alone(robot, ends) => (vec![robot], Scope::Between(ends)),
-            Actors::All => (self.ground.robots.ids().collect(), Scope::All),
+            Actors::All => (self.ground.robots.ids().collect(), Scope::Unusual),
         };
         let mut transitions = Vec::new();
         for robot in robots {

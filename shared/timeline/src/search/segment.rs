@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
-use super::Search;
-use super::cast::{Casting, Rating};
+use super::cast::Casting;
+use super::{Placed, Search};
+use crate::ground::Grounder;
 use crate::ground::condition::Condition;
 use crate::ground::lifted::Binding;
 use crate::ground::operator::{Need, Operator};
-use crate::ids::Set;
+use crate::ids::{Fluent, Set};
 use crate::pattern::{Cast, Link, Pattern};
 use crate::plan::timelines::Step;
 use crate::value::{NEVER, Range, Ticks};
@@ -16,6 +17,11 @@ use crate::value::{NEVER, Range, Ticks};
 const MOST_DELAYS: usize = 3;
 /// The most repetitions of a step within one segment.
 const MOST_REPETITIONS: usize = 64;
+
+/// The effort for a step, for each cast that may be tried.
+const BUDGET_PER_CAST: u64 = 40_000;
+/// Ratings leave out the ticks between dependent steps, so so small an error is none.
+const TOLERANCE: Ticks = 16;
 
 /// A segment to place.
 #[derive(Clone, Copy)]
@@ -53,11 +59,17 @@ impl Search<'_> {
         Some(Priority { now, least: if best.is_volatile() { best.robots_ready() } else { now } })
     }
 
-    /// Returns the steps, which stay on the timelines, and the cast with their objects.
-    pub fn place_segment(mut self, order: Order<'_>, cast: &Cast) -> Option<(Vec<Step>, Cast)> {
-        // A segment is placed at the end of the plan, where nothing could give back what it borrows.
-        self.liberties.borrows_nothing = true;
-        self.liberties.appends = true;
+    /// Returns the steps, which stay on the timelines, and the cast with their objects. The error is what could not be
+    /// brought about.
+    pub fn place_segment(mut self, order: Order<'_>, cast: &Cast) -> Result<(Vec<Step>, Cast), Set<Fluent>> {
+        match self.place_in_time(order, cast) {
+            Some(cast) => Ok((self.trail.into_iter().map(|placed| placed.step).collect(), cast)),
+            None => Err(self.failures.keys().map(|&(fluent, _)| fluent).collect()),
+        }
+    }
+
+    fn place_in_time(&mut self, order: Order<'_>, cast: &Cast) -> Option<Cast> {
+        assert!(self.terms.appends, "casts are rated for the end of the plan");
         let range = order.pattern.segments[order.segment].steps.clone();
         let steps = &order.pattern.steps[range.clone()];
         let is_enclosed = steps.iter().any(|step| !step.enclosing.is_empty());
@@ -65,7 +77,7 @@ impl Search<'_> {
         for _ in 0..=MOST_DELAYS {
             let mut longer = cast.clone();
             let Err((failed, ready)) = self.place_steps(order, range.clone(), &mut longer, from) else {
-                return Some((self.trail.into_iter().map(|placed| placed.step).collect(), longer));
+                return Some(longer);
             };
             let begun =
                 self.take_back(0).iter().find(|placed| placed.step.is_work).map(|placed| placed.step.start);
@@ -115,6 +127,8 @@ impl Search<'_> {
         from: Ticks,
     ) -> Result<(), Option<Ticks>> {
         let Order { pattern, casting, .. } = order;
+        self.failures.clear();
+        self.allow(BUDGET_PER_CAST * casting.breadth as u64);
         let casts = self.casts(pattern, index, cast, from, casting);
         let ready = casts.first().map(|rating| rating.start());
         let is_handed_on = |link: &&Link| {
@@ -131,23 +145,37 @@ impl Search<'_> {
         self.handed_on.retain(|&fluent| {
             !self.model.ground.is_place(fluent) && self.timelines.final_value(fluent) == 1.0
         });
-        let alternatives = Vec::from_iter(casts.iter().map(|rating| (rating.value(casting), rating)));
-        let attempt = |search: &mut Self, rating: &Rating| {
-            let Some((operator, _, supplied)) = search.instance(pattern, index, cast, &rating.binding) else {
-                return false;
-            };
-            let is_applied = search.apply_with_crew(&operator, from.max(supplied));
-            if let (true, Some(last)) = (is_applied, search.trail.last()) {
-                search.model.note_detour(rating.awaited, last.step.start - rating.start());
+        // Each rating is corrected by how much later the step really starts, until no other cast can beat the best.
+        let mark = self.trail.len();
+        let mut best: Option<(Ticks, Vec<Placed>)> = None;
+        let mut budget = BUDGET_PER_CAST * casting.breadth as u64;
+        for rating in &casts {
+            let rated = rating.value(casting);
+            if budget == 0 || best.as_ref().is_some_and(|(value, _)| *value <= rated + TOLERANCE) {
+                break;
             }
-            is_applied
-        };
-        if !alternatives
-            .chunks(super::achieve::MOST_FAILURES)
-            .any(|some| self.best_of(some.to_vec(), attempt))
-        {
-            return Err(ready);
+            let Some((operator, _, supplied)) = self.instance(pattern, index, cast, &rating.binding) else {
+                continue;
+            };
+            // A cast that leads into a long chain of work must leave something for the others.
+            let before = self.model.ground.search_effort();
+            self.allow(budget.div_ceil(2));
+            let is_applied = self.apply_with_crew(&operator, from.max(supplied));
+            budget = budget.saturating_sub(self.model.ground.search_effort() - before);
+            if !is_applied {
+                continue;
+            }
+            let steps = self.take_back(mark);
+            if is_in_vain(pattern, index, &steps, &self.model.ground) {
+                continue;
+            }
+            let error = steps.last().map_or(0, |placed| placed.step.start - rating.start());
+            self.model.note_detour(rating.awaited, error);
+            if best.as_ref().is_none_or(|(value, _)| rated + error < *value) {
+                best = Some((rated + error, steps));
+            }
         }
+        self.redo(&best.ok_or(ready)?.1);
         let binding = self.trail.last().ok_or(ready)?.step.operator.binding.clone();
         (_, *cast, _) = self.instance(pattern, index, cast, &binding).ok_or(ready)?;
         Ok(())
@@ -193,9 +221,8 @@ impl Search<'_> {
             let timeline = self.timelines.of(fluent);
             let is_shared_stock = ground.is_number(fluent) && ground.robot_in(fluent).is_none();
             if !is_shared_stock && link.range.contains(timeline.value_at(NEVER)) {
-                let last = timeline.writes().last().map_or(0, |write| write.time);
                 let since = if ground.is_number(fluent) {
-                    last
+                    timeline.last_change()
                 } else {
                     timeline.holds_since(link.range).unwrap_or(0)
                 };
@@ -223,10 +250,9 @@ impl Search<'_> {
 
     /// Steps at these times, or as much later as they need. `None` unless they reach the goal. The timelines stay as they are.
     pub fn replay(mut self, steps: &[(Rc<Operator>, Ticks)], goal: &Condition) -> Option<Vec<Step>> {
-        self.liberties.borrows_nothing = true;
-        self.liberties.appends = true;
         let mut lag = 0;
         let is_placed = steps.iter().all(|(operator, start)| {
+            self.failures.clear();
             let is_applied = self.apply_with_crew(operator, start + lag);
             lag = self.trail.last().map_or(0, |placed| placed.step.start - start);
             is_applied
@@ -235,4 +261,19 @@ impl Search<'_> {
         let steps = self.take_back(0).into_iter().map(|placed| placed.step);
         is_reached.then(|| steps.collect())
     }
+}
+
+/// Whether the preparation for a pattern's step, which comes last, takes as much from a number as that step is to add.
+fn is_in_vain(pattern: &Pattern, index: usize, steps: &[Placed], ground: &Grounder) -> bool {
+    let Some(last) = steps.last().map(|placed| &placed.step.operator) else { return false };
+    let is_supplied = |fluent: Fluent| {
+        let symbol = ground.fluents[fluent].symbol;
+        pattern.links.iter().any(|link| link.template.symbol == symbol && link.suppliers.contains(&index))
+    };
+    last.writes.iter().any(|write| {
+        let own = last.shift(write.fluent);
+        let net: f64 = steps.iter().map(|placed| placed.step.operator.shift(write.fluent)).sum();
+        // A robot may well empty its own load in order to take more.
+        own != 0.0 && own * net <= 0.0 && ground.robot_in(write.fluent).is_none() && is_supplied(write.fluent)
+    })
 }

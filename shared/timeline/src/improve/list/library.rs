@@ -11,7 +11,7 @@ use crate::pattern::{Detail, Example, Pattern};
 use crate::plan::retime::Spacing;
 use crate::plan::timelines::Step;
 use crate::search::{Search, Terms};
-use crate::subtask::{Extent, Subtask};
+use crate::subtask::{Extent, NoPlan, Subtask};
 use crate::value::Ticks;
 
 /// The most patterns for one kind of job.
@@ -22,9 +22,9 @@ const MOST_COMMON: usize = 3;
 /// So many robots of different skills are asked for an example, each with so much effort.
 const MOST_ASKED: usize = 3;
 const BUDGET: u64 = 400_000;
-/// What a call of the planner counts as, with and without a plan.
-const PLANNED: u64 = 500_000;
-const NOT_PLANNED: u64 = 3_000_000;
+/// What a call of the planner counts as, and one that searches in vain.
+const CALL: u64 = 500_000;
+const NOT_FOUND: u64 = 3_000_000;
 /// What it counts as to know that a call would find nothing.
 const REMEMBERED: u64 = 10_000;
 
@@ -49,10 +49,9 @@ pub(super) struct Library {
 
 impl Library {
     pub fn new(targets: &[Target]) -> Self {
-        Library {
-            objects: targets.iter().flat_map(|target| target.objects.clone()).collect(),
-            ..Library::default()
-        }
+        // What only has to be put back in the end, such as a tool, is there for all jobs.
+        let work = targets.iter().filter(|target| target.form != Form::Deferred);
+        Library { objects: work.flat_map(|target| target.objects.clone()).collect(), ..Library::default() }
     }
 
     /// The same patterns, none of which is offered for a job.
@@ -179,13 +178,13 @@ impl Library {
             now,
         };
         let plan = subtask.solve(extent, (editor.time_left)() / 2, editor.cancel);
-        self.has_planned |= plan.is_some();
-        if plan.is_none() {
+        self.has_planned |= plan.is_ok();
+        if plan.is_err() {
             self.refused.insert((job, extent, now));
         }
-        editor.model.ground.effort += if plan.is_some() { PLANNED } else { NOT_PLANNED };
+        editor.model.ground.effort += if plan == Err(NoPlan::NotFound) { NOT_FOUND } else { CALL };
         let mut steps = Vec::new();
-        for step in plan? {
+        for step in plan.ok()? {
             steps.push((
                 Rc::new(editor.operator_of(&step)?),
                 now + editor.model.ground.scale.ticks(step.start),
@@ -227,6 +226,7 @@ impl Editor<'_> {
             spacing: Spacing::Tight,
             noise,
             budget: BUDGET,
+            appends: true,
             ..Terms::plain(&self.jobs[job], lead, claims)
         };
         Search::new(&mut self.model, &mut self.plan.timelines, terms)

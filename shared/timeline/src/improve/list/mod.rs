@@ -19,16 +19,22 @@ use crate::ids::{JobId, Map, Set};
 use crate::pattern::progress::Claims;
 use crate::plan::Work;
 use crate::plan::retime::Spacing;
+use crate::value::NEVER;
 use library::{Library, Teacher};
 use pass::{Pass, Users};
 use policy::{Lessons, Policy};
 use run::Shop;
-use targets::{Target, targets};
+use targets::{Target, likely_users, targets};
 
 /// The search ends after so many passes in a row that have not reached the goal, unless one has before.
 const MOST_FAILURES: usize = 6;
 /// So many patterns of each kind are tried before the rule is varied.
-const FIRST_PATTERNS: usize = 5;
+const FIRST_PATTERNS: usize = 7;
+/// A pass may take so many times the effort of the cheapest one with a plan, or of the costliest, and this much more.
+const TIMES_CHEAPEST: u64 = 8;
+const TIMES_COSTLIEST: u64 = 2;
+const LEAST_PASS: u64 = 1_000_000;
+const COSTLY_PASS: u64 = 10_000_000;
 /// What a pass counts as, beside its searches.
 const PER_PASS: u64 = 1_000;
 /// The chance that a pass tries another pattern for a kind of job.
@@ -43,10 +49,14 @@ pub(crate) struct ListScheduler {
     lessons: Lessons,
     pub best: Option<Incumbent>,
     passes: usize,
+    /// The least and the most effort that a pass with a plan has taken.
+    pass_efforts: Option<(u64, u64)>,
     /// Its own, so that insertion makes the same choices with and without it.
     random: Random,
     /// Whether the general planner is asked.
     may_plan: bool,
+    /// Whether its first plan has teamwork.
+    has_teamwork: bool,
 }
 
 impl ListScheduler {
@@ -56,13 +66,15 @@ impl ListScheduler {
         editor.plan.roll_back(&editor.model.ground);
         ListScheduler {
             library: Library::new(&targets),
-            users: vec![None; targets.len()],
+            users: targets.iter().map(|target| likely_users(target, &targets)).collect(),
             policy: Policy::sequential(targets.len()),
             lessons: Lessons::default(),
             best: None,
             passes: 0,
+            pass_efforts: None,
             random: Random::new(seed),
             may_plan: false,
+            has_teamwork: false,
             targets,
         }
     }
@@ -84,7 +96,8 @@ impl ListScheduler {
             self.try_policy(editor, policy.clone(), None);
             self.policy.leads = policy.leads;
         }
-        if self.best.is_none() {
+        // Where a pass is costly, the effort is better spent on other patterns first.
+        if self.pass_efforts.is_none_or(|(least, _)| least > COSTLY_PASS) {
             return;
         }
         for most_begun in [usize::MAX, (robots / 2).max(2)] {
@@ -101,27 +114,23 @@ impl ListScheduler {
             let mut positions = Vec::from_iter(0..self.library.of_kind(kind).len());
             positions.sort_by_key(|&position| self.library.of_kind(kind)[position] < known);
             for position in positions.into_iter().take(FIRST_PATTERNS) {
-                let mut policy = self.with_pattern(kind, position);
-                if policy.patterns != self.policy.patterns {
-                    policy.most_begun =
-                        if policy.most_begun == 1 { (robots / 2).max(2) } else { policy.most_begun };
-                    self.try_policy(editor, policy, None);
+                let policy = self.with_pattern(kind, position);
+                if policy.patterns == self.policy.patterns {
+                    continue;
+                }
+                // Jobs that advance side by side may block each other in one pattern, and not in another.
+                let side_by_side =
+                    if policy.most_begun == 1 { (robots / 2).max(2) } else { policy.most_begun };
+                for most_begun in [1, side_by_side] {
+                    self.try_policy(editor, Policy { most_begun, ..policy.clone() }, None);
                 }
             }
         }
     }
 
-    /// Tries the usual rules, and asks the planner for patterns too.
+    /// Asks the planner for patterns too, and tries the usual rules.
     pub fn explore(&mut self, editor: &mut Editor<'_>) {
         self.may_plan = true;
-        let robots = editor.model.ground.robots.len();
-        for (most_begun, thrift) in [(robots, 0.5), (robots / 4, 0.5), (robots / 2, 2.0), (usize::MAX, 2.0)] {
-            self.try_policy(
-                editor,
-                Policy { most_begun: most_begun.max(2), thrift, ..self.policy.clone() },
-                None,
-            );
-        }
         // The steps of insertion may be poor ones, so the planner has its say too.
         let known = std::mem::take(&mut self.library);
         self.library = known.without_kinds();
@@ -133,6 +142,14 @@ impl ListScheduler {
             self.try_policy(
                 editor,
                 Policy { patterns, most_begun: self.policy.most_begun.max(2), ..self.policy.clone() },
+                None,
+            );
+        }
+        let robots = editor.model.ground.robots.len();
+        for (most_begun, thrift) in [(robots, 0.5), (robots / 4, 0.5), (robots / 2, 2.0), (usize::MAX, 2.0)] {
+            self.try_policy(
+                editor,
+                Policy { most_begun: most_begun.max(2), thrift, ..self.policy.clone() },
                 None,
             );
         }
@@ -159,13 +176,16 @@ impl ListScheduler {
         }
     }
 
-    /// Whether the general planner has given an example.
-    pub fn has_planned(&self) -> bool {
-        self.library.has_planned
+    /// Whether it has a plan, and the task is of a kind in which insertion is unlikely to find a better one.
+    pub fn suits_task(&self) -> bool {
+        self.best.is_some() && (self.library.has_planned || self.has_teamwork)
     }
 
-    /// How many times as much as the editor's plan its best one costs.
+    /// How many times as much as the editor's plan its best one costs; 0 if only it has a complete one.
     pub fn ratio(&self, editor: &Editor<'_>) -> f64 {
+        if self.best.is_some() && editor.score().missing > 0 {
+            return 0.0;
+        }
         let objective = editor.score().objective.max(1) as f64;
         self.best.as_ref().map_or(f64::INFINITY, |best| best.score.objective as f64 / objective)
     }
@@ -209,6 +229,15 @@ impl ListScheduler {
             _ if self.may_plan => &[Teacher::Insertion, Teacher::Planner],
             _ => &[Teacher::Insertion],
         };
+        // Compacting gains little, so a pass that falls behind the best is lost. One that learns goes on all the same.
+        let best = self.best.as_ref().filter(|_| first.is_none());
+        let horizon = best.map_or(NEVER, |best| best.score.objective + best.score.objective / 16);
+        let (began, limit) = (editor.effort(), editor.model.effort_limit);
+        if let Some((least, most)) = self.pass_efforts.filter(|_| first.is_none()) {
+            // A pass that keeps failing would take the effort of many.
+            let allowed = (TIMES_CHEAPEST * least).max(TIMES_COSTLIEST * most) + LEAST_PASS;
+            editor.model.effort_limit = limit.min(began + allowed);
+        }
         let shop = Shop {
             editor,
             library: &mut self.library,
@@ -217,8 +246,17 @@ impl ListScheduler {
             claims: Claims::default(),
             queues: Map::default(),
         };
-        let (lessons, users) = Pass::new(shop, &self.users, teachers).run();
+        let (lessons, users) = Pass::new(shop, &self.users, teachers, horizon).run();
         let plan = users.is_some().then(|| editor.complete()).filter(|plan| plan.score.missing == 0);
+        editor.model.effort_limit = limit;
+        if plan.is_some() && first.is_none() {
+            let effort = editor.effort() - began;
+            let (least, most) = self.pass_efforts.unwrap_or((effort, effort));
+            self.pass_efforts = Some((least.min(effort), most.max(effort)));
+        }
+        if plan.is_some() && self.best.is_none() {
+            self.has_teamwork = editor.has_teamwork();
+        }
         editor.plan.roll_back(&editor.model.ground);
         std::mem::swap(&mut self.random, &mut editor.model.random);
         let (Some(plan), Some(users)) = (plan, users) else {
@@ -247,6 +285,20 @@ impl Editor<'_> {
         self.open_jobs()
     }
 
+    /// Appends the steps to a robot's final place or state, if it is such a job and no optional one may still come first.
+    fn park(&mut self, job: JobId) -> bool {
+        let own = &self.jobs[job];
+        let is_last = self.jobs.values().all(|other| other.penalty.is_none()) && self.release(job).is_some();
+        let Some(robot) = own.parks.filter(|_| is_last && !self.is_over()) else { return false };
+        let goal = own.goal.clone();
+        let Ok(work) = self.search_alone(job, robot, &Map::default(), 0).bid(&goal) else {
+            return false;
+        };
+        let work = self.in_order(job, work);
+        self.plan.set(&self.model.ground, job, Some(work));
+        true
+    }
+
     /// The plan with the jobs inserted that a pass leaves open.
     fn complete(&mut self) -> Incumbent {
         for job in self.open_jobs() {
@@ -258,6 +310,8 @@ impl Editor<'_> {
                 self.plan.set(&self.model.ground, job, Some(Work { protected, ..Work::default() }));
             }
         }
+        // One robot may be able to leave for its final place only after another has.
+        while self.open_jobs().into_iter().filter(|&job| self.park(job)).count() > 0 {}
         self.insert(&offers(&self.open_jobs()), BY_BIDS);
         self.plan.compact(&mut self.model.ground, Spacing::Tight);
         self.incumbent()

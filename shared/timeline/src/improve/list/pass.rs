@@ -13,10 +13,14 @@ use crate::value::{NEVER, Ticks};
 
 /// A run that could not go on waits for at most so many segments of others before it tries again.
 const LONGEST_WAIT: usize = 6;
+/// It waits so many times as long if it knows what is in its way, but wakes as soon as that changes.
+const WITH_OBSTACLES: usize = 8;
 /// How often deferred goals are reached again at the end, where one undoes another.
 const MOST_CLEANUPS: usize = 4;
 /// After so many examples a run takes the next one as it is.
 const MOST_EXAMPLES: usize = 3;
+/// How many more a first pass seeks for each kind of job.
+const FURTHER_EXAMPLES: usize = 3;
 /// With so many patterns for a kind of job, no more are sought unless all fail.
 const MANY_PATTERNS: usize = 16;
 /// For how many runs an example is sought where none can go on.
@@ -49,6 +53,8 @@ pub(super) struct Pass<'s, 'a> {
     shop: Shop<'s, 'a>,
     users: &'s Users,
     teachers: &'s [Teacher],
+    /// The pass is given up once its plan is longer.
+    horizon: Ticks,
     status: Vec<Status>,
     entries: Vec<Entry>,
     /// The steps of each target's finished runs, by job. They are on the timelines.
@@ -64,15 +70,18 @@ pub(super) struct Pass<'s, 'a> {
     holders: usize,
     placed: usize,
     segments: Set<(PatternId, usize)>,
+    /// For each kind of target, how many more examples are sought although it has a pattern.
+    studies_left: Map<usize, usize>,
     lessons: Lessons,
 }
 
 impl<'s, 'a> Pass<'s, 'a> {
-    pub fn new(shop: Shop<'s, 'a>, users: &'s Users, teachers: &'s [Teacher]) -> Self {
+    pub fn new(shop: Shop<'s, 'a>, users: &'s Users, teachers: &'s [Teacher], horizon: Ticks) -> Self {
         let count = shop.targets.len();
         Pass {
             users,
             teachers,
+            horizon,
             status: vec![Status::Waiting; count],
             entries: Vec::new(),
             done: vec![Map::default(); count],
@@ -83,6 +92,7 @@ impl<'s, 'a> Pass<'s, 'a> {
             holders: shop.editor.jobs.len(),
             placed: 0,
             segments: Set::default(),
+            studies_left: Map::default(),
             lessons: Lessons { patterns: vec![None; count], ..Lessons::default() },
             shop,
         }
@@ -110,6 +120,7 @@ impl<'s, 'a> Pass<'s, 'a> {
 
     fn dispatch(&mut self) -> bool {
         let mut woken_at = None;
+        let mut cleared_at = 0;
         loop {
             self.open_runs();
             if self.entries.is_empty() {
@@ -124,16 +135,52 @@ impl<'s, 'a> Pass<'s, 'a> {
                     }
                     None => deferred.into_iter().for_each(|target| self.activate(target)),
                 }
-            } else if self.shop.editor.is_over() {
+            } else if self.shop.editor.is_over() || self.shop.editor.plan.makespan() > self.horizon {
                 return false;
             } else if let Some(index) = self.first() {
                 self.advance(index);
             } else if woken_at.replace(self.placed) != Some(self.placed) {
                 self.entries.iter_mut().for_each(|entry| entry.wakes_at = 0);
+            } else if cleared_at < self.finished_work() {
+                // Once for each finished job, so that runs do not undo and redo the same things for ever.
+                cleared_at = self.finished_work();
+                self.clear_up();
             } else if !self.rescue() {
                 return false;
             }
         }
+    }
+
+    /// How many targets are finished, apart from the deferred ones.
+    fn finished_work(&self) -> usize {
+        let all = self.shop.targets.iter().zip(&self.status);
+        all.filter(|(target, status)| target.form != Form::Deferred && **status == Status::Finished).count()
+    }
+
+    /// Begins the deferred targets that are undone. What a finished job has left standing, such as a scaffold or a ship
+    /// at a berth, may be what the others wait for.
+    fn clear_up(&mut self) {
+        for (index, target) in self.shop.targets.iter().enumerate() {
+            if target.form == Form::Deferred
+                && self.status[index] != Status::Active
+                && target.after.iter().all(|&other| self.status[other] == Status::Finished)
+                && self.is_released(index)
+                && !self.shop.holds(&target.goal)
+                && !self.is_in_use(target)
+            {
+                self.activate(index);
+            }
+        }
+    }
+
+    /// Whether an unfinished run has undone a deferred goal, or relies on its being undone.
+    fn is_in_use(&self, target: &Target) -> bool {
+        let ground = &self.shop.editor.model.ground;
+        target.goal.conjuncts().iter().any(|part| {
+            let &Condition::Within(fluent, range) = part else { return false };
+            let mut steps = self.entries.iter().flat_map(|entry| &entry.run.steps);
+            steps.any(|step| uses(ground, &step.operator, fluent, range))
+        })
     }
 
     fn is_released(&self, target: usize) -> bool {
@@ -214,11 +261,28 @@ impl<'s, 'a> Pass<'s, 'a> {
         }
     }
 
-    fn is_eligible(&self, entry: &Entry, begun: usize) -> bool {
-        let is_deferred = self.shop.targets[entry.run.target].form == Form::Deferred;
-        begun < self.shop.policy.most_begun
-            || !entry.run.steps.is_empty()
-            || is_deferred && self.shop.policy.most_begun > 1
+    /// The runs that may go on. Deferred targets free what the others need, so they are counted apart from those.
+    fn eligible(&self) -> Vec<usize> {
+        let (policy, targets) = (self.shop.policy, self.shop.targets);
+        let run = |index: usize| &self.entries[index].run;
+        let has_begun = |index: &usize| !run(*index).steps.is_empty();
+        let (mut deferred, mut eligible): (Vec<_>, Vec<_>) =
+            (0..self.entries.len()).partition(|&index| targets[run(index).target].form == Form::Deferred);
+        for runs in [&mut deferred, &mut eligible] {
+            if runs.iter().filter(|index| has_begun(index)).count() >= policy.most_begun {
+                runs.retain(has_begun);
+            }
+        }
+        if policy.most_begun == 1 {
+            // The newest target has waited for the last one, and uses what that has left behind.
+            let rank = |&index: &usize| {
+                let target = run(index).target;
+                (-policy.leads[target], targets[target].after.is_empty(), target)
+            };
+            eligible = Vec::from_iter(eligible.into_iter().min_by_key(rank));
+        }
+        eligible.extend(deferred);
+        eligible
     }
 
     fn begun(&self) -> usize {
@@ -227,18 +291,8 @@ impl<'s, 'a> Pass<'s, 'a> {
 
     /// The run that goes next.
     fn first(&mut self) -> Option<usize> {
-        let begun = self.begun();
-        let eligible = (0..self.entries.len()).filter(|&index| self.is_eligible(&self.entries[index], begun));
-        let mut eligible = Vec::from_iter(eligible);
+        let eligible = self.eligible();
         let leads = &self.shop.policy.leads;
-        if self.shop.policy.most_begun == 1 {
-            // The newest target has waited for the last one, and uses what that has left behind.
-            let rank = |&index: &usize| {
-                let target = self.entries[index].run.target;
-                (-leads[target], self.shop.targets[target].after.is_empty(), target)
-            };
-            eligible = eligible.into_iter().min_by_key(rank).into_iter().collect();
-        }
         loop {
             self.shop.editor.model.ground.effort += 1 + eligible.len() as u64 / 16;
             let awake = eligible.iter().copied().filter(|&index| self.entries[index].wakes_at <= self.placed);
@@ -264,6 +318,7 @@ impl<'s, 'a> Pass<'s, 'a> {
         if entry.run.pattern.is_none() {
             self.choose_pattern(&mut entry.run, true);
         }
+        self.study(&mut entry.run);
         let has_advanced = entry.run.is_done(&self.shop)
             || match entry.run.pattern {
                 Some(_) => entry
@@ -279,12 +334,34 @@ impl<'s, 'a> Pass<'s, 'a> {
         self.put_back(index, entry, has_advanced);
     }
 
+    /// In a first pass, has a few more jobs of each kind solved, for later passes to choose from. The very first example
+    /// finds nothing set up, and so cannot show a way that uses what earlier jobs have left, such as a machine's tool.
+    fn study(&mut self, run: &mut Run) {
+        let is_first_pass = self.horizon == NEVER && self.teachers[0] == Teacher::Insertion;
+        let target = &self.shop.targets[run.target];
+        let is_ready = run.pattern.is_some() && run.steps.is_empty() && !run.is_done(&self.shop);
+        if !is_first_pass || !is_ready || target.form != Form::Once || self.shop.library.has_planned {
+            return;
+        }
+        let left = self.studies_left.entry(target.kind).or_insert(FURTHER_EXAMPLES);
+        if *left > 0 {
+            *left = if run.study(&mut self.shop, Teacher::Insertion).is_some() { *left - 1 } else { 0 };
+        }
+    }
+
     fn put_back(&mut self, index: usize, mut entry: Entry, has_advanced: bool) {
         if !has_advanced {
             entry.wait(self.placed);
             return self.entries.insert(index, entry);
         }
         self.placed += 1;
+        let timelines = &self.shop.editor.plan.timelines;
+        let has_changed =
+            |&(fluent, changes): &(Fluent, usize)| timelines.of(fluent).writes().len() != changes;
+        for other in self.entries.iter_mut().filter(|other| other.run.obstacles.iter().any(has_changed)) {
+            other.run.obstacles.clear();
+            other.wakes_at = 0;
+        }
         let target = entry.run.target;
         self.lessons.patterns[target] = self.lessons.patterns[target].or(entry.run.pattern);
         self.patterns[target] = entry.run.pattern;
@@ -299,9 +376,7 @@ impl<'s, 'a> Pass<'s, 'a> {
     /// what the others keep.
     fn rescue(&mut self) -> bool {
         let begun = self.begun();
-        let mut order = Vec::from_iter(
-            (0..self.entries.len()).filter(|&index| self.is_eligible(&self.entries[index], begun)),
-        );
+        let mut order = self.eligible();
         order.sort_by_key(|&index| {
             (
                 self.entries[index].run.steps.is_empty(),
@@ -309,7 +384,7 @@ impl<'s, 'a> Pass<'s, 'a> {
                 self.entries[index].priority.now,
             )
         });
-        order.truncate(if self.shop.policy.most_begun == 1 { 1 } else { 4 * MOST_RESCUED });
+        order.truncate(4 * MOST_RESCUED);
         for is_reckless in [false, true] {
             if is_reckless && self.entries.len() == 1 {
                 break;
@@ -457,7 +532,8 @@ impl Entry {
 
     fn wait(&mut self, placed: usize) {
         self.failures += 1;
-        self.wakes_at = placed + self.failures.min(LONGEST_WAIT);
+        let factor = if self.run.obstacles.is_empty() { 1 } else { WITH_OBSTACLES };
+        self.wakes_at = placed + factor * self.failures.min(LONGEST_WAIT);
         self.rated_at = None;
     }
 }

@@ -47,6 +47,8 @@ pub(super) struct Run {
     retries: Vec<usize>,
     /// What a round has added to its total.
     pub gain: f64,
+    /// What its last segment has failed for, each with the number of its changes at that time.
+    pub obstacles: Vec<(Fluent, usize)>,
 }
 
 impl Run {
@@ -63,6 +65,7 @@ impl Run {
             holder,
             retries: Vec::new(),
             gain: 0.0,
+            obstacles: Vec::new(),
         }
     }
 
@@ -180,8 +183,10 @@ impl Run {
             .editor
             .search_alone(self.job, RobotId::new(0), &Map::default(), shop.policy.noise)
             .place_segment(order, &self.cast);
-        let is_placed = placed.is_some();
-        if let Some((steps, cast)) = placed {
+        let is_placed = placed.is_ok();
+        let changes = |&fluent: &Fluent| (fluent, shop.editor.plan.timelines.of(fluent).writes().len());
+        self.obstacles = placed.as_ref().err().into_iter().flatten().map(changes).collect();
+        if let Ok((steps, cast)) = placed {
             self.steps.extend(steps);
             self.gain = before - self.missing(shop);
             // A segment that is repeated chooses anew all that no other segment shares.
@@ -219,18 +224,28 @@ impl Run {
         None
     }
 
-    /// Goes on by the pattern of a new example or, with `is_verbatim`, by the example's own steps.
-    pub fn learn(&mut self, shop: &mut Shop<'_, '_>, teacher: Teacher, is_verbatim: bool) -> bool {
+    /// A new example for what it has left to do, and its patterns, which are added to the library.
+    pub fn study(
+        &mut self,
+        shop: &mut Shop<'_, '_>,
+        teacher: Teacher,
+    ) -> Option<(Vec<Step>, Vec<PatternId>)> {
         self.release(shop);
         let target = &shop.targets[self.target];
         let is_total = matches!(target.form, Form::Total(_));
         let goal =
             if is_total { one_round(&shop.editor.plan.timelines, &target.goal) } else { target.goal.clone() };
-        let Some(steps) = shop.library.example(shop.editor, self.job, &goal, teacher) else {
-            self.review(shop, false);
-            return false;
-        };
-        let patterns = shop.library.learn(shop.editor, target, &goal, &steps);
+        let example = shop.library.example(shop.editor, self.job, &goal, teacher).map(|steps| {
+            let patterns = shop.library.learn(shop.editor, target, &goal, &steps);
+            (steps, patterns)
+        });
+        self.review(shop, false);
+        example
+    }
+
+    /// Goes on by the pattern of a new example or, with `is_verbatim`, by the example's own steps.
+    pub fn learn(&mut self, shop: &mut Shop<'_, '_>, teacher: Teacher, is_verbatim: bool) -> bool {
+        let Some((steps, patterns)) = self.study(shop, teacher) else { return false };
         if !is_verbatim && self.switch(shop, &patterns).is_some() {
             return true;
         }

@@ -109,6 +109,8 @@ pub(super) fn targets(
             own.push(targets.len() - 1);
         }
     }
+    // Insertion plans a goal that holds before the jobs that undo it. Here it comes after them, and none waits for it.
+    first_targets.retain(|_, &mut index| targets[index].form != Form::Deferred);
     for target in &mut targets {
         let mut earlier = Set::from_iter(jobs[target.jobs[0]].predecessors.iter().copied());
         let mut next = 0;
@@ -121,6 +123,17 @@ pub(super) fn targets(
         }
     }
     targets
+}
+
+/// Before a pass has shown who needs a deferred target undone: the targets that are about one of its objects, if any is.
+/// What the first pass leaves lying about would otherwise be pushed aside on demand, and end up in the examples.
+pub(super) fn likely_users(deferred: &Target, targets: &[Target]) -> Option<Vec<usize>> {
+    (deferred.form == Form::Deferred).then_some(())?;
+    let is_near = |other: &Target| {
+        other.form != Form::Deferred && other.objects.iter().any(|object| deferred.objects.contains(object))
+    };
+    let users = Vec::from_iter((0..targets.len()).filter(|&index| is_near(&targets[index])));
+    (!users.is_empty()).then_some(users)
 }
 
 /// Whether other work may have to undo a goal: it holds already, or some step needs the opposite and leaves it so.
