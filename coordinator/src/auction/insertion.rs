@@ -11,7 +11,7 @@ use lamma_bidding::schema::effects;
 use lamma_pddl::ast::Effect;
 use lamma_planner::Countdown;
 use lamma_protocol::message::PlanResult;
-use lamma_timeline::{Options, Start};
+use lamma_timeline::{Options, PlannedStep, Start};
 
 use super::allocator::{Allocating, Allocator};
 use super::attempts::{Attempts, Failure, Sold};
@@ -25,6 +25,7 @@ use crate::plan::allocation::Cut;
 use crate::plan::request::{Request, Scope};
 use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
+use crate::plan::team_plan::ground_act;
 
 /// How many robots search side by side. They share the effort.
 const SEARCHERS: usize = 2;
@@ -75,12 +76,38 @@ impl Insertion {
             return Err(Failure::Declined("half of the time limit is used up".into()));
         }
         let mut market = Market { allocator: Insertion.name(), ..attempts.market_with_kept_steps() };
-        let kept = market.draft.planned_steps();
-        let start = if kept.is_empty() { Start::Empty } else { Start::Kept(kept) };
         market.exchange.enter(Stage::Planning).await;
-        let plan = search(&mut market, start, attempts.countdown).await.map_err(Failure::Declined)?;
+        let kept = rest_of_last_plan(&market).unwrap_or_else(|| market.draft.planned_steps());
+        if !kept.is_empty() {
+            if let Ok(repair) = ask(&market, Start::Kept(kept), attempts.countdown).await {
+                let plan = accept(&mut market, repair);
+                return Ok(Sold { market, plan });
+            }
+            // The kept steps may be what is in the way, so a repair gives up only where a first plan would.
+            market = Market { allocator: Insertion.name(), ..attempts.market() };
+        }
+        let fresh = ask(&market, Start::Empty, attempts.countdown).await.map_err(Failure::Declined)?;
+        let plan = accept(&mut market, fresh);
         Ok(Sold { market, plan })
     }
+}
+
+/// All that is left of the last plan, at its old distances in time, if that still reaches the goal.
+///
+/// It does where a failed step can simply be repeated. The market's draft would not have it all, since that is replayed
+/// one step after the other, and so loses steps that have to overlap.
+fn rest_of_last_plan(market: &Market<'_>) -> Option<Vec<PlannedStep>> {
+    let kept = &market.request.kept;
+    let first_start = kept.iter().map(|step| step.start).reduce(f64::min)?;
+    let is_timed = !market.model.timing.is_empty();
+    let steps = Vec::from_iter(kept.iter().map(|step| {
+        let act = ground_act(&step.act);
+        let duration = (is_timed && step.duration > 0.0).then_some(step.duration);
+        PlannedStep { action: act.action, args: act.args, start: step.start - first_start, duration }
+    }));
+    let mut task = market.task.clone();
+    let goals = task.goals();
+    task.plan_of(&steps, &goals, Origin::Robots).is_ok().then_some(steps)
 }
 
 /// Whether this search is likely to do better than whole bids. The effects of hints each concern a few instances only.
@@ -126,11 +153,14 @@ impl Improver for Reinsertion {
 async fn improve(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> bool {
     let (request, model) = (market.request, market.model);
     let is_optimal = model.objective.is_makespan() && plan.makespan() <= plan.bound;
-    let is_open = request.improvement.is_some() && request.kept.is_empty() && market.task.left_out.is_empty();
+    let is_open = request.improvement.is_some() && market.task.left_out.is_empty();
     let has_choice = !market.task.optional_goals().is_empty();
     let is_wanted = is_open && (has_choice || !is_optimal) && market.allocator != Insertion.name();
     if !is_wanted || objection(request, model, request.cut).is_some() {
         return false;
+    }
+    if !request.kept.is_empty() {
+        return resume(market, plan, countdown);
     }
     if !suits(request, market.task.lots.len()) && market.task.has_demands() {
         return false;
@@ -149,6 +179,23 @@ async fn improve(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown)
     market.allocator = Insertion.name();
     market.is_scheduled = false;
     *plan = accept(market, best);
+    true
+}
+
+/// Goes on with the last plan where that is still possible, and better than another allocator's repair. Such a repair
+/// lacks what the improvers had done for that plan.
+fn resume(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> bool {
+    let Some(rest) = rest_of_last_plan(market) else { return false };
+    // No job is open, so the search only moves the steps to their earliest times.
+    let rebid = call(market, Start::Kept(rest), countdown);
+    let resumed = check(market, &rebid, rebid.answer(market.task.cancel), Origin::Improved);
+    if let Ok(resumed) = resumed
+        && resumed.value < WORTHWHILE * value(&market.task, plan)
+    {
+        market.allocator = Insertion.name();
+        market.is_scheduled = false;
+        *plan = accept(market, resumed);
+    }
     true
 }
 
@@ -180,15 +227,10 @@ pub(super) fn value(task: &DecomposedTask<'_>, plan: &Plan) -> f64 {
     score.objective + task.penalties(&plan.end) + 1e-9 * score.makespan
 }
 
-async fn search(market: &mut Market<'_>, start: Start, countdown: Countdown) -> Result<Plan, String> {
-    let best = ask(market, start, countdown).await?;
-    Ok(accept(market, best))
-}
-
 fn call(market: &Market<'_>, start: Start, countdown: Countdown) -> Rebid {
     let request = market.request;
     let bought = request.extra_time().map_or(1.0, |time| time.as_secs_f64().max(1.0));
-    let part = if request.is_online || !request.kept.is_empty() { REPAIR } else { 1.0 };
+    let part = if request.is_online || matches!(start, Start::Kept(_)) { REPAIR } else { 1.0 };
     let options = Options {
         seed: 0,
         share: request.effort.factor() * bought * part,

@@ -3,16 +3,14 @@
 //! A repair is quick because it leaves robots their steps, and so skips the improvers that would replace them. Where the
 //! last plan owed its quality to these, as when they have shared out a total, the repair can be many times as long.
 
-use std::collections::BTreeMap;
-
 use super::stage_log::StageEntry;
 use crate::plan::model::Model;
-use crate::plan::request::{Planned, Request, Scope};
+use crate::plan::request::{KeptStep, Planned, Request, Scope};
 
 /// How much longer than expected a repair may be, and how much longer than a fresh plan.
 const TOLERATED: f64 = 1.25;
 
-/// Whether planning afresh is worth its time. Steps stand for time, since kept steps have no durations.
+/// Whether planning afresh is worth its time.
 pub(super) fn is_poor(request: &Request, planned: &Planned) -> bool {
     let may_replan = request.improvement.is_some()
         && request.scope != Scope::KeptOnly
@@ -21,25 +19,18 @@ pub(super) fn is_poor(request: &Request, planned: &Planned) -> bool {
     if request.kept.is_empty() || !may_replan || !planned.left_out.is_empty() {
         return false;
     }
-    let expected = expected_steps(request.kept.iter().map(|step| step.member), &request.available);
-    let busiest = planned.plan.steps.iter().map(Vec::len).max().unwrap_or(0);
-    // Under another objective, one busy robot may well be the best plan.
-    busiest as f64 > TOLERATED * expected as f64
+    // Under another objective, a long plan may well be the best one.
+    planned.plan.makespan > TOLERATED * expected_time(&request.kept, &request.available)
         && Model::new(request).is_ok_and(|model| model.objective.is_makespan())
 }
 
-/// The steps of the busiest robot if it takes over all that lost robots had left, given the member of each kept step.
-fn expected_steps(kept: impl Iterator<Item = usize>, available: &[usize]) -> usize {
-    let mut own: BTreeMap<usize, usize> = BTreeMap::new();
-    let mut orphaned = 0;
-    for member in kept {
-        if available.binary_search(&member).is_ok() {
-            *own.entry(member).or_default() += 1;
-        } else {
-            orphaned += 1;
-        }
-    }
-    own.into_values().max().unwrap_or(0) + orphaned
+/// What the last plan had left of its time, and after that the steps of lost robots.
+fn expected_time(kept: &[KeptStep], available: &[usize]) -> f64 {
+    let (own, orphaned): (Vec<_>, Vec<_>) =
+        kept.iter().partition(|step| available.binary_search(&step.member).is_ok());
+    let start = own.iter().map(|step| step.start).reduce(f64::min).unwrap_or(0.0);
+    let end = own.iter().map(|step| step.start + step.duration).fold(start, f64::max);
+    end - start + orphaned.iter().map(|step| step.duration).sum::<f64>()
 }
 
 /// The plan to carry out, and `entry` with that choice.
@@ -58,13 +49,23 @@ pub(super) fn choose(repair: Planned, fresh: Option<Planned>, entry: StageEntry)
 
 #[cfg(test)]
 mod tests {
-    use super::expected_steps;
+    use lamma_protocol::message::Act;
+
+    use super::*;
 
     #[test]
-    fn the_busiest_robot_is_expected_to_take_over_the_steps_of_lost_ones() {
-        let kept = [0, 1, 1, 1, 2, 2];
-        assert_eq!(expected_steps(kept.into_iter(), &[0, 1, 2]), 3);
-        assert_eq!(expected_steps(kept.into_iter(), &[0, 1]), 5);
-        assert_eq!(expected_steps(kept.into_iter(), &[]), 6);
+    fn the_steps_of_lost_robots_are_expected_to_follow_the_rest_of_the_plan() {
+        let kept =
+            [(0, 10.0, 2.0), (1, 11.0, 5.0), (2, 12.0, 3.0)].map(|(member, start, duration)| KeptStep {
+                member,
+                act: Act::new("work", ["robot"]),
+                job: 0,
+                subgoals: Vec::new(),
+                start,
+                duration,
+            });
+        assert_eq!(expected_time(&kept, &[0, 1, 2]), 6.0);
+        assert_eq!(expected_time(&kept, &[0, 1]), 9.0);
+        assert_eq!(expected_time(&kept, &[]), 10.0);
     }
 }

@@ -228,6 +228,11 @@ pub(crate) struct KeptStep {
     /// Steps of one job are kept or dropped together.
     pub job: usize,
     pub subgoals: Vec<usize>,
+    /// Its times in that plan. Both are 0 in journals that were written without them.
+    #[serde(default)]
+    pub start: f64,
+    #[serde(default)]
+    pub duration: f64,
 }
 
 /// The team's plan and its explanation.

@@ -45,7 +45,7 @@ impl DecomposedTask<'_> {
     }
 
     /// The first has all that is only required at the end. Each sub-goal with an order or named robots is one more.
-    fn goals(&self) -> Vec<Goal> {
+    pub fn goals(&self) -> Vec<Goal> {
         let subgoals = &self.request.subgoals;
         let optional = self.optional_goals();
         let mut parts = vec![Vec::new(); subgoals.len()];

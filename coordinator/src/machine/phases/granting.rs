@@ -147,7 +147,8 @@ impl Coordinator {
             } else {
                 member
             };
-            (!running && !given_up).then(|| KeptStep { member, act: step.act.clone(), job, subgoals })
+            let (act, start, duration) = (step.act.clone(), step.start, step.duration);
+            (!running && !given_up).then_some(KeptStep { member, act, job, subgoals, start, duration })
         });
         left.collect()
     }
