@@ -34,8 +34,8 @@ class Failure:
         return self.cost is None or self.cost > TOLERATED_COST
 
 
-def measure(lamma: program.Lamma, world: Path, count: int, rng: random.Random) -> list[Failure]:
-    command = ["run", "--world=.", "--bus=inproc", "--time-limit=600", "--stall-limit=120"]
+def measure(lamma: program.Lamma, world: Path, count: int, rng: random.Random, effort: str) -> list[Failure]:
+    command = ["run", "--world=.", "--bus=inproc", "--time-limit=600", "--stall-limit=120", f"--effort={effort}"]
     clean = lamma.measure(*command, folder=world).result
     if clean["outcome"] != "success":
         return [Failure(None, "no fault")]
@@ -62,6 +62,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("rows", nargs="*", metavar="ROW", help="twists and other domains [default: all]")
     parser.add_argument("--failures", type=int, default=3, metavar="N", help="runs for each world [default: 3]")
     parser.add_argument("--seed", type=int, default=1, help="of the worlds and the faults [default: 1]")
+    parser.add_argument("--effort", default="normal", help="of `lamma run` [default: normal]")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep each world and run in DIR")
     program.add_option(parser)
     args = parser.parse_args()
@@ -86,7 +87,7 @@ def main() -> int:
                 ROWS[row](FRESH_ROBOTS, args.seed).write(world)
             else:
                 standard.write(row, twists.SIZES[12], args.seed, world)
-            own = measure(lamma, world, args.failures, random.Random(f"{row} {args.seed}"))
+            own = measure(lamma, world, args.failures, random.Random(f"{row} {args.seed}"), args.effort)
             worst = max(own, key=lambda it: float("inf") if it.cost is None else it.cost, default=Failure(None, "-"))
             reached, cheap = (sum(it.cost is not None for it in own), sum(not it.is_costly() for it in own))
             ratio = None if worst.cost is None else 1 + worst.cost

@@ -88,23 +88,39 @@ fn beyond_deliveries_the_makespan_hardly_depends_on_the_encoding() {
 }
 
 fn compare_encodings(arguments: &[&str]) {
+    benchmark("fresh.py", &[&["--rewritten"], arguments, &["--bus=inproc", "--time-limit=600"]].concat());
+}
+
+/// What a script of the fleets' benchmarks prints, if it succeeds. `None` without Python.
+fn benchmark(script: &str, arguments: &[&str]) -> Option<String> {
     if Command::new("python3").arg("--version").output().is_err() {
         missing("python3");
-        return;
+        return None;
     }
     let benchmarks = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/benchmarks");
-    let mut script = Command::new("python3");
-    script.args([
-        "-B",
-        &format!("{benchmarks}/fleets/fresh.py"),
-        "--rewritten",
-        "--lamma",
-        env!("CARGO_BIN_EXE_lamma"),
-    ]);
-    script.args(arguments);
-    let done =
-        script.args(["--bus=inproc", "--time-limit=600"]).env("PYTHONPATH", benchmarks).output().unwrap();
+    let mut command = Command::new("python3");
+    command.args(["-B", &format!("{benchmarks}/fleets/{script}"), "--lamma", env!("CARGO_BIN_EXE_lamma")]);
+    let done = command.args(arguments).env("PYTHONPATH", benchmarks).output().unwrap();
     assert!(done.status.success(), "{done:?}");
+    Some(String::from_utf8_lossy(&done.stdout).into_owned())
+}
+
+/// Batches that jobs share, and a step that needs two jobs and an exact temperature. Insertion has no plan for either.
+#[test]
+fn patterns_plan_for_a_large_team_where_bids_are_costly() {
+    let options = ["--robots=30", "--seeds=1", "--", "--effort=quick", "--bus=inproc", "--time-limit=600"];
+    let Some(table) = benchmark("fresh.py", &[&["masonry", "assay"], &options[..]].concat()) else { return };
+    for domain in ["masonry", "assay"] {
+        let row = table.lines().find(|line| line.starts_with(&format!("| {domain} |"))).unwrap();
+        let ratio: f64 = row.split('|').nth(2).unwrap().trim().parse().unwrap();
+        assert!(ratio <= 1.5, "{table}");
+    }
+}
+
+/// In `concrete`, steps serve others by amounts that no condition asks for. In `rescue`, relays withdraw at one moment.
+#[test]
+fn a_failed_step_costs_little_and_never_the_goal() {
+    benchmark("failures.py", &["concrete", "rescue", "--effort=quick", "--failures=1"]);
 }
 
 /// The scheduler gives all of a total to one robot, in the first plan and in the repair.
@@ -122,9 +138,21 @@ fn improvers_log_their_gain_and_share_out_a_total_again_after_a_failed_step() {
     assert!(after < before && number(first("reinsertion"), "us") > 0.0, "{stages:?}");
     assert!((number(first("reinsertion"), "gain") - (1.0 - after / before)).abs() < 1e-6, "{stages:?}");
 
-    assert!(number(first("replanning"), "gain") > 0.5, "{stages:?}");
+    let resumed = stages.iter().rfind(|entry| entry["stage"] == "reinsertion").unwrap();
+    assert!(resumed != first("reinsertion") && number(resumed, "gain") > 0.5, "{stages:?}");
     let clean = number(&entries(&folder, &result, "plan")[0], "makespan");
     assert!(number(&result["plan"], "makespan") <= 1.25 * clean, "{clean}: {stages:?}");
+}
+
+#[test]
+fn a_poor_repair_of_a_total_gives_way_to_a_fresh_plan_after_a_robot_is_lost() {
+    let folder = Folder::new("replanned-total");
+    let options = ["--effort=quick", "--time-limit=600", "--fault=kill tanker1 at time 20"];
+    let (code, result) = run(&folder, &case("repair-of-a-total"), &options);
+    assert_eq!(code, 0, "{result}");
+    let stages = entries(&folder, &result, "stage");
+    let replanning = stages.iter().find(|entry| entry["stage"] == "replanning");
+    assert!(replanning.is_some_and(|entry| entry["gain"].as_f64() > Some(0.3)), "{stages:?}");
 }
 
 #[test]

@@ -1,9 +1,17 @@
 """Team domains that are no deliveries. A language model wrote them and their greedy references."""
 
 from .construction import Concrete, Hull, Paving, Pipeline, Turbines
+from .outdoors import Harbour, Rescue, Survey, Tillage
 from .services import Machining, Pottery, Snow, Ward
 from .totals import Foundry, Harvest, Mine, Wildfire
+from .works import Assay, Masonry, Outage, Stamping
 from .world import World
 
-KINDS = [Mine, Harvest, Wildfire, Foundry, Paving, Concrete, Hull, Turbines, Pipeline, Ward, Snow, Machining, Pottery]
+KINDS = [
+    *(Mine, Harvest, Wildfire, Foundry),
+    *(Paving, Concrete, Hull, Turbines, Pipeline),
+    *(Ward, Snow, Machining, Pottery),
+    *(Assay, Stamping, Masonry, Outage),
+    *(Harbour, Tillage, Rescue, Survey),
+]
 ROWS: dict[str, type[World]] = {kind.__name__.lower(): kind for kind in KINDS}
