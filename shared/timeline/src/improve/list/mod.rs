@@ -66,7 +66,10 @@ impl ListScheduler {
         editor.plan.roll_back(&editor.model.ground);
         ListScheduler {
             library: Library::new(&targets),
-            users: targets.iter().map(|target| likely_users(target, &targets)).collect(),
+            users: targets
+                .iter()
+                .map(|target| likely_users(&editor.model.ground, target, &targets))
+                .collect(),
             policy: Policy::sequential(targets.len()),
             lessons: Lessons::default(),
             best: None,
@@ -262,6 +265,8 @@ impl ListScheduler {
         let (Some(plan), Some(users)) = (plan, users) else {
             if self.best.is_none() {
                 self.lessons = lessons;
+                // The guess may be what has failed.
+                self.users.fill(None);
             }
             return None;
         };

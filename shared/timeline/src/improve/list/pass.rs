@@ -19,8 +19,9 @@ const WITH_OBSTACLES: usize = 8;
 const MOST_CLEANUPS: usize = 4;
 /// After so many examples a run takes the next one as it is.
 const MOST_EXAMPLES: usize = 3;
-/// How many more a first pass seeks for each kind of job.
+/// How many more a first pass seeks for each kind of job, as long as each takes less than this effort.
 const FURTHER_EXAMPLES: usize = 3;
+const CHEAP_EXAMPLE: u64 = 100_000;
 /// With so many patterns for a kind of job, no more are sought unless all fail.
 const MANY_PATTERNS: usize = 16;
 /// For how many runs an example is sought where none can go on.
@@ -345,7 +346,10 @@ impl<'s, 'a> Pass<'s, 'a> {
         }
         let left = self.studies_left.entry(target.kind).or_insert(FURTHER_EXAMPLES);
         if *left > 0 {
-            *left = if run.study(&mut self.shop, Teacher::Insertion).is_some() { *left - 1 } else { 0 };
+            let began = self.shop.editor.effort();
+            let is_found = run.study(&mut self.shop, Teacher::Insertion).is_some();
+            let is_cheap = self.shop.editor.effort() - began < CHEAP_EXAMPLE;
+            *left = if is_found && is_cheap { *left - 1 } else { 0 };
         }
     }
 

@@ -4,7 +4,7 @@ use lamma_pddl::ast::{ArithmeticOp, Comparison};
 
 use crate::ground::Grounder;
 use crate::ground::condition::{Condition, Number};
-use crate::ground::lifted::Formula;
+use crate::ground::lifted::{Formula, Outcome, Term};
 use crate::ground::operator::Operator;
 use crate::ids::{Fluent, JobId, Map, Object, Set, Symbol, Table};
 use crate::jobs::Job;
@@ -127,13 +127,38 @@ pub(super) fn targets(
 
 /// Before a pass has shown who needs a deferred target undone: the targets that are about one of its objects, if any is.
 /// What the first pass leaves lying about would otherwise be pushed aside on demand, and end up in the examples.
-pub(super) fn likely_users(deferred: &Target, targets: &[Target]) -> Option<Vec<usize>> {
-    (deferred.form == Form::Deferred).then_some(())?;
+pub(super) fn likely_users(ground: &Grounder, deferred: &Target, targets: &[Target]) -> Option<Vec<usize>> {
+    // What a way is made of also serves the jobs beyond it.
+    let mut is_way = false;
+    deferred
+        .goal
+        .visit_fluents(&mut |fluent| is_way |= is_read_by_move(ground, ground.fluents[fluent].symbol));
+    if deferred.form != Form::Deferred || is_way {
+        return None;
+    }
     let is_near = |other: &Target| {
         other.form != Form::Deferred && other.objects.iter().any(|object| deferred.objects.contains(object))
     };
     let users = Vec::from_iter((0..targets.len()).filter(|&index| is_near(&targets[index])));
     (!users.is_empty()).then_some(users)
+}
+
+/// Whether a predicate is read by an action that takes its robot from one fact of another predicate to the next.
+fn is_read_by_move(ground: &Grounder, symbol: Symbol) -> bool {
+    ground.schemas.values().any(|schema| {
+        let of_actor = |is_up: bool| {
+            let outcomes = schema.outcomes().filter(move |(_, atom, outcome)| {
+                matches!(outcome, Outcome::Fact(holds) if *holds == is_up)
+                    && atom.args.contains(&Term::Slot(0))
+            });
+            outcomes.map(|(_, atom, _)| atom)
+        };
+        let is_move =
+            of_actor(true).any(|to| of_actor(false).any(|from| from.symbol == to.symbol && from != to));
+        let mut is_read = false;
+        schema.visit_read_symbols(&mut |other| is_read |= other == symbol);
+        is_move && is_read
+    })
 }
 
 /// Whether other work may have to undo a goal: it holds already, or some step needs the opposite and leaves it so.
