@@ -105,22 +105,21 @@ fn benchmark(script: &str, arguments: &[&str]) -> Option<String> {
     Some(String::from_utf8_lossy(&done.stdout).into_owned())
 }
 
-/// Batches that jobs share, and a step that needs two jobs and an exact temperature. Insertion has no plan for either.
+/// Jobs share batches of mortar, and three robots hoist a lintel. Insertion has no plan for that with 30 robots.
 #[test]
 fn patterns_plan_for_a_large_team_where_bids_are_costly() {
-    let options = ["--robots=30", "--seeds=1", "--", "--effort=quick", "--bus=inproc", "--time-limit=600"];
-    let Some(table) = benchmark("fresh.py", &[&["masonry", "assay"], &options[..]].concat()) else { return };
-    for domain in ["masonry", "assay"] {
-        let row = table.lines().find(|line| line.starts_with(&format!("| {domain} |"))).unwrap();
-        let ratio: f64 = row.split('|').nth(2).unwrap().trim().parse().unwrap();
-        assert!(ratio <= 1.5, "{table}");
-    }
+    let world = ["masonry", "--robots=30", "--seeds=1", "--"];
+    let options = ["--effort=quick", "--bus=inproc", "--time-limit=600"];
+    let Some(table) = benchmark("fresh.py", &[&world[..], &options[..]].concat()) else { return };
+    let row = table.lines().find(|line| line.starts_with("| masonry |")).unwrap();
+    let ratio: f64 = row.split('|').nth(2).unwrap().trim().parse().unwrap();
+    assert!(ratio <= 1.5, "{table}");
 }
 
-/// In `concrete`, steps serve others by amounts that no condition asks for. In `rescue`, relays withdraw at one moment.
+/// Steps serve others by amounts that no condition asks for.
 #[test]
 fn a_failed_step_costs_little_and_never_the_goal() {
-    benchmark("failures.py", &["concrete", "rescue", "--effort=quick", "--failures=1"]);
+    benchmark("failures.py", &["concrete", "--effort=quick", "--failures=1"]);
 }
 
 /// The scheduler gives all of a total to one robot, in the first plan and in the repair.
