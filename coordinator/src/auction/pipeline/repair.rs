@@ -1,7 +1,8 @@
 //! When a repair gives way to a plan that keeps nothing of the last one.
 //!
 //! A repair is quick because it leaves robots their steps, and so skips the improvers that would replace them. Where the
-//! last plan owed its quality to these, as when they have shared out a total, the repair can be many times as long.
+//! last plan owed its quality to these, as when they have shared out a total, the repair can be many times as long,
+//! unless the rest of that plan still works.
 
 use crate::auction::bidding::stage_log::StageEntry;
 use crate::plan::model::Model;

@@ -26,6 +26,7 @@ use crate::plan::request::{Request, Scope};
 use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::ground_act;
+use crate::proof::relaxation::is_unreachable;
 
 /// How many robots search side by side. They share the effort.
 const SEARCHERS: usize = 2;
@@ -77,14 +78,21 @@ impl Insertion {
         }
         let mut market = Market { allocator: Insertion.name(), ..attempts.market_with_kept_steps() };
         market.exchange.enter(Stage::Planning).await;
-        let kept = rest_of_last_plan(&market).unwrap_or_else(|| market.draft.planned_steps());
+        let rest = rest_of_last_plan(&market);
+        let kept = rest.as_ref().map_or_else(|| market.draft.planned_steps(), |(steps, _)| steps.clone());
         if !kept.is_empty() {
-            if let Ok(repair) = ask(&market, Start::Kept(kept), attempts.countdown).await {
-                let plan = accept(&mut market, repair);
-                return Ok(Sold { market, plan });
+            let repair = ask(&market, Start::Kept(kept), attempts.countdown).await;
+            match repair.or_else(|why| rest.map(|(_, checked)| checked).ok_or(why)) {
+                Ok(repair) => {
+                    let plan = accept(&mut market, repair);
+                    return Ok(Sold { market, plan });
+                }
+                Err(why) if attempts.is_late() || has_unreachable_goal(&market) => {
+                    return Err(Failure::Declined(why));
+                }
+                // The kept steps may be what is in the way, so a repair gives up only where a first plan would.
+                Err(_) => market = Market { allocator: Insertion.name(), ..attempts.market() },
             }
-            // The kept steps may be what is in the way, so a repair gives up only where a first plan would.
-            market = Market { allocator: Insertion.name(), ..attempts.market() };
         }
         let fresh = ask(&market, Start::Empty, attempts.countdown).await.map_err(Failure::Declined)?;
         let plan = accept(&mut market, fresh);
@@ -92,11 +100,17 @@ impl Insertion {
     }
 }
 
-/// All that is left of the last plan, at its old distances in time, if that still reaches the goal.
+fn has_unreachable_goal(market: &Market<'_>) -> bool {
+    let Market { task, model, focus, request, .. } = market;
+    task.optional_goals().is_empty()
+        && task.wanted().any(|lot| is_unreachable(model, focus, &task.lots[lot].goal, &request.available))
+}
+
+/// All that is left of the last plan, at its old distances in time and as a plan, if that still reaches the goal.
 ///
 /// It does where a failed step can simply be repeated. The market's draft would not have it all, since that is replayed
 /// one step after the other, and so loses steps that have to overlap.
-fn rest_of_last_plan(market: &Market<'_>) -> Option<Vec<PlannedStep>> {
+fn rest_of_last_plan<'a>(market: &Market<'a>) -> Option<(Vec<PlannedStep>, Checked<'a>)> {
     let kept = &market.request.kept;
     let first_start = kept.iter().map(|step| step.start).reduce(f64::min)?;
     let is_timed = !market.model.timing.is_empty();
@@ -107,7 +121,8 @@ fn rest_of_last_plan(market: &Market<'_>) -> Option<Vec<PlannedStep>> {
     }));
     let mut task = market.task.clone();
     let goals = task.goals();
-    task.plan_of(&steps, &goals, Origin::Robots).is_ok().then_some(steps)
+    let plan = task.plan_of(&steps, &goals, Origin::Robots).ok()?;
+    Some((steps, Checked { value: value(&task, &plan), task, plan }))
 }
 
 /// Whether this search is likely to do better than whole bids. The effects of hints each concern a few instances only.
@@ -185,13 +200,20 @@ async fn improve(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown)
 /// Goes on with the last plan where that is still possible, and better than another allocator's repair. Such a repair
 /// lacks what the improvers had done for that plan.
 fn resume(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> bool {
-    let Some(rest) = rest_of_last_plan(market) else { return false };
-    // No job is open, so the search only moves the steps to their earliest times.
-    let rebid = call(market, Start::Kept(rest), countdown);
-    let resumed = check(market, &rebid, rebid.answer(market.task.cancel), Origin::Improved);
-    if let Ok(resumed) = resumed
-        && resumed.value < WORTHWHILE * value(&market.task, plan)
-    {
+    let kept = &market.request.kept;
+    let start = kept.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
+    let time_left = kept.iter().map(|step| step.start + step.duration - start).fold(0.0, f64::max);
+    if market.model.objective.is_makespan() && WORTHWHILE * plan.makespan() <= time_left {
+        return false;
+    }
+    let Some((steps, mut resumed)) = rest_of_last_plan(market) else { return false };
+    if PROBE_PER_STEP * steps.len() as u64 <= MOST_PROBE {
+        // The search moves the steps to their earliest times.
+        let rebid = call(market, Start::Kept(steps), countdown);
+        resumed =
+            check(market, &rebid, rebid.answer(market.task.cancel), Origin::Improved).unwrap_or(resumed);
+    }
+    if resumed.value < WORTHWHILE * value(&market.task, plan) {
         market.allocator = Insertion.name();
         market.is_scheduled = false;
         *plan = accept(market, resumed);

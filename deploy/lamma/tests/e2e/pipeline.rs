@@ -119,7 +119,10 @@ fn patterns_plan_for_a_large_team_where_bids_are_costly() {
 /// Steps serve others by amounts that no condition asks for.
 #[test]
 fn a_failed_step_costs_little_and_never_the_goal() {
-    benchmark("failures.py", &["concrete", "--effort=quick", "--failures=1"]);
+    let Some(table) = benchmark("failures.py", &["concrete", "--effort=quick", "--failures=1"]) else {
+        return;
+    };
+    assert!(table.contains("\n1 runs; 0 missed the goal"), "{table}");
 }
 
 /// The scheduler gives all of a total to one robot, in the first plan and in the repair.

@@ -94,8 +94,10 @@ impl Plan {
 
     /// Replaces all jobs' work.
     pub fn set_all(&mut self, ground: &Grounder, jobs: &Assignment) {
-        for job in jobs.ids() {
-            self.set(ground, job, None);
+        let known = jobs.ids().count();
+        for (position, job) in self.jobs.ids().enumerate() {
+            // A part that has been split off since is done by its whole job there.
+            self.set(ground, job, (position >= known).then(Work::default));
         }
         for (job, work) in jobs.iter() {
             self.put(ground, job, work.clone());
