@@ -11,10 +11,9 @@ use crate::value::{Change, NEVER, Ticks};
 
 /// How often a first plan is begun anew, with the jobs that have failed in front.
 const MOST_RESTARTS: usize = 4;
-/// A first plan may take so much search effort, and so much more for each job that has got a bid. Deliveries take a small
+/// A first plan may take so much search effort, and more for each job that has got a bid. Deliveries take a small
 /// part of that. Where bids cost more, few edits would fit into the effort, and patterns do better.
 const PATIENCE: u64 = 2_000_000;
-pub(super) const PATIENCE_PER_BID: u64 = 60_000;
 
 /// Each job goes to the best of a few bidders.
 pub(super) const BY_BIDS: Style = Style {

@@ -3,7 +3,6 @@
 use smallvec::SmallVec;
 
 use super::Editor;
-use super::construct::PATIENCE_PER_BID;
 use crate::ground::condition::Condition;
 use crate::ids::{JobId, Map, RobotId, VariableId};
 use crate::plan::Work;
@@ -15,6 +14,9 @@ use crate::value::{NEVER, Range, Ticks};
 const MOST_OFFERED: usize = 64;
 /// How many more robots are asked for a required job while nobody has bid.
 const MOST_REFUSALS: usize = 3;
+
+/// The search effort that a first plan may take on top, for each job that has got a bid.
+const PATIENCE_PER_BID: u64 = 60_000;
 
 /// How jobs are inserted.
 #[derive(Clone, Copy, Debug)]
