@@ -75,6 +75,7 @@ BENCHMARKS = {
     "twists-unseen": variant(twists, "the ten twists that are kept for evaluation", "--unseen"),
     "fresh": fresh,
     "fresh-30": variant(fresh, "the same with 30 robots", "--robots=30"),
+    "fresh-unseen": variant(fresh, "eight such domains that are kept for evaluation", "--unseen"),
     "fresh-rewritten": Benchmark("the same worlds in other encodings", f"{FLEETS}/fresh.py --rewritten"),
     "failures": Benchmark(
         "what one failed step costs, in the twists and those domains",

@@ -16,7 +16,7 @@ from pathlib import Path
 import program
 import tables
 import twists
-from fresh_worlds import ROWS
+from fresh_worlds import ROWS, UNSEEN
 from fresh_worlds.rewritten import encodings
 
 # The most that the encoding may change a makespan.
@@ -48,13 +48,15 @@ def arguments() -> tuple[argparse.Namespace, list[str]]:
     parser.add_argument("rows", nargs="*", metavar="ROW", help=f"of {', '.join(ROWS)}; all by default")
     parser.add_argument("--robots", type=int, default=8, metavar="N", help="at least 8 [default: 8]")
     parser.add_argument("--seeds", type=twists.numbers, default="1,2,3", metavar="N,N", help="[default: 1,2,3]")
+    parser.add_argument("--unseen", action="store_true", help=f"use {', '.join(UNSEEN)} instead")
     parser.add_argument("--rewritten", action="store_true", help="compare encodings; fails above a spread of 1.1")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep each world, run and plan in DIR")
     program.add_option(parser)
     split = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     args = parser.parse_intermixed_args(sys.argv[1:split])
-    if unknown := [row for row in args.rows if row not in ROWS]:
-        parser.error(f"there is no row {unknown[0]}; choose from {', '.join(ROWS)}")
+    args.kinds = UNSEEN if args.unseen else ROWS
+    if unknown := [row for row in args.rows if row not in args.kinds]:
+        parser.error(f"there is no row {unknown[0]}; choose from {', '.join(args.kinds)}")
     if args.robots < 8:
         parser.error("--robots must be at least 8")
     return args, sys.argv[split + 1 :]
@@ -67,17 +69,17 @@ def main() -> int:
 
         def write(row: str, seed: int) -> Path:
             world = Path(args.keep or scratch, f"{row}-{args.robots}-{seed}")
-            ROWS[row](args.robots, seed).write(world)
+            args.kinds[row](args.robots, seed).write(world)
             return world
 
         if args.rewritten:
             tables.head("world", "ratios", "spread")
-            tasks = [(row, seed) for row in args.rows or ROWS for seed in args.seeds]
+            tasks = [(row, seed) for row in args.rows or args.kinds for seed in args.seeds]
             verdicts = [compare_encodings(lamma, write(row, seed), seed, options) for row, seed in tasks]
             return int(not all(verdicts))
         tables.head("domain", *(f"seed {seed}" for seed in args.seeds), "mean", "most CPU, s", "allocator")
         runs: list[twists.Run] = []
-        for row in args.rows or ROWS:
+        for row in args.rows or args.kinds:
             own = [solve(lamma, write(row, seed), options) for seed in args.seeds]
             twists.report(row, own)
             runs += own

@@ -2,6 +2,8 @@
 
 from .construction import Concrete, Hull, Paving, Pipeline, Turbines
 from .outdoors import Harbour, Rescue, Survey, Tillage
+from .plants import Banquet, Brewery, Overhaul, Riveting
+from .projects import Cantilever, Flooring, Outpost, Reactor
 from .services import Machining, Pottery, Snow, Ward
 from .totals import Foundry, Harvest, Mine, Wildfire
 from .works import Assay, Masonry, Outage, Stamping
@@ -15,3 +17,8 @@ KINDS = [
     *(Harbour, Tillage, Rescue, Survey),
 ]
 ROWS: dict[str, type[World]] = {kind.__name__.lower(): kind for kind in KINDS}
+# These were written without knowledge of the planner, and have not been used in development.
+UNSEEN: dict[str, type[World]] = {
+    kind.__name__.lower(): kind
+    for kind in (Banquet, Brewery, Overhaul, Riveting, Cantilever, Flooring, Outpost, Reactor)
+}
