@@ -45,7 +45,11 @@ impl Standing {
             };
             match (appended, self.stuck_step_before(&whole)) {
                 (Ok(()) | Err(Misfit::NotYet), _) => {}
-                (Err(Misfit::Outdated), Some(step)) => self.wait(whole.mission, format!("waits for {step}")),
+                (Err(Misfit::Outdated), Some(step)) => {
+                    // The step may hang for good, and other missions may need what is reserved.
+                    self.store.edit_in_memory(whole.mission, |mission| mission.escalation.reserved.clear());
+                    self.wait(whole.mission, format!("waits for {step}"));
+                }
                 (Err(misfit), _) => self.plan_again(&whole, misfit),
             }
             self.dispatching.advanced_at = None;
