@@ -4,7 +4,7 @@ pub use lamma_roadmap::{Place, UNLIMITED, Zone};
 
 /// Ticks of any length.
 pub type Time = i64;
-/// It takes at least one tick, and vacates its origin after one at the earliest. A cost or energy below 0 counts as 0.
+/// A move of at least one tick. Its `vacates` is from 1 to its `duration`. A cost or energy below 0 counts as 0.
 pub type Edge = lamma_roadmap::Edge<Time>;
 /// The directed moves of one kind of robot.
 pub type Graph = lamma_roadmap::Graph<Time>;

@@ -63,8 +63,8 @@ pub(crate) struct Terms<'a> {
     pub noise: Ticks,
     /// The effort that it may spend, apart from that for what is kept.
     pub budget: u64,
-    /// Steps go behind all others of their robots, and into no gap. Trying a condition again for another time then seldom
-    /// helps, so failures are remembered.
+    /// Steps go behind all others of the robots whose place or state they use. Trying a condition again for another time
+    /// then seldom helps, so failures are remembered.
     pub appends: bool,
 }
 

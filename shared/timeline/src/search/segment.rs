@@ -18,7 +18,7 @@ const MOST_DELAYS: usize = 3;
 /// The most repetitions of a step within one segment.
 const MOST_REPETITIONS: usize = 64;
 
-/// The effort for a step, for each cast that may be tried.
+/// The effort for finding a step's casts, and again for trying them, for each cast that may be tried.
 const BUDGET_PER_CAST: u64 = 40_000;
 /// Ratings leave out the ticks between dependent steps, so so small an error is none.
 const TOLERANCE: Ticks = 16;

@@ -335,13 +335,13 @@ impl<'s, 'a> Pass<'s, 'a> {
         self.put_back(index, entry, has_advanced);
     }
 
-    /// In a first pass, has a few more jobs of each kind solved, for later passes to choose from. The very first example
+    /// Until a pass has a plan, has a few more jobs of each kind solved, for later passes to choose from. The very first example
     /// finds nothing set up, and so cannot show a way that uses what earlier jobs have left, such as a machine's tool.
     fn study(&mut self, run: &mut Run) {
-        let is_first_pass = self.horizon == NEVER && self.teachers[0] == Teacher::Insertion;
+        let has_no_plan = self.horizon == NEVER && self.teachers[0] == Teacher::Insertion;
         let target = &self.shop.targets[run.target];
         let is_ready = run.pattern.is_some() && run.steps.is_empty() && !run.is_done(&self.shop);
-        if !is_first_pass || !is_ready || target.form != Form::Once || self.shop.library.has_planned {
+        if !has_no_plan || !is_ready || target.form != Form::Once || self.shop.library.has_planned {
             return;
         }
         let left = self.studies_left.entry(target.kind).or_insert(FURTHER_EXAMPLES);
