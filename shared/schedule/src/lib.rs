@@ -28,7 +28,7 @@ mod tests;
 pub use effort::Effort;
 pub use events::Kind;
 pub use ids::{ANYWHERE, JobId, RobotId, Site};
-pub use lamma_roadmap::Random;
+use lamma_roadmap::Random;
 pub use problem::*;
 pub use schedule::{Activity, ActivityId, NoSchedule, Schedule};
 

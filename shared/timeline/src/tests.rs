@@ -4,7 +4,7 @@ use lamma_pddl::ast::Init;
 use lamma_pddl::{Source, Timing, parse_condition, parse_timed_domain, parse_timed_problem};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_planner::{GroundAct, TimedStep};
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::{Failure, Goal, Options, PlannedStep, Prices, Robot, Start, Task, search};
 

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 use smallvec::SmallVec;
 
 use super::graph::Graph;

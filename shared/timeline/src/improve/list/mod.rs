@@ -11,7 +11,7 @@ mod policy;
 mod run;
 mod targets;
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use super::construct::{BY_BIDS, offers};
 use super::{Editor, Incumbent};

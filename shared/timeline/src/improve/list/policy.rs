@@ -1,6 +1,6 @@
 //! The priority rule of one pass of list scheduling, and how the search varies it.
 
-use lamma_schedule::Random;
+use lamma_roadmap::Random;
 
 use crate::ids::Map;
 use crate::value::Ticks;
