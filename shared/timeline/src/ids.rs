@@ -46,6 +46,9 @@ ids! {
     JobId,
     /// Later steps have greater ids.
     StepId,
+    /// In the delete relaxation.
+    NodeId,
+    RuleId,
 }
 
 /// A value for each id.
@@ -67,6 +70,14 @@ impl<I: Id, T> Table<I, T> {
 
     pub fn ids(&self) -> impl Iterator<Item = I> + use<I, T> {
         (0..self.values.len()).map(I::new)
+    }
+
+    /// Keeps its memory.
+    pub fn copy_from(&mut self, other: &Self)
+    where
+        T: Copy,
+    {
+        self.values.clone_from(&other.values);
     }
 
     pub fn values(&self) -> std::slice::Iter<'_, T> {

@@ -246,12 +246,7 @@ fn add_landmarks(ground: &mut Grounder, jobs: &mut Table<JobId, Job>, mut known:
         if ground.graph_variable(fact).is_some() || ground.fluents[fact].initial == 1.0 {
             continue;
         }
-        let mut changers = ground.changers(fact, true);
-        // The steps of large crews are not listed. A sample may agree by chance, so it only orders jobs that exist.
-        let is_sampled = changers.is_empty();
-        if is_sampled {
-            changers = ground.sample_changers(fact, true).into();
-        }
+        let changers = ground.changers(fact, true);
         let needed = common(changers.iter().map(|operator| {
             let facts = operator
                 .needs
@@ -260,9 +255,6 @@ fn add_landmarks(ground: &mut Grounder, jobs: &mut Table<JobId, Job>, mut known:
             facts.map(|need| need.fluent).collect()
         }));
         for landmark in Set::from_iter(needed) {
-            if is_sampled && !known.contains_key(&landmark) {
-                continue;
-            }
             let goal = Condition::Within(landmark, Range::TRUE);
             let info = &ground.fluents[landmark];
             let is_lasting = info.initial == 0.0 && !info.is_timed && !ground.can_change(landmark, false);

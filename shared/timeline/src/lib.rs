@@ -4,22 +4,21 @@
 //! machines, cells and precedence are then one mechanism, and nothing has to be recognised. A plan is built by inserting
 //! one job after the other, and improved by removing a few jobs and bidding for them again.
 //!
-//! Where that finds no steps, or robots have to take turns within a job, the general planner solves one job of each kind,
-//! and list scheduling places the others by its pattern.
+//! Where that finds no steps, or robots have to take turns within a job, a general planner stands behind it: a forward
+//! search that is guided by relaxed plans.
 //!
 //! The search is incomplete and proves nothing, and its plans are checked by the interpreter. Effort is counted, so the
-//! same task and seed give the same plan, unless a time limit ends the search or a call of the planner.
+//! same task and seed give the same plan, unless a time limit ends the search.
 #![doc(hidden)]
 
+mod forward;
 mod ground;
 mod ids;
 mod improve;
 mod jobs;
-mod pattern;
 mod plan;
 mod search;
 mod stages;
-mod subtask;
 mod task;
 #[cfg(test)]
 mod tests;

@@ -1,9 +1,11 @@
 //! The stages of one search, and the effort that each gets.
 
+use std::ops::RangeInclusive;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use crate::improve::{Editor, ListScheduler};
+use crate::forward::{ForwardSearch, USUAL_RULES};
+use crate::improve::Editor;
 use crate::task::{Failure, Options, PlannedStep, Start, Task};
 
 /// The normal effort is the least of: so much for each pair of jobs, for the square root of their number, for each pair of
@@ -16,31 +18,28 @@ const MOST_EFFORT: f64 = 120_000_000.0;
 const FIRST_PLAN_PER_JOB: u64 = 500_000;
 const FIRST_PLAN: u64 = 2_000_000;
 /// A search takes at most so many times its limit. It goes beyond the limit only where that is likely to pay: for
-/// patterns, and where robots without a job can take parts of the jobs.
+/// forward search, and where robots without a job can take parts of the jobs.
 const MOST_LIMITS: u64 = 8;
 
-/// What calls of the general planner may take where insertion has found no plan.
-const PLANNER: u64 = 20_000_000;
-/// The same in a brief search: a repair, or one with less than this share of the normal effort, as in a standing team.
-const BRIEF_PLANNER: u64 = 4_000_000;
-const BRIEF_SHARE: f64 = 0.04;
-/// Where the edits get more effort than this, and there is no total, list scheduling goes on only if it is ahead.
-const SMALL_EFFORT: f64 = 3_000_000.0;
-/// List scheduling keeps nothing of the last plan, so there a repair needs at least this share of the normal effort.
-const LEAST_SHARE: f64 = 0.15;
-/// So many steps of a total count as one job.
-const STEPS_OF_A_ROUND: usize = 8;
-/// Where insertion has a plan, list scheduling gets these shares of the normal effort, one after the other: for its first
-/// passes, for the patterns of the edited plan, and to explore and to improve, if it is promising.
-const FIRST_PASSES: f64 = 0.08;
-const EXPLORATION: f64 = 0.2;
-const IMPROVEMENT: f64 = 0.5;
-/// Its plan may be so many times as long as the edited one to be explored, and then to be improved.
-const PROMISING: f64 = 1.25;
-const CLOSE: f64 = 1.08;
-/// The share of the normal effort for edits of its plan. Those of a first plan get no more if that is so many times as long.
+/// What forward search may take for a first plan where insertion has none. A search with a small share of the normal
+/// effort, as in a standing team, must give up sooner on a goal that is out of reach.
+const FORWARD_ALONE: RangeInclusive<f64> = 20_000_000.0..=80_000_000.0;
+const FORWARD_PER_SHARE: f64 = 800_000_000.0;
+/// The same where insertion has one, as a share of the effort for edits.
+const FIRST_PLAN_SHARE: f64 = 0.6;
+/// A plan of insertion in which robots work less than this share of their time counts as none.
+const IDLE_TEAM: f64 = 0.3;
+/// The share of the normal effort for a few more passes, which show how forward search compares to insertion.
+const TRIAL_SHARE: f64 = 0.1;
+/// Forward search works step by step, so for its effort so many steps count as one job.
+const STEPS_OF_A_JOB: usize = 2;
+/// Edits are not worth their effort for a first plan that is so many times as long as that of forward search.
+const HOPELESS: f64 = 1.3;
+/// Forward search goes on if its plan is at most so many times as long as the edited one, with this share of the effort.
+const PROMISING: f64 = 1.2;
+const SECOND_SHARE: f64 = 0.7;
+/// The share of the effort for edits of its plan.
 const POLISH: f64 = 0.25;
-const HOPELESS: f64 = 1.75;
 
 /// The best plan that the search finds, in the order of the steps' starts. It ends early, with the best so far, once no
 /// time is left or `cancel` is set.
@@ -52,126 +51,137 @@ pub fn search(
     cancel: &AtomicBool,
 ) -> Result<Vec<PlannedStep>, Failure> {
     let mut editor = Editor::new(task, options, time_left, cancel)?;
-    let is_repair = matches!(start, Start::Kept(_));
-    let is_brief = is_repair || options.share < BRIEF_SHARE;
     let mut limit = options.limit.unwrap_or(u64::MAX);
     editor.most_effort = limit.saturating_mul(MOST_LIMITS);
     let first_plan = FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64;
-    let first_passes = |editor: &mut Editor<'_>| {
-        let mut list = ListScheduler::new(editor, options.seed);
-        editor.allow(first_plan + if is_brief { BRIEF_PLANNER } else { PLANNER });
-        editor.allow_time(0.75);
-        // A repair that needs the planner is better made afresh, without kept steps in its way.
-        list.construct(editor, !is_repair);
-        editor.allow_time(1.0);
-        list
-    };
-
     editor.allow(first_plan.min(limit));
+    // Forward search keeps nothing of the last plan, so a repair that needs it is made afresh.
+    let is_repair = matches!(start, Start::Kept(_));
     if let Start::Kept(steps) = start {
         editor.import(steps, true)?;
     }
-    let has_given_up = !editor.construct(true);
-    let mut is_solved = editor.score().missing == 0;
-    let is_too_hard = !is_solved && (has_given_up || editor.is_over());
+    let has_given_up = !editor.construct(!is_repair);
+    let is_too_hard = editor.score().missing > 0 && (has_given_up || editor.is_over());
     if let Start::Rival(steps) = start {
         editor.consider(steps);
     }
-    let mut list = None;
+    let mut forward = Forward { task, options, search: None, is_begun: is_repair };
+    let alone =
+        (FORWARD_PER_SHARE * options.share).clamp(*FORWARD_ALONE.start(), *FORWARD_ALONE.end()) as u64;
     // A rival plan without teamwork shows a task that suits edits, although a short search has no first plan for it.
     if is_too_hard && (editor.score().missing > 0 || editor.has_teamwork()) {
         let before = editor.effort();
-        let patterns = first_passes(&mut editor);
-        if patterns.suits_task() && patterns.ratio(&editor) < 1.0 {
-            improve_and_offer(&mut editor, patterns, options);
+        forward.begin(&mut editor, alone);
+        if forward.offer(&mut editor) && editor.has_teamwork() {
+            // Edits would fail as the first plan has, but only they place optional jobs.
+            if editor.penalties() > 0 {
+                forward.finish(&mut editor, 1.0);
+            } else {
+                forward.improve(&mut editor, 1.0);
+            }
             return editor.solution();
         }
-        list = Some(patterns);
-        // Nothing speaks for patterns, so insertion gets all its effort.
+        // Nothing speaks for forward search, so insertion gets all its effort.
         limit = limit.saturating_add(editor.effort() - before);
-        if editor.score().missing > 0 {
-            editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
-            editor.construct(false);
-            is_solved = editor.score().missing == 0;
-        }
+        editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
+        editor.construct_anew();
     }
     let has_idle_robots = editor.job_count() < task.robots.len();
     if editor.subdivide() {
         limit = limit.saturating_mul(if has_idle_robots { MOST_LIMITS } else { 1 });
         editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
         editor.construct_anew();
-        is_solved |= editor.score().missing == 0 && !matches!(start, Start::Rival(_));
     }
     let left = limit.saturating_sub(editor.effort()) as f64;
     let effort = (normal_effort(editor.job_count(), editor.step_count()) * options.share).min(left);
-    let may_compete = (!is_brief || editor.has_totals()) && editor.has_teamwork();
-    if is_solved && may_compete {
-        edit_and_list(&mut editor, effort, options.seed);
-        return editor.solution();
+    let was_complete = editor.score().missing == 0;
+    if was_complete && editor.has_teamwork() {
+        editor.tighten();
+        // A pass seldom takes more than the first plans of insertion have taken.
+        let allowed = ((FIRST_PLAN_SHARE * effort) as u64).max(editor.effort());
+        let allowed = if editor.utilisation() < IDLE_TEAM { allowed.max(alone) } else { allowed };
+        forward.begin(&mut editor, allowed);
+        if forward.ratio(&editor) * HOPELESS < 1.0 && forward.offer(&mut editor) {
+            forward.finish(&mut editor, 1.0);
+            return editor.solution();
+        }
     }
-    // Edits often insert what a first plan has missed, and list scheduling takes nothing from their effort.
+    // Edits often insert what a first plan has missed, and forward search takes nothing from their effort.
     editor.allow(effort as u64);
-    editor.allow_time(if list.is_none() && editor.score().missing > 0 { 0.6 } else { 1.0 });
+    let may_follow = editor.score().missing > 0 || forward.ratio(&editor) < 1.0;
+    editor.allow_time(if may_follow && !is_repair { 0.5 } else { 1.0 });
     editor.improve();
     editor.allow_time(1.0);
-    if list.is_none() && (editor.score().missing > 0 || may_compete) {
-        list = Some(first_passes(&mut editor));
+    if editor.score().missing > 0 || !was_complete && editor.has_teamwork() {
+        forward.begin(&mut editor, alone);
     }
-    if let Some(list) = list.filter(|list| editor.has_totals() || list.ratio(&editor) < PROMISING) {
-        improve_and_offer(&mut editor, list, options);
+    if forward.ratio(&editor) < PROMISING {
+        forward.finish(&mut editor, SECOND_SHARE);
     }
     editor.solution()
 }
 
-/// Improves the plan of list scheduling, if it has one, and takes it if it is better than the editor's.
-fn improve_and_offer(editor: &mut Editor<'_>, mut list: ListScheduler, options: Options) {
-    let Some(steps) = list.best.as_ref().map(|best| best.step_count()) else { return };
-    let normal = normal_effort(editor.job_count().max(steps / STEPS_OF_A_ROUND), steps);
-    let effort = ((normal * options.share.max(LEAST_SHARE)) as u64).min(options.limit.unwrap_or(u64::MAX));
-    editor.allow(effort);
-    list.compare_patterns(editor);
-    list.explore(editor);
-    list.improve(editor);
-    if list.offer(editor) {
-        editor.allow((POLISH * effort as f64) as u64);
-        editor.improve();
-    }
+/// Forward search as a rival of the editor's plan.
+struct Forward<'a> {
+    task: &'a Task,
+    options: Options,
+    search: Option<ForwardSearch>,
+    is_begun: bool,
 }
 
-/// Edits the plan of insertion, and lets list scheduling compete with it for as long as that seems to pay.
-fn edit_and_list(editor: &mut Editor<'_>, effort: f64, seed: u64) {
-    let share = |share: f64| (share * effort) as u64;
-    editor.tighten();
-    let mut list = ListScheduler::new(editor, seed);
-    // A pass seldom takes a quarter of what the first plans of insertion have taken.
-    editor.allow((editor.effort() / 4).clamp(share(FIRST_PASSES), share(IMPROVEMENT)));
-    list.construct(editor, false);
-    let ratio = list.ratio(editor);
-    editor.allow(share(if ratio * HOPELESS < 1.0 { POLISH } else { 1.0 }));
-    let has_totals = editor.has_totals();
-    let is_likely = if has_totals { ratio < PROMISING } else { ratio * PROMISING < 1.0 };
-    editor.allow_time(if is_likely { 0.6 } else { 1.0 });
-    editor.improve();
-    editor.allow_time(1.0);
-    if list.best.is_none() {
-        return;
+impl Forward<'_> {
+    /// A first plan within this effort, and a few more passes. Only the first call does anything.
+    fn begin(&mut self, editor: &mut Editor<'_>, effort: u64) {
+        if std::mem::replace(&mut self.is_begun, true) {
+            return;
+        }
+        editor.allow(effort);
+        self.search = editor.lend(|model, is_late| {
+            let mut search = ForwardSearch::new(self.task, model, self.options.seed)?;
+            search.find_plan(model, is_late);
+            let normal = normal_effort(self.task.robots.len(), search.steps().len()) * self.options.share;
+            model.effort_limit =
+                model.effort_limit.min(model.ground.effort.saturating_add((TRIAL_SHARE * normal) as u64));
+            search.improve(model, USUAL_RULES - 1, is_late);
+            Some(search)
+        });
     }
-    editor.allow(share(FIRST_PASSES));
-    list.compare_patterns(editor);
-    if !has_totals && effort > SMALL_EFFORT && list.ratio(editor) >= 1.0 {
-        return;
+
+    /// How many times as much as the editor's plan its best one costs; 0 if only it has a complete one.
+    fn ratio(&self, editor: &Editor<'_>) -> f64 {
+        let score = editor.score();
+        match self.search.as_ref().and_then(ForwardSearch::objective) {
+            None => f64::INFINITY,
+            Some(_) if score.missing > 0 => 0.0,
+            Some(objective) => (objective + editor.penalties()) as f64 / score.objective.max(1) as f64,
+        }
     }
-    if list.ratio(editor) < PROMISING {
-        editor.allow(share(EXPLORATION));
-        list.explore(editor);
-        list.improve(editor);
+
+    /// Replaces the editor's plan if its own is better, and says so.
+    fn offer(&self, editor: &mut Editor<'_>) -> bool {
+        self.ratio(editor) < 1.0
+            && self.search.as_ref().is_some_and(|search| editor.consider_placed(search.steps()))
     }
-    if list.ratio(editor) < CLOSE {
-        editor.allow(share(IMPROVEMENT));
-        list.improve(editor);
+
+    /// Goes on with this share of the normal effort, which it returns, and takes its plan if that is better.
+    fn improve(&mut self, editor: &mut Editor<'_>, share: f64) -> u64 {
+        let Some(search) = &mut self.search else { return 0 };
+        let steps = search.steps().len();
+        let normal = normal_effort(editor.job_count().max(steps / STEPS_OF_A_JOB), steps);
+        let effort =
+            ((share * normal * self.options.share) as u64).min(self.options.limit.unwrap_or(u64::MAX));
+        editor.allow(effort);
+        editor.lend(|model, is_late| search.improve(model, usize::MAX, is_late));
+        self.offer(editor);
+        effort
     }
-    if list.offer(editor) {
-        editor.allow(share(POLISH));
+
+    /// The same, and then the better plan is edited.
+    fn finish(&mut self, editor: &mut Editor<'_>, share: f64) {
+        editor.allow_time(1.0 - POLISH);
+        let effort = self.improve(editor, share);
+        editor.allow_time(1.0);
+        editor.allow((POLISH * effort as f64) as u64);
         editor.improve();
     }
 }

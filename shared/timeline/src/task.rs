@@ -108,7 +108,7 @@ pub struct Options {
     pub seed: u64,
     /// The multiple of the task's normal effort that improves the first plan.
     pub share: f64,
-    /// The most effort of insertion. Where the search finds parts of jobs for idle robots, or turns to patterns, it takes
+    /// The most effort of insertion. Where the search finds parts of jobs for idle robots, or turns to forward search, it takes
     /// up to eight times as much in all.
     pub limit: Option<u64>,
     /// More work follows, so robots end where they can refill what they have used up.

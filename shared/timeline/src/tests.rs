@@ -1,6 +1,10 @@
 //! Small sites on a line or a grid, each with one twist. The validator judges every plan.
 
-use lamma_pddl::ast::Init;
+mod forward;
+
+use std::time::Duration;
+
+use lamma_pddl::ast::{Init, Problem};
 use lamma_pddl::{Source, Timing, parse_condition, parse_timed_domain, parse_timed_problem};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_planner::{GroundAct, TimedStep};
@@ -15,11 +19,14 @@ struct Action {
     time: &'static str,
     needs: &'static str,
     holds: &'static str,
+    finally: &'static str,
     starts: &'static str,
     ends: &'static str,
 }
 
-const NONE: Action = Action { head: "", time: "", needs: "", holds: "", starts: "", ends: "" };
+const OPTIONS: Options = Options { seed: 1, share: 1.0, limit: Some(1_000_000), keeps_reserve: false };
+
+const NONE: Action = Action { head: "", time: "", needs: "", holds: "", finally: "", starts: "", ends: "" };
 const MOVE: Action = Action {
     head: "move r a b",
     time: "2",
@@ -35,6 +42,7 @@ const PICK: Action = Action {
     holds: "at ?r ?a",
     starts: "-empty ?r, -lies ?i ?a",
     ends: "has ?r ?i",
+    ..NONE
 };
 const DROP: Action = Action {
     head: "drop r i a",
@@ -43,6 +51,7 @@ const DROP: Action = Action {
     holds: "at ?r ?a",
     starts: "-has ?r ?i",
     ends: "empty ?r, lies ?i ?a",
+    ..NONE
 };
 const PUSH: Action = Action {
     head: "push r a b",
@@ -66,6 +75,7 @@ const LIFT: [Action; 3] = [
         holds: "cabin ?a",
         starts: "-at ?r ?a, increase (riders) 1",
         ends: "inside ?r",
+        ..NONE
     },
     Action {
         head: "leave r a",
@@ -74,6 +84,7 @@ const LIFT: [Action; 3] = [
         holds: "cabin ?a",
         starts: "-inside ?r",
         ends: "at ?r ?a, decrease (riders) 1",
+        ..NONE
     },
     Action {
         head: "hoist r a b",
@@ -140,14 +151,16 @@ impl Site {
         let action = |action: &Action| {
             let (name, letters) = action.head.split_once(' ').unwrap();
             let kind = |letter| match letter {
-                "r" => "robot",
+                "r" | "m" | "n" => "robot",
                 "i" => "item",
                 "d" | "e" => "way",
                 _ => "place",
             };
             let parameters: String =
                 letters.split(' ').map(|letter| format!(" ?{letter} - {}", kind(letter))).collect();
-            let conditions = forms(action.needs, "at start") + &forms(action.holds, "over all");
+            let conditions = forms(action.needs, "at start")
+                + &forms(action.holds, "over all")
+                + &forms(action.finally, "at end");
             let effects = forms(action.starts, "at start") + &forms(action.ends, "at end");
             let duration = format!("(= ?duration (* {} {}))", self.scale, action.time);
             format!(
@@ -174,8 +187,7 @@ impl Site {
         )
     }
 
-    /// A valid plan. `edit` changes the task first.
-    fn plan_with(&self, start: &Start, edit: impl Fn(&mut Task)) -> Result<Vec<PlannedStep>, Failure> {
+    fn task(&self) -> (Task, Problem) {
         let timed = parse_timed_domain(&Source::new("domain", self.domain())).unwrap().value;
         let parsed = parse_timed_problem(&Source::new("problem", self.problem())).unwrap().value;
         let problem = parsed.problem;
@@ -203,9 +215,22 @@ impl Site {
                 Init::Value(function, value) => task.values.extend([(function.clone(), value.value())]),
             }
         }
+        (task, problem)
+    }
+
+    /// A valid plan. `edit` changes the task first.
+    fn plan_with(&self, start: &Start, edit: impl Fn(&mut Task)) -> Result<Vec<PlannedStep>, Failure> {
+        self.plan_by(edit, |task| search(task, start, OPTIONS, &|| Duration::MAX, &false.into()))
+    }
+
+    fn plan_by(
+        &self,
+        edit: impl Fn(&mut Task),
+        search: impl Fn(&Task) -> Result<Vec<PlannedStep>, Failure>,
+    ) -> Result<Vec<PlannedStep>, Failure> {
+        let (mut task, problem) = self.task();
         edit(&mut task);
-        let options = Options { seed: 1, share: 1.0, limit: Some(1_000_000), keeps_reserve: false };
-        let steps = search(&task, start, options, &|| std::time::Duration::MAX, &false.into())?;
+        let steps = search(&task)?;
         let timed = |step: &PlannedStep| {
             let act = GroundAct { action: step.action.clone(), args: step.args.clone() };
             TimedStep { start: step.start, act, duration: step.duration }

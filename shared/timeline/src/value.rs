@@ -38,21 +38,6 @@ impl Range {
         }
     }
 
-    /// The values above this one, or else below it.
-    pub fn beyond(value: f64, is_up: bool) -> Self {
-        let margin = STRICT * value.abs();
-        if is_up {
-            Range::compared(Comparison::Greater, value + margin)
-        } else {
-            Range::compared(Comparison::Less, value - margin)
-        }
-    }
-
-    /// How far a value is outside.
-    pub fn distance(self, value: f64) -> f64 {
-        (self.low - value).max(value - self.high).max(0.0)
-    }
-
     pub fn contains(self, value: f64) -> bool {
         self.low - SAME <= value && value <= self.high + SAME
     }

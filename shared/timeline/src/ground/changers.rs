@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 use std::rc::Rc;
 
 use super::join::{Join, unbound};
-use super::lifted::{Arguments, Atom, Binding, Formula, Outcome, Parameter, Schema, Term};
+use super::lifted::{Atom, Binding, Formula, Outcome, Term};
 use super::operator::Operator;
 use super::{FluentInfo, Grounder};
 use crate::ids::{Fluent, Object, RobotId, SchemaId, Symbol, VariableId};
@@ -13,20 +13,15 @@ use crate::value::{Change, Range};
 /// The most operators that one effect gives for one question.
 const MOST_BINDINGS: usize = 30_000;
 const MANY_BINDINGS: usize = 256;
-/// With more choices of partners than this, the crews of a step of three or more robots are not listed.
-const MANY_CREWS: usize = 40;
 
 /// Which transitions are listed.
-#[derive(Clone, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) enum Scope {
-    /// Also those that need things at unusual places. No scope but `Crew` lists steps with many possible crews.
-    Unusual,
+    All,
     /// Of many, those that need no thing at an unusual place.
     Usual,
     /// The same, without stopovers between two values.
     Between([Fluent; 2]),
-    /// The usual ones. In steps of several robots, only these robots and these loads take part.
-    Crew(Arguments),
 }
 
 /// An operator as it takes a variable from one value to another.
@@ -48,8 +43,6 @@ struct Query<'a> {
     is_conditional: bool,
     /// Actions that change these predicates do not count.
     avoided: &'a [Symbol],
-    /// The only partners and loads; `None` for all. Without any, only actions with many possible crews are left out.
-    crew: Option<&'a [Object]>,
 }
 
 /// A binding under which an effect does what a query asks.
@@ -68,19 +61,18 @@ impl Grounder {
         }
         let has_value =
             self.fluents[fluent].variables.iter().all(|&variable| self.variables.all[variable].has_value);
-        let can_change = has_value && !self.matches_on(fluent, is_up, None, 1).is_empty();
+        let can_change = has_value && !self.matches_on(fluent, is_up, 1).is_empty();
         self.fluents[fluent].can_change[usize::from(is_up)] = Some(can_change);
         can_change
     }
 
-    /// The operators of all robots that can raise a fluent, or else lower it, but for those with many possible crews.
-    /// Those of the equipment are listed for one actor only.
+    /// The operators of all robots that can raise a fluent, or else lower it.
     pub fn changers(&mut self, fluent: Fluent, is_up: bool) -> Rc<[Rc<Operator>]> {
         if let Some(known) = self.changers.get(&(fluent, is_up)) {
             return known.clone();
         }
         let search_effort = self.search_effort();
-        let matches = self.matches_on(fluent, is_up, Some(&[]), MOST_BINDINGS);
+        let matches = self.matches_on(fluent, is_up, MOST_BINDINGS);
         let operators: Rc<[_]> = self.operators(matches).into();
         self.setup_effort = self.effort - search_effort;
         self.changers.insert((fluent, is_up), operators.clone());
@@ -93,7 +85,7 @@ impl Grounder {
 
     /// A few of them.
     pub fn sample_changers(&mut self, fluent: Fluent, is_up: bool) -> Vec<Rc<Operator>> {
-        let matches = self.matches_on(fluent, is_up, None, 8);
+        let matches = self.matches_on(fluent, is_up, 8);
         self.operators(matches)
     }
 
@@ -108,18 +100,14 @@ impl Grounder {
         &mut self,
         variable: VariableId,
         actor: RobotId,
-        scope: &Scope,
+        scope: Scope,
     ) -> Option<Vec<Transition>> {
-        let ends = if let &Scope::Between(ends) = scope { Some(ends) } else { None };
+        let ends = if let Scope::Between(ends) = scope { Some(ends) } else { None };
         let own = &self.variables.all[variable];
         let group = &self.variables.groups[own.group];
         let stopovers = if ends.is_some() { &group.stopovers[..] } else { &[] };
         let mut matches = Vec::new();
         let actor = Some(actor);
-        let crew = match scope {
-            Scope::Crew(objects) => Some(&objects[..]),
-            Scope::Usual | Scope::Between(_) | Scope::Unusual => Some(&[][..]),
-        };
         for (symbol, positions) in &group.parts {
             let known = Vec::from_iter(positions.iter().copied().zip(own.key.iter().copied()));
             let query = Query {
@@ -129,7 +117,6 @@ impl Grounder {
                 actor,
                 is_conditional: false,
                 avoided: stopovers,
-                crew,
             };
             matches.extend(self.matches(&query, MOST_BINDINGS));
         }
@@ -138,7 +125,7 @@ impl Grounder {
             if stopovers.contains(symbol) {
                 let known = &Vec::from_iter(args.iter().copied().enumerate());
                 let query =
-                    Query { symbol: *symbol, known, is_up, actor, is_conditional: false, avoided: &[], crew };
+                    Query { symbol: *symbol, known, is_up, actor, is_conditional: false, avoided: &[] };
                 matches.extend(self.matches(&query, MOST_BINDINGS));
             }
         }
@@ -146,7 +133,7 @@ impl Grounder {
         if matches.len() >= MOST_BINDINGS {
             return None;
         }
-        if *scope != Scope::Unusual
+        if scope != Scope::All
             && matches.len() > MANY_BINDINGS
             && matches.iter().any(|it| self.is_in_place(it))
         {
@@ -217,13 +204,7 @@ impl Grounder {
         info.initial != 0.0 || info.is_timed || self.can_change(fluent, true)
     }
 
-    fn matches_on(
-        &mut self,
-        fluent: Fluent,
-        is_up: bool,
-        crew: Option<&[Object]>,
-        most: usize,
-    ) -> Vec<Match> {
+    fn matches_on(&mut self, fluent: Fluent, is_up: bool, most: usize) -> Vec<Match> {
         let info = &self.fluents[fluent];
         let known = Vec::from_iter(info.args.iter().copied().enumerate());
         let query = Query {
@@ -233,7 +214,6 @@ impl Grounder {
             actor: None,
             is_conditional: true,
             avoided: &[],
-            crew,
         };
         let matches = self.matches(&query, most);
         self.effort += 8 + matches.len() as u64;
@@ -247,7 +227,6 @@ impl Grounder {
             if schema.outcomes().any(|(_, atom, _)| query.avoided.contains(&atom.symbol)) {
                 continue;
             }
-            let narrowed = query.crew.and_then(|crew| self.parameters_among(schema, crew));
             for (index, effect) in schema.effects.iter().enumerate() {
                 let is_plain = effect.variables.is_empty() && effect.conditions.is_empty();
                 let suits = |(_, atom, outcome): &&(_, Atom, Outcome)| {
@@ -257,10 +236,7 @@ impl Grounder {
                 };
                 for (_, atom, _) in effect.outcomes.iter().filter(suits) {
                     let firing = (!is_plain).then_some(index);
-                    let mut join = self.join(id, firing);
-                    for parameter in narrowed.iter().flatten() {
-                        join.parameters[parameter.slot] = parameter;
-                    }
+                    let join = self.join(id, firing);
                     let mut binding = Binding::from_elem(unbound(), schema.slots);
                     let known = query.known.iter().map(|&(position, object)| (atom.args[position], object));
                     let actor = query.actor.map(|robot| (Term::Slot(0), self.robots[robot]));
@@ -278,46 +254,6 @@ impl Grounder {
         matches
     }
 
-    /// The parameters of an action of several robots that are limited to a crew and its loads. An empty crew limits only
-    /// an action with many possible crews.
-    fn parameters_among(&self, schema: &Schema, crew: &[Object]) -> Option<Vec<Parameter>> {
-        let others = &schema.parameters[1..];
-        let partners = Vec::from_iter(others.iter().filter(|parameter| self.is_for_robots(parameter)));
-        let crews = partners.iter().map(|parameter| parameter.objects.len()).fold(1, usize::saturating_mul);
-        let is_limited = if crew.is_empty() {
-            partners.len() > 1 && crews > MANY_CREWS && !self.has_optional_goals
-        } else {
-            !partners.is_empty()
-        };
-        let limited = |parameter: &Parameter| {
-            let objects: Rc<[Object]> = crew
-                .iter()
-                .copied()
-                .filter(|object| parameter.objects.binary_search(object).is_ok())
-                .collect();
-            (!objects.is_empty() || self.is_for_robots(parameter))
-                .then_some(Parameter { slot: parameter.slot, objects })
-        };
-        is_limited.then(|| others.iter().filter_map(limited).collect())
-    }
-
-    /// Whether most objects of a parameter's type are robots. One that is lost has the type, but is no robot of the task.
-    /// A type that all objects have says nothing.
-    pub fn is_for_robots(&self, parameter: &Parameter) -> bool {
-        parameter.objects.len() < self.names.objects.len()
-            && 2 * parameter.objects.iter().filter(|&&object| self.robot_of[object].is_some()).count()
-                > parameter.objects.len()
-    }
-
-    /// Whether an action of several robots changes a variable.
-    pub fn is_moved_by_crews(&self, variable: VariableId) -> bool {
-        let parts = &self.variables.groups[self.variables.all[variable].group].parts;
-        self.schemas.values().any(|schema| {
-            schema.outcomes().any(|(_, atom, _)| parts.iter().any(|(symbol, _)| *symbol == atom.symbol))
-                && schema.parameters[1..].iter().any(|parameter| self.is_for_robots(parameter))
-        })
-    }
-
     /// Adds at most so many completions of a partial match.
     fn complete(&self, join: &Join<'_>, partial: Match, most: usize, matches: &mut Vec<Match>) {
         let limit = matches.len() + most;
@@ -332,8 +268,7 @@ impl Grounder {
                 matches.push(Match { binding: binding.clone(), ..partial });
                 if matches.len() < limit { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             });
-            // The equipment does the same whoever asks for it, so one actor stands for all.
-            if outcome.is_break() || schema.is_equipment {
+            if outcome.is_break() {
                 return;
             }
         }

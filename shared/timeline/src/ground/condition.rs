@@ -91,6 +91,25 @@ impl Condition {
         }
     }
 
+    /// How far these values are inside what it allows; negative outside.
+    pub fn margin(&self, value: &dyn Fn(Fluent) -> f64) -> f64 {
+        match self {
+            Condition::All(parts) => {
+                parts.iter().map(|part| part.margin(value)).fold(f64::INFINITY, f64::min)
+            }
+            Condition::Any(parts) => parts.iter().map(|part| part.margin(value)).fold(f64::MIN, f64::max),
+            Condition::Within(fluent, range) => (value(*fluent) - range.low).min(range.high - value(*fluent)),
+            Condition::Compare(by, number) => {
+                let difference = number.value(value, 0.0);
+                match by {
+                    Comparison::Greater | Comparison::GreaterEqual => difference,
+                    Comparison::Less | Comparison::LessEqual => -difference,
+                    Comparison::Equal => -difference.abs(),
+                }
+            }
+        }
+    }
+
     pub fn visit_fluents(&self, visit: &mut dyn FnMut(Fluent)) {
         match self {
             Condition::All(parts) | Condition::Any(parts) => {
@@ -103,6 +122,17 @@ impl Condition {
 }
 
 impl Number {
+    pub fn value(&self, value: &dyn Fn(Fluent) -> f64, duration: f64) -> f64 {
+        match self {
+            Number::Constant(constant) => *constant,
+            Number::Duration => duration,
+            Number::Fluent(fluent) => value(*fluent),
+            Number::Operation(op, operands) => {
+                calculate(*op, operands.iter().map(|operand| operand.value(value, duration)))
+            }
+        }
+    }
+
     /// Its value. Adds the fluents that it reads to `reasons`.
     pub fn evaluate(
         &self,

@@ -6,7 +6,7 @@ use super::lifted::{Arguments, Atom, Binding, Parameter, Term};
 use crate::ids::{Id, Map, Object, Symbol, Table};
 
 /// The value of a slot that is not bound yet.
-pub(crate) fn unbound() -> Object {
+pub(super) fn unbound() -> Object {
     Object::new(u32::MAX as usize)
 }
 

@@ -53,7 +53,7 @@ pub(crate) enum Formula {
     Compare(Comparison, Expression),
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Expression {
     Number(f64),
     Function(Atom),
@@ -104,9 +104,23 @@ impl Atom {
     pub fn arguments(&self, binding: &[Object]) -> Arguments {
         self.args.iter().map(|term| term.object(binding)).collect()
     }
+
+    pub fn mentions(&self, slot: usize) -> bool {
+        self.args.contains(&Term::Slot(slot))
+    }
 }
 
 impl Outcome {
+    fn is_opposite_of(&self, other: &Outcome) -> bool {
+        use AssignOp::{Decrease, Increase};
+        match (self, other) {
+            (Outcome::Fact(own), Outcome::Fact(other)) => own != other,
+            (Outcome::Number(Increase, own), Outcome::Number(Decrease, other))
+            | (Outcome::Number(Decrease, own), Outcome::Number(Increase, other)) => own == other,
+            _ => false,
+        }
+    }
+
     /// Whether it can make a fact true or a number greater, or else the opposite.
     pub fn moves(&self, is_up: bool) -> bool {
         match self {
@@ -122,6 +136,7 @@ impl Formula {
     pub fn into_conjuncts(self) -> Vec<Formula> {
         match self {
             Formula::And(parts) => parts.into_iter().flat_map(Formula::into_conjuncts).collect(),
+            Formula::Or(mut parts) if parts.len() == 1 => parts.remove(0).into_conjuncts(),
             other => vec![other],
         }
     }
@@ -133,6 +148,28 @@ impl Formula {
             Formula::Forall(_, body) => body.is_conjunctive(),
             Formula::Exists(..) => false,
             Formula::Literal(..) | Formula::Equal(..) | Formula::Compare(..) => true,
+        }
+    }
+
+    pub fn mentions(&self, slot: usize) -> bool {
+        match self {
+            Formula::And(parts) | Formula::Or(parts) => parts.iter().any(|part| part.mentions(slot)),
+            Formula::Forall(_, body) | Formula::Exists(_, body) => body.mentions(slot),
+            Formula::Literal(atom, _) => atom.mentions(slot),
+            Formula::Equal(left, right, _) => [*left, *right].contains(&Term::Slot(slot)),
+            Formula::Compare(_, expression) => expression.mentions(slot),
+        }
+    }
+
+    /// Whether it asks anywhere for a fact of this predicate to hold, or else not to hold.
+    fn has_literal(&self, symbol: Symbol, holds: bool) -> bool {
+        match self {
+            Formula::And(parts) | Formula::Or(parts) => {
+                parts.iter().any(|part| part.has_literal(symbol, holds))
+            }
+            Formula::Forall(_, body) | Formula::Exists(_, body) => body.has_literal(symbol, holds),
+            Formula::Literal(atom, own) => atom.symbol == symbol && *own == holds,
+            Formula::Equal(..) | Formula::Compare(..) => false,
         }
     }
 
@@ -163,6 +200,14 @@ impl Formula {
 }
 
 impl Expression {
+    pub fn mentions(&self, slot: usize) -> bool {
+        match self {
+            Expression::Function(atom) => atom.mentions(slot),
+            Expression::Operation(_, operands) => operands.iter().any(|operand| operand.mentions(slot)),
+            Expression::Number(_) | Expression::Duration => false,
+        }
+    }
+
     pub fn visit_symbols(&self, visit: &mut dyn FnMut(Symbol)) {
         match self {
             Expression::Function(atom) => visit(atom.symbol),
@@ -177,6 +222,21 @@ impl Expression {
 impl Schema {
     pub fn outcomes(&self) -> impl Iterator<Item = &(Moment, Atom, Outcome)> {
         self.effects.iter().flat_map(|effect| &effect.outcomes)
+    }
+
+    /// Whether its other end takes back one of its outcomes.
+    pub fn is_passing(&self, (at, atom, outcome): &(Moment, Atom, Outcome)) -> bool {
+        self.outcomes().any(|other| other.0 != *at && other.1 == *atom && other.2.is_opposite_of(outcome))
+    }
+
+    /// Whether it provides, only while it runs, a fact that the other action needs.
+    pub fn encloses(&self, other: &Schema) -> bool {
+        self.outcomes().any(|own| match own {
+            (Moment::Start, atom, Outcome::Fact(holds)) if self.is_passing(own) => {
+                other.conditions.iter().any(|(_, formula)| formula.has_literal(atom.symbol, *holds))
+            }
+            _ => false,
+        })
     }
 
     /// Visits what its conditions, its duration and the amounts of its effects read.
@@ -194,17 +254,6 @@ impl Schema {
     /// Whether an `over all` condition has a disjunction, and so mentions more than it needs.
     pub fn has_compound_invariant(&self) -> bool {
         self.conditions.iter().any(|(phase, formula)| *phase == Phase::During && !formula.is_conjunctive())
-    }
-
-    /// Whether one of its conditions is a `forall` over a predicate or function.
-    pub fn quantifies_over(&self, symbol: Symbol) -> bool {
-        let mut is_found = false;
-        for (_, formula) in &self.conditions {
-            if let Formula::Forall(_, body) = formula {
-                body.visit_symbols(&mut |other| is_found |= other == symbol);
-            }
-        }
-        is_found
     }
 
     /// Visits what one of its ends mentions without always needing it: in disjunctions and in the conditions of effects.

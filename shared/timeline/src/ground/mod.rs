@@ -5,7 +5,7 @@ pub(crate) mod condition;
 mod join;
 pub(crate) mod lifted;
 pub(crate) mod operator;
-pub(crate) mod partial;
+pub(crate) mod relaxation;
 mod scale;
 mod translate;
 pub(crate) mod variables;
@@ -34,7 +34,6 @@ pub(crate) struct Usage {
     can_rise: bool,
     can_fall: bool,
     is_assigned: bool,
-    is_shifted: bool,
     /// Shifts that nothing reads, such as those of a cost, are left out.
     is_read: bool,
 }
@@ -73,14 +72,10 @@ pub(crate) struct Grounder {
     initial: Relations,
     fluent_ids: Map<(Symbol, Arguments), Fluent>,
     pub fluents: Table<Fluent, FluentInfo>,
-    /// Those of each symbol.
-    pub symbols_fluents: Table<Symbol, Vec<Fluent>>,
     pub variables: Variables,
     pub robots: Table<RobotId, Object>,
     pub robot_of: Table<Object, Option<RobotId>>,
     partners_are_busy: bool,
-    /// Only insertion places optional goals, so it needs all crews listed.
-    has_optional_goals: bool,
     prices: Map<(Symbol, Arguments), f64>,
     pub scale: Scale,
     pub literals: Vec<Literal>,
@@ -116,7 +111,6 @@ impl Grounder {
         let mut grounder = Grounder {
             initial: relations(task, &names),
             prices: prices.collect::<Result<_, Failure>>()?,
-            symbols_fluents: symbols.ids().map(|_| Vec::new()).collect(),
             names,
             schemas: Rc::new(schemas),
             symbols,
@@ -126,7 +120,6 @@ impl Grounder {
             robots,
             robot_of,
             partners_are_busy: task.partners_are_busy,
-            has_optional_goals: task.goals.iter().any(|goal| goal.penalty.is_some()),
             scale: Scale::exact(!task.timing.is_empty()),
             literals: Vec::new(),
             goals: Vec::new(),
@@ -184,13 +177,7 @@ impl Grounder {
         };
         let fluent = self.fluents.push(info);
         self.fluent_ids.insert(key, fluent);
-        self.symbols_fluents[symbol].push(fluent);
         fluent
-    }
-
-    /// `None` if it is static, or has not been met yet.
-    pub fn known_fluent(&self, atom: &GroundAtom) -> Option<Fluent> {
-        self.fluent_ids.get(&self.names.atom(atom).ok()?).copied()
     }
 
     /// The effort without that for what is kept, such as operators and graphs.
@@ -202,31 +189,9 @@ impl Grounder {
         self.symbols[self.fluents[fluent].symbol].is_number
     }
 
-    /// Whether some action increases or decreases a function.
-    pub fn is_shifted(&self, symbol: Symbol) -> bool {
-        self.symbols[symbol].is_shifted
-    }
-
     /// Whether a fact says where a robot is, or is another value that it reaches along a path.
     pub fn is_place(&self, fluent: Fluent) -> bool {
         self.graph_variable(fluent).is_some_and(|variable| self.variables.all[variable].robot.is_some())
-    }
-
-    /// The positions of the arguments that name the variable along whose transitions a predicate's facts are reached.
-    pub fn graph_key(&self, symbol: Symbol) -> Option<&[usize]> {
-        let graphs = self.variables.groups.iter().filter(|group| group.shape == Shape::Graph);
-        graphs.flat_map(|group| &group.parts).find(|(own, _)| *own == symbol).map(|(_, key)| &key[..])
-    }
-
-    /// The predicates of the facts that exclude this one.
-    pub fn rival_symbols(&self, fluent: Fluent) -> Vec<Symbol> {
-        let group =
-            self.fluents[fluent].variables.first().map(|&variable| self.variables.all[variable].group);
-        group
-            .iter()
-            .flat_map(|&group| &self.variables.groups[group].parts)
-            .map(|(symbol, _)| *symbol)
-            .collect()
     }
 
     /// Whether a number has no value and never gets one. `total-cost` starts at 0.
@@ -276,8 +241,6 @@ fn usages(
             // An amount may be negative, so a number can go either way.
             let usage = &mut symbols[atom.symbol];
             usage.is_assigned |= matches!(outcome, Outcome::Number(AssignOp::Assign, _));
-            usage.is_shifted |=
-                matches!(outcome, Outcome::Number(AssignOp::Increase | AssignOp::Decrease, _));
             usage.can_rise |= usage.is_number || outcome.moves(true);
             usage.can_fall |= usage.is_number || outcome.moves(false);
         }

@@ -1,7 +1,5 @@
 //! Ground actions, as ranges that they need and changes that they make.
 
-use std::rc::Rc;
-
 use lamma_pddl::ast::AssignOp;
 use lamma_pddl::durative::Moment;
 use smallvec::SmallVec;
@@ -190,20 +188,6 @@ impl Grounder {
         operator.binding = binding;
         self.effort += 20;
         operator.price.is_finite().then_some(operator)
-    }
-
-    /// A step of the equipment as this robot asks for it, so that the robot also brings its conditions about.
-    pub fn asked_for_by(&self, operator: &Rc<Operator>, robot: RobotId) -> Rc<Operator> {
-        let schema = &self.schemas[operator.schema];
-        let may_ask = schema.is_equipment
-            && schema.is_skill_of[robot]
-            && schema.parameters[0].objects.binary_search(&self.robots[robot]).is_ok();
-        if !may_ask {
-            return operator.clone();
-        }
-        let mut own = Operator { actor: robot, ..Operator::clone(operator) };
-        own.binding[0] = self.robots[robot];
-        Rc::new(own)
     }
 
     fn occupied(&self, schema: &Schema, actor: RobotId, binding: &Binding) -> SmallVec<[RobotId; 2]> {

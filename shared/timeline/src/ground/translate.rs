@@ -132,7 +132,12 @@ impl<'a> Translator<'a> {
         for (phase, condition) in phases {
             schema.conditions.extend(self.conjuncts(phase, condition)?);
         }
-        schema.duration = Some(self.expression(&action.planned_duration())?);
+        let planned = action.planned_duration();
+        schema.duration = Some(self.expression(&planned)?);
+        for bound in action.durations.iter().filter(|bound| bound.value != planned) {
+            let is_kept = Condition::Compare(bound.is, planned.clone(), bound.value.clone());
+            schema.conditions.extend(self.conjuncts(phase(bound.at), &is_kept)?);
+        }
         for timed in &action.effects {
             let outer = self.scope.len();
             let mut context = plain.clone();

@@ -21,7 +21,7 @@ pub(crate) enum Shape {
 pub(super) struct Group {
     /// Each with the positions of the arguments that name the variable.
     pub parts: Vec<(Symbol, Vec<usize>)>,
-    pub shape: Shape,
+    shape: Shape,
     /// The predicates whose facts a robot only puts a thing into and takes it out of, as it does with a place.
     pub stopovers: Vec<Symbol>,
     /// How many values one variable has at most.

@@ -155,7 +155,7 @@ impl Editor<'_> {
                 Ok(work) => ends.push(work.end()),
                 Err(Refusal::After(other)) => self.jobs[job].predecessors.push(other),
                 Err(Refusal::Late | Refusal::NoWay) => {
-                    self.experience[job].was_refused = may_give_up;
+                    self.experience[job].was_refused = may_give_up && !self.is_over();
                     failures += usize::from(self.jobs[job].penalty.is_none());
                 }
             }

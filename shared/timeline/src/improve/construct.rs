@@ -12,11 +12,11 @@ use crate::value::{Change, NEVER, Ticks};
 /// How often a first plan is begun anew, with the jobs that have failed in front.
 const MOST_RESTARTS: usize = 4;
 /// A first plan may take so much search effort, and more for each job that has got a bid. Deliveries take a small
-/// part of that. Where bids cost more, few edits would fit into the effort, and patterns do better.
+/// part of that. Where bids cost more, few edits would fit into the effort, and forward search does better.
 const PATIENCE: u64 = 2_000_000;
 
 /// Each job goes to the best of a few bidders.
-pub(super) const BY_BIDS: Style = Style {
+const BY_BIDS: Style = Style {
     bidders: 3,
     noise: 0.0,
     horizon: NEVER,
@@ -85,11 +85,6 @@ impl Editor<'_> {
         true
     }
 
-    /// Whether a job that is not fixed is a share of a total.
-    pub fn has_totals(&self) -> bool {
-        self.jobs.iter().any(|(job, own)| !self.is_fixed[job] && own.increment.is_some())
-    }
-
     /// Whether robots wait for each other or for machines, share out a total, or jobs undo what others restore.
     pub fn has_teamwork(&self) -> bool {
         self.plan.jobs().iter().filter(|&(job, _)| !self.is_fixed[job]).any(|(job, work)| {
@@ -131,6 +126,6 @@ impl Editor<'_> {
     }
 }
 
-pub(super) fn offers(jobs: &[JobId]) -> Vec<Offer> {
+fn offers(jobs: &[JobId]) -> Vec<Offer> {
     jobs.iter().map(|&job| Offer { job, lead: None, is_displaced: false }).collect()
 }

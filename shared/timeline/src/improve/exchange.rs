@@ -7,7 +7,7 @@ use crate::ground::Scale;
 use crate::ground::condition::Condition;
 use crate::ground::lifted::Arguments;
 use crate::ground::operator::Operator;
-use crate::ids::{Fluent, Id, JobId, Map, StepId};
+use crate::ids::{Fluent, Id, JobId, Map, Set, StepId};
 use crate::jobs::Job;
 use crate::plan::Work;
 use crate::plan::retime::{Network, Spacing};
@@ -18,17 +18,41 @@ use crate::value::NEVER;
 
 impl Editor<'_> {
     /// Starts from these steps, in the order of their starts. Each job that they reach gets the steps that lead to it, and
-    /// steps that lead to none are dropped. A job that they reach before its turn stays open.
+    /// steps that lead to none are dropped. A job that they reach before its turn, or by another robot than
+    /// the named ones, stays open.
     pub fn import(&mut self, steps: &[PlannedStep], is_fixed: bool) -> Result<(), Failure> {
         let mut placed = Vec::new();
         let outcome = self.place_all(steps, &mut placed);
-        let reached = outcome.as_ref().map_or_else(|_| Vec::new(), |()| self.attribute(&placed));
+        self.adopt(&placed, outcome.is_ok(), is_fixed);
+        outcome
+    }
+
+    /// Goes on from steps that have their times, if they are better than the present plan, and says so.
+    pub fn consider_placed(&mut self, steps: &[Step]) -> bool {
+        self.compete(|editor| {
+            steps.iter().for_each(|step| editor.plan.timelines.insert(&editor.model.ground, step));
+            editor.adopt(steps, true, false);
+            editor.spacing = Spacing::Tight;
+            true
+        })
+    }
+
+    /// Takes steps off the timelines, and gives them to their jobs if they are complete.
+    fn adopt(&mut self, placed: &[Step], is_complete: bool, is_fixed: bool) {
+        let reached = if is_complete { self.attribute(placed) } else { Vec::new() };
         for step in placed.iter().rev() {
             self.plan.timelines.remove(&self.model.ground, step);
         }
         let mut early = Vec::new();
+        let reached_jobs = Set::from_iter(reached.iter().map(|(job, _)| *job));
         for (job, work) in reached {
-            if self.is_early(job, &work) {
+            let own = &self.jobs[job];
+            let is_foreign =
+                |step: &Step| !own.allows(step.operator.actor()) && own.is_changed_by(&step.operator);
+            // A job without steps comes up first, before those that it follows have their work.
+            let is_in_turn =
+                work.steps.is_empty() && own.follows.iter().all(|other| reached_jobs.contains(other));
+            if !is_in_turn && self.is_early(job, &work) || work.steps.iter().any(is_foreign) {
                 early.push(job);
             }
             self.is_fixed[job] = is_fixed;
@@ -39,20 +63,29 @@ impl Editor<'_> {
             self.is_fixed[offer.job] = false;
         }
         self.plan.commit();
-        outcome
     }
 
     /// Goes on from these steps, if they are better than the present plan.
     pub fn consider(&mut self, steps: &[PlannedStep]) {
-        let own = self.incumbent();
-        for job in self.jobs.ids() {
-            self.plan.set(&self.model.ground, job, None);
+        self.compete(|editor| editor.import(steps, false).is_ok());
+    }
+
+    /// Keeps the plan that `make` enters for the empty one, if it succeeds and that is better.
+    fn compete(&mut self, make: impl FnOnce(&mut Self) -> bool) -> bool {
+        let (own, spacing) = (self.incumbent(), self.spacing);
+        for (job, own) in self.jobs.iter() {
+            // A part is done by its whole job.
+            self.plan.set(&self.model.ground, job, own.is_part.then(Work::default));
         }
-        let is_imported = self.import(steps, false).is_ok();
+        // A step that no job was found to rely on may have been needed all the same.
+        let is_made = make(self) && self.plan.timelines.is_consistent();
         self.compact();
-        if !is_imported || own.score <= self.score() {
+        let is_better = is_made && self.score() < own.score;
+        if !is_better {
+            self.spacing = spacing;
             self.restore(&own);
         }
+        is_better
     }
 
     fn place_all(&mut self, steps: &[PlannedStep], placed: &mut Vec<Step>) -> Result<(), Failure> {
@@ -68,12 +101,12 @@ impl Editor<'_> {
             let step = search.step_at(&operator, given + lag).ok_or(Failure::Unplaced(index))?;
             lag = step.start - given;
             self.plan.timelines.insert(&self.model.ground, &step);
-            placed.push(Step { is_work: false, ..step });
+            placed.push(step);
         }
         Ok(())
     }
 
-    pub(super) fn operator_of(&mut self, step: &PlannedStep) -> Option<Operator> {
+    fn operator_of(&mut self, step: &PlannedStep) -> Option<Operator> {
         let ground = &mut self.model.ground;
         let (schema, _) = ground.schemas.iter().find(|(_, schema)| schema.name == step.action)?;
         let args: Arguments =
@@ -85,8 +118,11 @@ impl Editor<'_> {
     fn attribute(&self, steps: &[Step]) -> Vec<(JobId, Work)> {
         let timelines = &self.plan.timelines;
         let mut reached = Vec::new();
-        let mut increments: Map<Fluent, usize> = Map::default();
-        for (job, own) in self.jobs.iter() {
+        let mut increments: Map<Fluent, Vec<JobId>> = Map::default();
+        for (job, own) in self.jobs.iter().filter(|(_, own)| own.increment.is_some()) {
+            own.fluents.iter().for_each(|&fluent| increments.entry(fluent).or_default().push(job));
+        }
+        for (job, own) in self.jobs.iter().filter(|(_, own)| !own.is_part) {
             let mut protected = Vec::new();
             if !own.goal.evaluate(&|fluent| timelines.final_value(fluent), &mut protected) {
                 continue;
@@ -95,10 +131,10 @@ impl Editor<'_> {
                 protected.iter().flat_map(|&(fluent, range)| timelines.of(fluent).suppliers(range, NEVER)),
             );
             if let (Condition::Within(fluent, _), Some(_)) = (&own.goal, own.increment) {
-                // Each increment gets one of the shifts.
-                let count = increments.entry(*fluent).or_default();
-                last = Vec::from_iter(last.into_iter().skip(*count).take(1));
-                *count += 1;
+                // The increments of a total get its shifts in turn.
+                let all = &increments[fluent];
+                let position = all.binary_search(&job).unwrap_or(0);
+                last = Vec::from_iter(last.into_iter().skip(position).step_by(all.len()));
             }
             reached.push((job, protected, last));
         }
@@ -111,11 +147,10 @@ impl Editor<'_> {
             while let Some((_, id)) = open.pop() {
                 let Some(step) = unowned.swap_remove(&id) else { continue };
                 for need in &step.operator.needs {
-                    open.extend(
-                        timelines
-                            .of(need.fluent)
-                            .suppliers(need.range, step.start + step.operator.span(need.phase).1),
-                    );
+                    let (first, last) = step.operator.span(need.phase);
+                    for offset in [last].into_iter().chain((first < last).then_some(first)) {
+                        open.extend(timelines.of(need.fluent).suppliers(need.range, step.start + offset));
+                    }
                 }
                 own.push(Step {
                     job,

@@ -251,7 +251,6 @@ impl Editor<'_> {
             spacing: self.spacing,
             noise: self.noise(round),
             budget,
-            appends: false,
         };
         Search::new(&mut self.model, &mut self.plan.timelines, terms)
     }

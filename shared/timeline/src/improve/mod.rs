@@ -5,7 +5,6 @@ mod bidders;
 mod construct;
 mod exchange;
 mod insert;
-mod list;
 mod neighbourhood;
 mod order;
 mod remove;
@@ -22,13 +21,12 @@ use crate::plan::retime::Spacing;
 use crate::plan::{Assignment, Plan};
 use crate::search::model::Model;
 use crate::task::{Failure, Options, Task};
+use crate::value::Ticks;
 use bidders::Experience;
-pub(crate) use list::ListScheduler;
 use score::{Score, Scorer};
 
 /// A plan with all that is needed to edit it.
 pub(crate) struct Editor<'a> {
-    task: &'a Task,
     model: Model,
     plan: Plan,
     jobs: Table<JobId, Job>,
@@ -58,15 +56,9 @@ pub(crate) struct Incumbent {
     jobs: Assignment,
 }
 
-impl Incumbent {
-    pub fn step_count(&self) -> usize {
-        self.jobs.values().flatten().map(|work| work.steps.len()).sum()
-    }
-}
-
 impl<'a> Editor<'a> {
     pub fn new(
-        task: &'a Task,
+        task: &Task,
         options: Options,
         time_left: &'a dyn Fn() -> Duration,
         cancel: &'a AtomicBool,
@@ -88,7 +80,6 @@ impl<'a> Editor<'a> {
             spacing: Spacing::Loose,
             keeps_reserve: options.keeps_reserve,
             hands_over: false,
-            task,
             time_left,
             cancel,
             most_effort: u64::MAX,
@@ -103,6 +94,18 @@ impl<'a> Editor<'a> {
 
     pub fn job_count(&self) -> usize {
         self.jobs.len()
+    }
+
+    /// What it costs to leave all optional jobs open.
+    pub fn penalties(&self) -> Ticks {
+        self.jobs.values().filter_map(|job| job.penalty).sum()
+    }
+
+    /// The share of the robots' time that they spend on steps.
+    pub fn utilisation(&self) -> f64 {
+        let busy: Ticks =
+            self.plan.timelines.robots.values().flatten().map(|step| step.end + 1 - step.start).sum();
+        busy as f64 / (self.plan.makespan() as f64 * self.model.ground.robots.len() as f64).max(1.0)
     }
 
     pub fn step_count(&self) -> usize {
@@ -124,6 +127,11 @@ impl<'a> Editor<'a> {
             || self.patience.is_some_and(|patience| self.model.ground.search_effort() >= patience)
             || (self.time_left)() <= self.spared
             || self.cancel.load(Ordering::Relaxed)
+    }
+
+    /// Runs a search that has timelines of its own. It gets the model, and a test of whether its time is over.
+    pub fn lend<T>(&mut self, search: impl FnOnce(&mut Model, &dyn Fn() -> bool) -> T) -> T {
+        search(&mut self.model, &|| (self.time_left)() <= self.spared || self.cancel.load(Ordering::Relaxed))
     }
 
     pub fn score(&self) -> Score {

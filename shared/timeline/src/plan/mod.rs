@@ -65,10 +65,8 @@ impl Plan {
         self.jobs.values().flatten().flat_map(|work| &work.steps)
     }
 
-    /// When all robots are free, and the equipment too.
     pub fn makespan(&self) -> Ticks {
-        let robots = self.timelines.robots.ids().map(|robot| self.timelines.free_from(robot));
-        robots.chain(self.timelines.equipment_ends.last().map(|(end, _)| end + 1)).max().unwrap_or(0)
+        self.timelines.makespan()
     }
 
     pub fn cost(&self) -> Ticks {

@@ -117,6 +117,17 @@ impl Timelines {
         self.robots[robot].last().map_or(0, |busy| busy.end + 1)
     }
 
+    /// Whether every step and goal finds the values that it needs.
+    pub fn is_consistent(&self) -> bool {
+        self.fluents.values().all(|timeline| timeline.first_violation(BEGINNING, NEVER).is_none())
+    }
+
+    /// When all robots are free, and the equipment too.
+    pub fn makespan(&self) -> Ticks {
+        let robots = self.robots.ids().map(|robot| self.free_from(robot));
+        robots.chain(self.equipment_ends.last().map(|(end, _)| end + 1)).max().unwrap_or(0)
+    }
+
     /// The first start at or after `from` for a step of this duration between a robot's others.
     pub fn gap(&self, robot: RobotId, mut from: Ticks, duration: Ticks) -> Ticks {
         let steps = &self.robots[robot];

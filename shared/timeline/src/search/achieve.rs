@@ -18,26 +18,13 @@ const MOST_SHIFTS: usize = 200;
 /// How many alternatives are tried until one works, and how many more after that.
 const MOST_FAILURES: usize = 6;
 const MOST_RIVALS: usize = 2;
-/// The alternatives of a step often differ only in their robots, and all fail for the same condition. A search that
-/// remembers failures tries a condition so often at each depth. Otherwise the failures of all depths multiply.
-const MOST_REPEATED_FAILURES: usize = 2;
 
 impl Search<'_> {
     /// Adds at least one step. Without success, nothing has changed.
     pub(super) fn achieve(&mut self, want: Want) -> bool {
-        let key = (want.fluent, self.aims.len());
-        let is_hopeless = self.failures.get(&key).is_some_and(|&count| count >= MOST_REPEATED_FAILURES);
-        if is_hopeless || self.is_exhausted() || self.aims.len() >= MOST_AIMS {
+        if self.is_exhausted() || self.aims.len() >= MOST_AIMS {
             return false;
         }
-        let is_met = self.bring_about(want);
-        if !is_met && self.terms.appends {
-            *self.failures.entry(key).or_default() += 1;
-        }
-        is_met
-    }
-
-    fn bring_about(&mut self, want: Want) -> bool {
         self.note_window(want.fluent, want.range);
         let is_up = want.range.is_above(self.timelines.of(want.fluent).value_at(want.from));
         if let Some(variable) = self.model.ground.graph_variable(want.fluent).filter(|_| is_up)
@@ -115,7 +102,7 @@ impl Search<'_> {
     }
 
     /// Tries the alternatives with the best estimates, and keeps the steps of the one that turns out best.
-    pub(super) fn best_of<T>(
+    fn best_of<T>(
         &mut self,
         mut alternatives: Vec<(Ticks, T)>,
         mut attempt: impl FnMut(&mut Self, T) -> bool,
@@ -162,46 +149,26 @@ impl Search<'_> {
             operator.is_passing(want.fluent) && (is_final || operator.robots.contains(&want.agent))
         };
         let at_hand = [Some(want.agent), Some(self.terms.lead), self.terms.helper];
-        // Where some step assigns a number what is wanted, those that assign it something else only waste time.
-        let assigns = |operator: &Operator, is_wanted: bool| {
-            let own = operator.writes.iter().filter(|write| write.fluent == want.fluent);
-            own.map(|write| write.change)
-                .any(|change| matches!(change, Change::Set(value) if want.range.contains(value) == is_wanted))
+        // The equipment does the same whoever asks for it.
+        let is_twin = |operator: &Operator| {
+            operator.is_equipment()
+                && operator.actor() != want.agent
+                && self.model.ground.schemas[operator.schema].is_skill_of[want.agent]
         };
-        let is_assignable = self.model.ground.is_number(want.fluent)
-            && changers.iter().any(|operator| assigns(operator, true));
-        let is_amiss =
-            |operator: &Operator| is_assignable && assigns(operator, false) && !assigns(operator, true);
-        let usable = changers.iter().filter(|operator| !is_for_others(operator) && !is_amiss(operator));
+        let usable = changers.iter().filter(|operator| !is_for_others(operator) && !is_twin(operator));
         // A step that asks nothing of its robot, such as running a machine, is for whoever has time.
         let is_for_anybody = |operator: &Operator| {
             !is_final && operator.needs.iter().all(|need| self.model.ground.robot_in(need.fluent).is_none())
         };
-        let (harmful, usable): (Vec<_>, Vec<_>) = usable.partition(|operator| self.undoes_premise(operator));
-        let (own, others): (Vec<_>, Vec<_>) = usable.into_iter().partition(|operator| {
-            // A pattern's step belongs to no bidder, so whoever is ready first prepares it.
-            let is_for_team = self.terms.appends && !is_final;
-            is_for_team
-                || operator.is_equipment()
-                || at_hand.contains(&Some(operator.actor()))
-                || is_for_anybody(operator)
-        });
+        let (own, others): (Vec<_>, Vec<_>) = usable
+            .partition(|operator| at_hand.contains(&Some(operator.actor())) || is_for_anybody(operator));
         // Work on a goal is left to another robot's bid. Otherwise others are called when those at hand fail.
         let calls_others = own.is_empty() || !is_final || self.liberties.uses_all_robots;
         let was_late = std::mem::take(&mut self.obstacles.has_hit_horizon);
         let is_changed = self.serve_by_best(own, want, is_up)
-            || calls_others && !self.obstacles.has_hit_horizon && self.serve_by_best(others, want, is_up)
-            || self.serve_by_best(harmful, want, is_up);
+            || calls_others && !self.obstacles.has_hit_horizon && self.serve_by_best(others, want, is_up);
         self.obstacles.has_hit_horizon |= was_late;
         is_changed
-    }
-
-    /// Whether a step undoes what a step that it prepares relies on, as a robot does that ties itself up for its own work.
-    fn undoes_premise(&self, operator: &Operator) -> bool {
-        self.relied_on.iter().any(|&(fluent, range)| {
-            let last = operator.write(fluent, Moment::End).or_else(|| operator.write(fluent, Moment::Start));
-            matches!(last, Some(Change::Set(value)) if !range.contains(value))
-        })
     }
 
     fn serve_by_best(&mut self, mut operators: Vec<&Rc<Operator>>, want: Want, is_up: bool) -> bool {
@@ -213,13 +180,9 @@ impl Search<'_> {
                 continue;
             }
             let from = self.start_to_serve(operator, want);
-            let estimate = self.estimate(operator, from, 0) + self.doubt(operator) + self.noise();
-            alternatives.push((estimate, (operator, from)));
+            alternatives.push((self.estimate(operator, from, 0) + self.noise(), (operator, from)));
         }
-        self.best_of(alternatives, |search, (operator, from)| {
-            let operator = search.model.ground.asked_for_by(operator, want.agent);
-            search.serve(&operator, from, want, is_up)
-        })
+        self.best_of(alternatives, |search, (operator, from)| search.serve(operator, from, want, is_up))
     }
 
     /// The operators that may change a fluent. An empty hand, or a free cell, comes from giving up the present value.
@@ -266,9 +229,7 @@ impl Search<'_> {
     fn serve(&mut self, operator: &Rc<Operator>, mut from: Ticks, want: Want, is_up: bool) -> bool {
         let mark = self.trail.len();
         let is_number = self.model.ground.is_number(want.fluent);
-        // What prepares the step may take from the same number, later than it is wanted. At the end, all of that counts.
-        let judged_from = if self.terms.appends { NEVER } else { want.from };
-        let before = self.timelines.of(want.fluent).value_at(judged_from);
+        let before = self.timelines.of(want.fluent).value_at(want.from);
         for _ in 0..3 {
             let Some(step) =
                 self.apply(operator, from, None).then(|| self.trail[self.trail.len() - 1].step.clone())
@@ -279,16 +240,13 @@ impl Search<'_> {
             let is_at_end = step.operator.write(want.fluent, Moment::End).is_some()
                 && !step.operator.is_passing(want.fluent);
             let since = want.from.max(if is_at_end { step.end() } else { step.start });
-            let after = timeline.value_at(since.max(judged_from));
+            let after = timeline.value_at(since);
             let lost = timeline.leaves(want.range, since).filter(|&time| time <= since + want.length);
             if lost.is_none() || is_number && after != before && (after > before) == is_up {
                 return true;
             }
             self.take_back(mark);
             match lost {
-                _ if is_number && self.terms.appends && after == before => break,
-                // An earlier step of its kind has ended meanwhile, and taken the value away.
-                Some(time) if time < step.end() && step.operator.is_passing(want.fluent) => from = time + 1,
                 Some(time) if time < NEVER => from = (time + 1 - step.operator.duration).max(step.start + 1),
                 _ => break,
             }

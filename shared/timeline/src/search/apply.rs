@@ -6,11 +6,10 @@ use smallvec::SmallVec;
 
 use super::place::Blocked;
 use super::{Search, Want};
-use crate::ground::lifted::Phase;
 use crate::ground::operator::{Need, Operator};
 use crate::ground::variables::Shape;
 use crate::ids::Fluent;
-use crate::value::{NEVER, Ticks};
+use crate::value::Ticks;
 
 /// How often conditions are brought about anew for a later time, when they did not hold together.
 const MOST_ATTEMPTS: usize = 3;
@@ -29,7 +28,6 @@ impl Search<'_> {
     /// continuation of a path. Without success, nothing has changed.
     pub(super) fn apply(&mut self, operator: &Rc<Operator>, from: Ticks, source: Option<Fluent>) -> bool {
         let mark = self.trail.len();
-        let from = self.earliest_start(operator, from);
         let slot = match self.place(operator, from) {
             Ok(slot) => slot,
             Err(blocked) => return self.prepare(operator, from, source, blocked),
@@ -84,9 +82,7 @@ impl Search<'_> {
         let is_held =
             ground.is_number(need.fluent) || need.range.high < 1.0 || info.variables.iter().any(is_hub);
         let is_own = ground.robot_in(need.fluent).is_some() && !self.terms.uses_own_gaps;
-        // What lasts is the work of a job that is under way, and doing it twice would only take another robot's time.
-        let is_done = self.terms.appends && !self.model.ground.can_change(need.fluent, false);
-        !is_held && !is_own && !is_done && wait > self.model.shortest_change(need.fluent, true)
+        !is_held && !is_own && wait > self.model.shortest_change(need.fluent, true)
     }
 
     fn attempt(
@@ -150,26 +146,15 @@ impl Search<'_> {
         achieved.push(need.fluent);
         let ready = self.slot(operator, target, Some(need.fluent)).map_or(target, |slot| slot.start);
         let (first, last) = operator.span(need.phase);
-        let mut from = ready + first;
-        let timeline = self.timelines.of(need.fluent);
-        if self.terms.appends && !range.contains(timeline.value_at(NEVER)) {
-            // What was there once and has been taken away is brought about anew, and not in the midst of other work.
-            from = from.max(timeline.last_change());
-        }
-        let want = Want { fluent: need.fluent, range, from, length: last - first, agent: operator.actor() };
+        let want = Want {
+            fluent: need.fluent,
+            range,
+            from: ready + first,
+            length: last - first,
+            agent: operator.actor(),
+        };
         self.sources.extend(source);
-        let relied_before = self.relied_on.len();
-        if self.terms.appends {
-            // A robot may well leave its place to prepare a step, and come back.
-            let is_relied_on = |other: &&Need| {
-                !self.model.ground.is_place(other.fluent)
-                    && other.range.contains(self.timelines.final_value(other.fluent))
-            };
-            let others = operator.needs.iter().filter(is_relied_on);
-            self.relied_on.extend(others.map(|other| (other.fluent, other.range)));
-        }
         let is_met = self.achieve(want);
-        self.relied_on.truncate(relied_before);
         self.sources.truncate(self.sources.len() - usize::from(source.is_some()));
         if is_met {
             return Ok(());
@@ -183,10 +168,7 @@ impl Search<'_> {
     /// Of the needs that do not hold from `time` on, the one to bring about first. If all do, one that is waited for.
     fn next_need(&mut self, operator: &Operator, target: Ticks, time: Ticks) -> Option<Need> {
         let lacking = operator.needs.iter().filter(|need| self.start_for(operator, need, time).is_none());
-        let mut lacking: SmallVec<[&Need; 4]> = lacking.collect();
-        for need in &mut lacking {
-            *need = self.envelope_with(operator, need).unwrap_or(need);
-        }
+        let lacking: SmallVec<[&Need; 4]> = lacking.collect();
         match lacking[..] {
             [] => self
                 .slot(operator, target, None)
@@ -197,27 +179,6 @@ impl Search<'_> {
             [only] => Some(*only),
             _ => lacking.into_iter().min_by_key(|need| self.rank(need)).copied(),
         }
-    }
-
-    /// The need for an enclosing step that also supplies this shared number, as a batch that stays workable for a while
-    /// does its quantity. Asking for the number alone might start a batch of another kind, or too early.
-    fn envelope_with<'o>(&mut self, operator: &'o Operator, need: &Need) -> Option<&'o Need> {
-        let ground = &mut self.model.ground;
-        if !ground.is_number(need.fluent) || ground.robot_in(need.fluent).is_some() {
-            return None;
-        }
-        operator.needs.iter().find(|other| {
-            let is_shared_fact = ground.robot_in(other.fluent).is_none() && !ground.is_number(other.fluent);
-            if other.phase != Phase::During || !is_shared_fact {
-                return false;
-            }
-            let supplies_both = |changer: &Rc<Operator>| {
-                changer.is_passing(other.fluent)
-                    && changer.writes.iter().any(|write| write.fluent == need.fluent)
-            };
-            let changers = ground.changers(other.fluent, other.range.contains(1.0));
-            !changers.is_empty() && changers.iter().all(supplies_both)
-        })
     }
 
     /// What may take a robot elsewhere comes before its place, and what does not last comes at the end.

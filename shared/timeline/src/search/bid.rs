@@ -34,7 +34,6 @@ impl Search<'_> {
         let mut preparation: Option<Want> = None;
         for _ in 0..MOST_SEARCHES {
             self.obstacles = Obstacles::default();
-            self.failures.clear();
             let is_prepared =
                 preparation.is_none_or(|want| self.achieve(Want { from: NEVER, length: 0, ..want }));
             if is_prepared && self.complete(goal) {

@@ -11,8 +11,6 @@ use crate::value::{NEVER, Range, Ticks};
 
 /// The estimate for a condition that goes round in a circle. It is tried last, to learn what is missing.
 pub(super) const CIRCULAR: Ticks = NEVER / 1024;
-/// Longer than any plan, and far less than that.
-const DOUBT: Ticks = CIRCULAR / 64;
 /// How many conditions deep an estimate looks.
 const DEPTH: usize = 2;
 /// A condition with more ways to meet it than this is not looked into.
@@ -26,10 +24,6 @@ impl Search<'_> {
     /// When a step that starts at or after `from` could end, plus its cost. At least `NEVER` if it cannot be done.
     pub(super) fn estimate(&mut self, operator: &Operator, from: Ticks, depth: usize) -> Ticks {
         self.model.ground.effort += 2 + operator.needs.len() as u64 / 4;
-        if self.disturbs_pattern(operator) {
-            return NEVER;
-        }
-        let from = self.earliest_start(operator, from);
         let start = match self.slot(operator, from, None) {
             Ok(slot) => match slot.wait.filter(|(need, wait)| self.can_hasten(need, *wait)) {
                 Some((need, wait)) => slot.start - wait + self.model.shortest_change(need.fluent, true),
@@ -37,12 +31,11 @@ impl Search<'_> {
             },
             Err(time) => {
                 let mut start = from;
-                let agent = if operator.is_equipment() { self.terms.lead } else { operator.actor() };
                 for need in &operator.needs {
                     let range = operator.required(need).unwrap_or(need.range);
                     start = start.max(match self.start_for(operator, need, time) {
                         Some(_) => self.start_for(operator, need, from).unwrap_or(from),
-                        None => self.reach(need.fluent, range, from, agent, depth),
+                        None => self.reach(need.fluent, range, from, operator.actor(), depth),
                     });
                 }
                 operator
@@ -52,22 +45,6 @@ impl Search<'_> {
             }
         };
         start + operator.duration + operator.cost + self.burden(operator, start.min(CIRCULAR))
-    }
-
-    /// What is added to an estimate for each fact of the world that a step lacks at the end of the plan. Estimates look only
-    /// a few steps deep, so they would often prefer a long chain of work to a step that merely has to wait.
-    pub(super) fn doubt(&self, operator: &Operator) -> Ticks {
-        let ground = &self.model.ground;
-        let is_lacking = |need: &&Need| {
-            !need.range.contains(self.timelines.final_value(need.fluent))
-                && ground.robot_in(need.fluent).is_none()
-                && !ground.is_number(need.fluent)
-        };
-        if self.terms.appends {
-            DOUBT * operator.needs.iter().filter(is_lacking).count().min(8) as Ticks
-        } else {
-            0
-        }
     }
 
     /// When a condition could be made to hold in the end.
@@ -87,14 +64,7 @@ impl Search<'_> {
     }
 
     /// When a value that does not hold in the end could be brought about.
-    pub(super) fn reach(
-        &mut self,
-        fluent: Fluent,
-        range: Range,
-        from: Ticks,
-        agent: RobotId,
-        depth: usize,
-    ) -> Ticks {
+    fn reach(&mut self, fluent: Fluent, range: Range, from: Ticks, agent: RobotId, depth: usize) -> Ticks {
         self.note_window(fluent, range);
         let is_up = range.is_above(self.timelines.final_value(fluent));
         let shortest = self.model.shortest_change(fluent, is_up);
@@ -114,8 +84,7 @@ impl Search<'_> {
         }
         let changers = self.changers_for(fluent, is_up, NEVER);
         self.model.ground.effort += changers.len() as u64 / 8;
-        let is_own = |operator: &Operator| operator.actor() == agent || operator.is_equipment();
-        let mut own = changers.iter().filter(|operator| is_own(operator)).peekable();
+        let mut own = changers.iter().filter(|operator| operator.actor() == agent).peekable();
         let has_own = own.peek().is_some();
         let own: SmallVec<[_; FEW_CHANGERS + 1]> =
             own.filter(|operator| !self.is_circular(operator)).take(FEW_CHANGERS + 1).collect();
@@ -131,8 +100,8 @@ impl Search<'_> {
             .map_or(NEVER, |time| time.min(CIRCULAR))
     }
 
-    /// The things that would have to be moved or changed for a step, apart from those that robots take along.
-    fn displacements<'o>(&self, operator: &'o Operator) -> impl Iterator<Item = Fluent> + use<'_, 'o> {
+    /// How many things would have to be moved or changed for a step, apart from those that robots take along.
+    pub(super) fn displacements(&self, operator: &Operator) -> usize {
         let ground = &self.model.ground;
         let is_displaced = |need: &&Need| {
             need.range == Range::TRUE
@@ -140,14 +109,7 @@ impl Search<'_> {
                 && ground.graph_variable(need.fluent).is_some()
                 && ground.robot_in(need.fluent).is_none()
         };
-        operator.needs.iter().filter(is_displaced).map(|need| need.fluent)
-    }
-
-    /// The time for taking those things away and back. A robot's estimate has none of it where others could do that in
-    /// advance, but it is no reason to have a ship moved that a tug gets somewhere.
-    pub(super) fn displacing(&mut self, operator: &Operator) -> Ticks {
-        let things: SmallVec<[_; 2]> = self.displacements(operator).collect();
-        things.into_iter().map(|thing| 2 * self.model.shortest_change(thing, true).min(DOUBT)).sum()
+        operator.needs.iter().filter(is_displaced).count()
     }
 
     /// Of many ways to the same end, those that leave most things where they are.
@@ -160,8 +122,7 @@ impl Search<'_> {
             return;
         }
         self.model.ground.effort += ways.len() as u64 / 2;
-        let rated =
-            ways.iter().map(&describe).map(|(end, operator)| (end, self.displacements(operator).count()));
+        let rated = ways.iter().map(&describe).map(|(end, operator)| (end, self.displacements(operator)));
         let rated = Vec::from_iter(rated);
         let mut fewest: Map<usize, usize> = Map::default();
         for &(end, count) in &rated {

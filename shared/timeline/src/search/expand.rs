@@ -86,10 +86,7 @@ impl Search<'_> {
                 continue;
             }
             frontier.note_wait(edge, end - label.time, &mut self.model.ground.effort);
-            let mut estimate = self.estimate_rest(frontier, own, label.time, end);
-            if self.terms.appends && frontier.is_own {
-                estimate += self.displacing(&own.operator);
-            }
+            let estimate = self.estimate_rest(frontier, own, label.time, end);
             // Estimates may be a little high, and they include costs.
             let earliest = if frontier.is_own { estimate } else { end } - own.operator.cost;
             if end < CIRCULAR && earliest - (earliest - label.time) / 4 > self.terms.horizon {

@@ -11,7 +11,6 @@
 mod achieve;
 mod apply;
 pub(crate) mod bid;
-pub(crate) mod cast;
 mod detour;
 mod estimate;
 mod expand;
@@ -20,20 +19,17 @@ mod graph;
 pub(crate) mod model;
 mod place;
 mod route;
-pub(crate) mod segment;
 
 use std::rc::Rc;
 
 use smallvec::{SmallVec, smallvec};
 
-use crate::ground::lifted::Arguments;
-use crate::ground::operator::{Need, Operator, Write};
 use crate::ids::{Fluent, JobId, Map, RobotId, StepId, VariableId};
 use crate::jobs::Job;
 use crate::plan::retime::Spacing;
 use crate::plan::timeline::Violation;
 use crate::plan::timelines::{Step, Timelines};
-use crate::value::{Change, NEVER, Range, Ticks};
+use crate::value::{NEVER, Range, Ticks};
 use graph::Graph;
 use model::{Actors, Model};
 
@@ -63,9 +59,6 @@ pub(crate) struct Terms<'a> {
     pub noise: Ticks,
     /// The effort that it may spend, apart from that for what is kept.
     pub budget: u64,
-    /// Steps go behind all others of the robots whose place or state they use. Trying a condition again for another time
-    /// then seldom helps, so failures are remembered.
-    pub appends: bool,
 }
 
 impl<'a> Terms<'a> {
@@ -85,7 +78,6 @@ impl<'a> Terms<'a> {
             spacing: Spacing::Exact,
             noise: 0,
             budget: u64::MAX,
-            appends: false,
         }
     }
 }
@@ -163,47 +155,29 @@ pub(crate) struct Search<'a> {
     aims: Vec<Aim>,
     /// The values from which steps are about to go on. What prepares those steps must leave them as they are.
     sources: Vec<Fluent>,
-    /// The facts that hold, and that the steps which are being prepared need. Steps that undo them are tried last.
-    relied_on: Vec<(Fluent, Range)>,
     liberties: Liberties,
     obstacles: Obstacles,
-    /// How often each fluent could not be brought about, with so many aims above it.
-    failures: Map<(Fluent, usize), usize>,
     /// How many of the aims are about a robot's own state.
     own_aims: usize,
     nested_detours: usize,
-    /// What the steps of a pattern hand on to later ones. Steps on demand leave it as it is.
-    handed_on: Vec<Fluent>,
-    /// The robots that carry something together to the step that is being placed, and their loads.
-    crew: Arguments,
 }
 
 impl<'a> Search<'a> {
     pub fn new(model: &'a mut Model, timelines: &'a mut Timelines, terms: Terms<'a>) -> Self {
         Search {
             first_step: timelines.next_id(),
-            effort_limit: model.ground.search_effort().saturating_add(terms.budget),
-            // At the end of a plan, nothing could give back what is borrowed.
-            liberties: Liberties { borrows_nothing: terms.appends, ..Liberties::default() },
+            effort_limit: (model.ground.search_effort()).saturating_add(terms.budget),
             model,
             timelines,
             terms,
             trail: Vec::new(),
             aims: Vec::new(),
             sources: Vec::new(),
-            relied_on: Vec::new(),
+            liberties: Liberties::default(),
             obstacles: Obstacles::default(),
-            failures: Map::default(),
             own_aims: 0,
             nested_detours: 0,
-            handed_on: Vec::new(),
-            crew: SmallVec::new(),
         }
-    }
-
-    /// Lets what follows spend so much, apart from the effort for what is kept.
-    fn allow(&mut self, effort: u64) {
-        self.effort_limit = self.model.ground.search_effort() + effort;
     }
 
     fn is_exhausted(&self) -> bool {
@@ -219,52 +193,6 @@ impl<'a> Search<'a> {
     fn is_routing(&self, variable: VariableId) -> bool {
         let overlaps = |other| self.model.ground.variables.overlap(variable, other);
         self.aims.iter().any(|aim| matches!(*aim, Aim::Variable(other) if overlaps(other)))
-    }
-
-    /// Whether a step on demand would give up what a pattern hands on, or needs a crew without its load.
-    fn disturbs_pattern(&self, operator: &Operator) -> bool {
-        if self.handed_on.is_empty() || self.aims.is_empty() {
-            return false;
-        }
-        let ground = &self.model.ground;
-        let is_lacking = |need: &Need| {
-            ground.robot_in(need.fluent).is_some_and(|robot| self.crew.contains(&ground.robots[robot]))
-                && !ground.is_number(need.fluent)
-                && !ground.is_place(need.fluent)
-                && !need.range.contains(self.timelines.final_value(need.fluent))
-        };
-        let gives_up = |write: &Write| {
-            write.change == Change::DELETE
-                && self.handed_on.contains(&write.fluent)
-                && !operator.is_passing(write.fluent)
-        };
-        operator.writes.iter().any(gives_up) || !self.crew.is_empty() && operator.needs.iter().any(is_lacking)
-    }
-
-    /// The first start from `from` on that the terms allow for a step. A robot that only lends its time to it may do so in
-    /// any gap, since its place and state make no difference.
-    fn earliest_start(&self, operator: &Operator, from: Ticks) -> Ticks {
-        if !self.terms.appends {
-            return from;
-        }
-        let used = || {
-            operator
-                .needs
-                .iter()
-                .map(|need| need.fluent)
-                .chain(operator.writes.iter().map(|write| write.fluent))
-        };
-        let has_state = |&&robot: &&RobotId| {
-            used().any(|fluent| {
-                self.model.ground.robot_in(fluent) == Some(robot) && !operator.is_passing(fluent)
-            })
-        };
-        operator
-            .robots
-            .iter()
-            .filter(has_state)
-            .map(|&robot| self.timelines.free_from(robot))
-            .fold(from, Ticks::max)
     }
 
     fn debts(&self) -> &[Debt] {
@@ -322,9 +250,6 @@ impl<'a> Search<'a> {
         let named = [from, to].map(|value| ground.robot_in(value));
         if self.liberties.uses_all_robots {
             return self.model.graph(variable, Actors::All);
-        }
-        if !self.crew.is_empty() && ground.is_moved_by_crews(variable) {
-            return self.model.graph(variable, Actors::Crew(self.crew.clone()));
         }
         let helper = self.helper_with(variable);
         let nearest = named.into_iter().flatten().chain([self.terms.lead]);

@@ -6,7 +6,6 @@ use lamma_roadmap::Random;
 use smallvec::SmallVec;
 
 use super::graph::Graph;
-use crate::ground::lifted::{Arguments, Schema};
 use crate::ground::operator::Need;
 use crate::ground::{Grounder, Scope, Transition};
 use crate::ids::{Fluent, Map, RobotId, Set, Symbol, VariableId};
@@ -28,8 +27,6 @@ pub(crate) enum Actors {
     These(SmallVec<[RobotId; 4]>),
     /// One robot, on the way from one value to another.
     Alone(RobotId, [Fluent; 2]),
-    /// Robots and the loads that they carry together, in ascending order.
-    Crew(Arguments),
     All,
 }
 
@@ -47,8 +44,6 @@ pub(crate) struct Model {
     mean_distances: Map<VariableId, Ticks>,
     /// How many mean distances are being computed, each for the one before.
     nested_means: usize,
-    detours: Map<Symbol, Ticks>,
-    actors: Map<(Symbol, bool), Rc<[RobotId]>>,
     shortest_changes: Map<(Symbol, bool), Ticks>,
 }
 
@@ -64,8 +59,6 @@ impl Model {
             forgotten: 0,
             mean_distances: Map::default(),
             nested_means: 0,
-            detours: Map::default(),
-            actors: Map::default(),
             shortest_changes: Map::default(),
         }
     }
@@ -89,17 +82,13 @@ impl Model {
         let search_effort = self.ground.search_effort();
         let (robots, scope) = match &key.1 {
             Actors::These(robots) => (robots.to_vec(), Scope::Usual),
-            Actors::Crew(objects) => (
-                objects.iter().filter_map(|&object| self.ground.robot_of[object]).collect(),
-                Scope::Crew(objects.clone()),
-            ),
             &Actors::Alone(robot, ends) => (vec![robot], Scope::Between(ends)),
-            Actors::All => (self.ground.robots.ids().collect(), Scope::Unusual),
+            Actors::All => (self.ground.robots.ids().collect(), Scope::All),
         };
         let mut transitions = Vec::new();
         for robot in robots {
             if transitions.len() < MOST_EDGES {
-                transitions.extend_from_slice(&self.transitions(variable, robot, &scope)?);
+                transitions.extend_from_slice(&self.transitions(variable, robot, scope)?);
             }
         }
         let is_small =
@@ -119,19 +108,18 @@ impl Model {
         &mut self,
         variable: VariableId,
         robot: RobotId,
-        scope: &Scope,
+        scope: Scope,
     ) -> Option<Rc<[Transition]>> {
         let group = self.ground.variables.all[variable].group;
-        let is_of_crew = matches!(scope, Scope::Crew(_));
-        if self.dense.contains(&group) && !is_of_crew {
+        if self.dense.contains(&group) {
             return None;
         }
-        let key = (variable, robot, scope.clone());
+        let key = (variable, robot, scope);
         if let Some(known) = self.transitions.get(&key) {
             return Some(known.clone());
         }
         let Some(transitions) = self.ground.transitions(variable, robot, scope) else {
-            self.dense.extend((!is_of_crew).then_some(group));
+            self.dense.insert(group);
             return None;
         };
         Some(self.transitions.entry(key).or_insert(transitions.into()).clone())
@@ -210,43 +198,6 @@ impl Model {
             graph.edges.iter().map(|edge| edge.operator.duration + 1).sum::<Ticks>()
                 / graph.edges.len() as Ticks
         })
-    }
-
-    /// By how much estimates usually fall short where a robot has to refill, unload or the like before a step.
-    pub fn detour(&self, symbol: Symbol) -> Ticks {
-        self.detours.get(&symbol).copied().unwrap_or(0)
-    }
-
-    /// Notes that such a step has started so much later than expected.
-    pub fn note_detour(&mut self, symbol: Option<Symbol>, error: Ticks) {
-        /// One case moves the mean by this part of its error.
-        const INERTIA: Ticks = 8;
-        if let Some(symbol) = symbol {
-            let detour = self.detours.entry(symbol).or_default();
-            *detour = (*detour + error / INERTIA).max(0);
-        }
-    }
-
-    /// The robots that have an action which raises a fluent's predicate or function, or else lowers it.
-    pub fn actors_of(&mut self, fluent: Fluent, is_up: bool) -> Rc<[RobotId]> {
-        let ground = &self.ground;
-        let symbol = ground.fluents[fluent].symbol;
-        let actors = self.actors.entry((symbol, is_up)).or_insert_with(|| {
-            let changes = |schema: &&Schema| {
-                schema.outcomes().any(|(_, atom, outcome)| atom.symbol == symbol && outcome.moves(is_up))
-            };
-            let schemas = Vec::from_iter(ground.schemas.values().filter(changes));
-            let is_actor = |robot: RobotId, schema: &Schema| {
-                schema.is_skill_of[robot]
-                    && schema.parameters[0].objects.binary_search(&ground.robots[robot]).is_ok()
-            };
-            ground
-                .robots
-                .ids()
-                .filter(|&robot| schemas.iter().any(|schema| is_actor(robot, schema)))
-                .collect()
-        });
-        actors.clone()
     }
 
     /// About the least time that a step takes which raises a fluent, or else lowers it. `NEVER` if there is none.

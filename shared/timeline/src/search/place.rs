@@ -83,10 +83,7 @@ impl Search<'_> {
     pub(super) fn place(&mut self, operator: &Rc<Operator>, mut from: Ticks) -> Result<Slot, Blocked> {
         let takes_source =
             |write: &Write| write.change == Change::DELETE && self.sources.contains(&write.fluent);
-        if operator.writes.iter().any(takes_source)
-            || self.disturbs_pattern(operator)
-            || self.touches_claim(operator)
-        {
+        if operator.writes.iter().any(takes_source) || self.touches_claim(operator) {
             return Err(Blocked::ForGood);
         }
         let mut wait = None;
