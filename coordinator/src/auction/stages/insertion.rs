@@ -36,6 +36,8 @@ const LONGEST_SEARCH: Duration = Duration::from_secs(20);
 const REPAIR: f64 = 0.05;
 /// Up to so many lots, whole bids with joint improvement are quicker and as good.
 const FEW_LOTS: usize = 4;
+/// From so many robots on, that does not hold for tasks with times or numbers.
+const LARGE_TEAM: usize = 8;
 /// With more conditional effects than this, steps are slow to place and the robots' planners are the better guide.
 const MANY_CONDITIONAL_EFFECTS: usize = 16;
 /// The effort of a probe: for each step of the plan, at least, and at most.
@@ -128,7 +130,10 @@ fn rest_of_last_plan<'a>(market: &Market<'a>) -> Option<(Vec<PlannedStep>, Check
 /// Whether this search is likely to do better than whole bids. The effects of hints each concern a few instances only.
 fn suits(request: &Request, lots: usize) -> bool {
     let effects = request.written().team.domain.actions.iter().flat_map(|action| effects(&action.effect));
-    lots > FEW_LOTS
+    // A few lots may be much work, as a total is. A whole bid gives one to a single robot, or to a search for all at once.
+    let is_large_team = request.available.len() >= LARGE_TEAM && !request.is_online;
+    let has_amounts = !request.state.values.is_empty() || !request.timing.is_empty();
+    (lots > FEW_LOTS || is_large_team && has_amounts)
         && effects.filter(|effect| matches!(effect, Effect::When(..))).count() <= MANY_CONDITIONAL_EFFECTS
 }
 
