@@ -39,7 +39,7 @@ twists = Benchmark(
     times=("most CPU, s",),
 )
 fresh = Benchmark(
-    "21 domains that are no deliveries, beside greedy list schedulers",
+    "29 domains that are no deliveries, beside greedy list schedulers",
     f"{FLEETS}/fresh.py",
     lower=("mean",),
     times=("most CPU, s",),

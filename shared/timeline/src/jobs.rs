@@ -12,6 +12,8 @@ use crate::value::{Change, Range, Ticks};
 const MOST_PARTS: usize = 8;
 /// A numeric goal is split into at most so many jobs.
 const MOST_INCREMENTS: f64 = 256.0;
+/// No more landmarks are sought after this effort. A step of three robots has thousands of operators for each fact.
+const MOST_FOR_LANDMARKS: u64 = 5_000_000;
 
 /// A part of the goal that one robot bids for.
 #[derive(Clone, Debug)]
@@ -243,7 +245,9 @@ fn add_landmarks(ground: &mut Grounder, jobs: &mut Table<JobId, Job>, mut known:
     let mut next = 0;
     while let Some((&fact, &id)) = known.get_index(next) {
         next += 1;
-        if ground.graph_variable(fact).is_some() || ground.fluents[fact].initial == 1.0 {
+        if ground.effort > MOST_FOR_LANDMARKS {
+            return ground.forget_changers();
+        } else if ground.graph_variable(fact).is_some() || ground.fluents[fact].initial == 1.0 {
             continue;
         }
         let changers = ground.changers(fact, true);

@@ -4,8 +4,8 @@
 //! machines, cells and precedence are then one mechanism, and nothing has to be recognised. A plan is built by inserting
 //! one job after the other, and improved by removing a few jobs and bidding for them again.
 //!
-//! Where that finds no steps, or robots have to take turns within a job, a general planner stands behind it: a forward
-//! search that is guided by relaxed plans.
+//! Where that finds no steps, or robots have to take turns within a job, a general planner takes over: a forward search
+//! that is guided by relaxed plans.
 //!
 //! The search is incomplete and proves nothing, and its plans are checked by the interpreter. Effort is counted, so the
 //! same task and seed give the same plan, unless a time limit ends the search.

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use crate::forward::{ForwardSearch, USUAL_RULES};
+use crate::forward::{ForwardSearch, PRESET_POLICIES};
 use crate::improve::Editor;
 use crate::task::{Failure, Options, PlannedStep, Start, Task};
 
@@ -26,9 +26,15 @@ const MOST_LIMITS: u64 = 8;
 const FORWARD_ALONE: RangeInclusive<f64> = 20_000_000.0..=80_000_000.0;
 const FORWARD_PER_SHARE: f64 = 800_000_000.0;
 /// The same where insertion has one, as a share of the effort for edits.
-const FIRST_PLAN_SHARE: f64 = 0.6;
-/// A plan of insertion in which robots work less than this share of their time counts as none.
-const IDLE_TEAM: f64 = 0.3;
+const FORWARD_FIRST_SHARE: f64 = 0.6;
+/// Where robots work less than this share of their time in that plan, forward search gets what it would get alone. That does
+/// not hold for a search with less than this share of the normal effort: a standing team's robots may just have no work.
+const POOR_UTILISATION: f64 = 0.3;
+const BRIEF_SHARE: f64 = 0.04;
+/// The share of the time that forward search takes at most while insertion is still to follow.
+const FORWARD_TIME: f64 = 0.75;
+/// Its first plan follows no more than a preset, so where it plans alone it gets at least this share of the normal effort.
+const LEAST_SHARE: f64 = 0.15;
 /// The share of the normal effort for a few more passes, which show how forward search compares to insertion.
 const TRIAL_SHARE: f64 = 0.1;
 /// Forward search works step by step, so for its effort so many steps count as one job.
@@ -55,36 +61,39 @@ pub fn search(
     editor.most_effort = limit.saturating_mul(MOST_LIMITS);
     let first_plan = FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64;
     editor.allow(first_plan.min(limit));
-    // Forward search keeps nothing of the last plan, so a repair that needs it is made afresh.
-    let is_repair = matches!(start, Start::Kept(_));
     if let Start::Kept(steps) = start {
         editor.import(steps, true)?;
     }
-    let has_given_up = !editor.construct(!is_repair);
+    let has_given_up = !editor.construct(true);
     let is_too_hard = editor.score().missing > 0 && (has_given_up || editor.is_over());
     if let Start::Rival(steps) = start {
         editor.consider(steps);
     }
-    let mut forward = Forward { task, options, search: None, is_begun: is_repair };
+    // Forward search keeps nothing of the last plan, so a repair that needs it is made afresh.
+    let mut forward = Forward { task, options, search: None, may_begin: !matches!(start, Start::Kept(_)) };
     let alone =
         (FORWARD_PER_SHARE * options.share).clamp(*FORWARD_ALONE.start(), *FORWARD_ALONE.end()) as u64;
     // A rival plan without teamwork shows a task that suits edits, although a short search has no first plan for it.
     if is_too_hard && (editor.score().missing > 0 || editor.has_teamwork()) {
         let before = editor.effort();
-        forward.begin(&mut editor, alone);
+        forward.begin(&mut editor, alone, FORWARD_TIME);
         if forward.offer(&mut editor) && editor.has_teamwork() {
-            // Edits would fail as the first plan has, but only they place optional jobs.
-            if editor.penalties() > 0 {
-                forward.finish(&mut editor, 1.0);
-            } else {
-                forward.improve(&mut editor, 1.0);
+            forward.improve(&mut editor, options.share.max(LEAST_SHARE));
+            // Edits would mostly fail as the first plan has, but only they place the jobs that are still open.
+            if editor.penalties() > 0 || editor.score().missing > 0 {
+                editor.allow(first_plan.min(limit));
+                editor.improve();
             }
             return editor.solution();
         }
         // Nothing speaks for forward search, so insertion gets all its effort.
         limit = limit.saturating_add(editor.effort() - before);
         editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
-        editor.construct_anew();
+        if editor.score().missing > 0 {
+            editor.construct(false);
+        } else {
+            editor.construct_anew();
+        }
     }
     let has_idle_robots = editor.job_count() < task.robots.len();
     if editor.subdivide() {
@@ -98,9 +107,9 @@ pub fn search(
     if was_complete && editor.has_teamwork() {
         editor.tighten();
         // A pass seldom takes more than the first plans of insertion have taken.
-        let allowed = ((FIRST_PLAN_SHARE * effort) as u64).max(editor.effort());
-        let allowed = if editor.utilisation() < IDLE_TEAM { allowed.max(alone) } else { allowed };
-        forward.begin(&mut editor, allowed);
+        let allowed = ((FORWARD_FIRST_SHARE * effort) as u64).max(editor.effort());
+        let is_poor = options.share >= BRIEF_SHARE && editor.utilisation() < POOR_UTILISATION;
+        forward.begin(&mut editor, if is_poor { allowed.max(alone) } else { allowed }, FORWARD_TIME);
         if forward.ratio(&editor) * HOPELESS < 1.0 && forward.offer(&mut editor) {
             forward.finish(&mut editor, 1.0);
             return editor.solution();
@@ -108,12 +117,12 @@ pub fn search(
     }
     // Edits often insert what a first plan has missed, and forward search takes nothing from their effort.
     editor.allow(effort as u64);
-    let may_follow = editor.score().missing > 0 || forward.ratio(&editor) < 1.0;
-    editor.allow_time(if may_follow && !is_repair { 0.5 } else { 1.0 });
+    let may_follow = forward.may_begin && editor.score().missing > 0 || forward.ratio(&editor) < 1.0;
+    editor.allow_time(if may_follow { 0.5 } else { 1.0 });
     editor.improve();
     editor.allow_time(1.0);
     if editor.score().missing > 0 || !was_complete && editor.has_teamwork() {
-        forward.begin(&mut editor, alone);
+        forward.begin(&mut editor, alone, 1.0);
     }
     if forward.ratio(&editor) < PROMISING {
         forward.finish(&mut editor, SECOND_SHARE);
@@ -126,28 +135,32 @@ struct Forward<'a> {
     task: &'a Task,
     options: Options,
     search: Option<ForwardSearch>,
-    is_begun: bool,
+    may_begin: bool,
 }
 
 impl Forward<'_> {
     /// A first plan within this effort, and a few more passes. Only the first call does anything.
-    fn begin(&mut self, editor: &mut Editor<'_>, effort: u64) {
-        if std::mem::replace(&mut self.is_begun, true) {
+    fn begin(&mut self, editor: &mut Editor<'_>, effort: u64, share_of_time: f64) {
+        if !std::mem::take(&mut self.may_begin) {
             return;
         }
         editor.allow(effort);
-        self.search = editor.lend(|model, is_late| {
-            let mut search = ForwardSearch::new(self.task, model, self.options.seed)?;
+        editor.allow_time(share_of_time);
+        self.search = editor.with_model(|model, is_late| {
+            (!is_late()).then_some(())?;
+            let mut search = ForwardSearch::new(self.task, model, self.options)?;
             search.find_plan(model, is_late);
             let normal = normal_effort(self.task.robots.len(), search.steps().len()) * self.options.share;
             model.effort_limit =
                 model.effort_limit.min(model.ground.effort.saturating_add((TRIAL_SHARE * normal) as u64));
-            search.improve(model, USUAL_RULES - 1, is_late);
+            search.improve(model, PRESET_POLICIES - 1, is_late);
             Some(search)
         });
+        editor.allow_time(1.0);
     }
 
-    /// How many times as much as the editor's plan its best one costs; 0 if only it has a complete one.
+    /// How many times as much as the editor's plan its best one costs; 0 if only it has a complete one, and infinite
+    /// if it has none.
     fn ratio(&self, editor: &Editor<'_>) -> f64 {
         let score = editor.score();
         match self.search.as_ref().and_then(ForwardSearch::objective) {
@@ -168,18 +181,17 @@ impl Forward<'_> {
         let Some(search) = &mut self.search else { return 0 };
         let steps = search.steps().len();
         let normal = normal_effort(editor.job_count().max(steps / STEPS_OF_A_JOB), steps);
-        let effort =
-            ((share * normal * self.options.share) as u64).min(self.options.limit.unwrap_or(u64::MAX));
+        let effort = ((share * normal) as u64).min(self.options.limit.unwrap_or(u64::MAX));
         editor.allow(effort);
-        editor.lend(|model, is_late| search.improve(model, usize::MAX, is_late));
+        editor.with_model(|model, is_late| search.improve(model, usize::MAX, is_late));
         self.offer(editor);
         effort
     }
 
-    /// The same, and then the better plan is edited.
+    /// The same with this part of the search's share, and then the better plan is edited.
     fn finish(&mut self, editor: &mut Editor<'_>, share: f64) {
         editor.allow_time(1.0 - POLISH);
-        let effort = self.improve(editor, share);
+        let effort = self.improve(editor, share * self.options.share);
         editor.allow_time(1.0);
         editor.allow((POLISH * effort as f64) as u64);
         editor.improve();

@@ -29,7 +29,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-roadmap", &[]),
     ("lamma-structure", &["lamma-pddl", "lamma-planner", "lamma-roadmap", "lamma-schedule"]),
     ("lamma-schedule", &["lamma-roadmap"]),
-    ("lamma-timeline", &["lamma-pddl", "lamma-planner", "lamma-roadmap"]),
+    ("lamma-timeline", &["lamma-pddl", "lamma-roadmap"]),
     ("lamma-traffic", &["lamma-roadmap"]),
     ("lamma-dispatch", &["lamma-roadmap"]),
     ("lamma-robot", &["lamma-pddl", "lamma-bidding", "lamma-protocol"]),

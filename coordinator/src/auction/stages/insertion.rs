@@ -36,7 +36,7 @@ const LONGEST_SEARCH: Duration = Duration::from_secs(20);
 const REPAIR: f64 = 0.05;
 /// Up to so many lots, whole bids with joint improvement are quicker and as good.
 const FEW_LOTS: usize = 4;
-/// From so many robots on, that does not hold for tasks with times or numbers.
+/// From this size of a team on, insertion comes first even for few lots, if the task has durations or numbers.
 const LARGE_TEAM: usize = 8;
 /// With more conditional effects than this, steps are slow to place and the robots' planners are the better guide.
 const MANY_CONDITIONAL_EFFECTS: usize = 16;
@@ -130,7 +130,7 @@ fn rest_of_last_plan<'a>(market: &Market<'a>) -> Option<(Vec<PlannedStep>, Check
 /// Whether this search is likely to do better than whole bids. The effects of hints each concern a few instances only.
 fn suits(request: &Request, lots: usize) -> bool {
     let effects = request.written().team.domain.actions.iter().flat_map(|action| effects(&action.effect));
-    // A few lots may be much work, as a total is. A whole bid gives one to a single robot, or to a search for all at once.
+    // One lot, such as a total, may be work for many robots. The sequential auction would give it to one, or search jointly.
     let is_large_team = request.available.len() >= LARGE_TEAM && !request.is_online;
     let has_amounts = !request.state.values.is_empty() || !request.timing.is_empty();
     (lots > FEW_LOTS || is_large_team && has_amounts)

@@ -46,7 +46,9 @@ impl Bans {
     /// Ends them early. `None` if that has not helped before.
     pub fn lift(&mut self, graph: &Relaxation, exploration: &mut Exploration) -> Option<()> {
         self.lifts += 1;
-        for &rule in self.bans.keys().filter(|&&rule| self.is_desperate() || graph.action(rule).is_some()) {
+        for &rule in
+            self.bans.keys().filter(|&&rule| self.has_lifted_role_bans() || graph.action(rule).is_some())
+        {
             exploration.ban(rule, false);
         }
         (self.lifts <= MOST_LIFTS).then_some(())
@@ -58,7 +60,7 @@ impl Bans {
     }
 
     /// Whether other robots have not helped either.
-    pub fn is_desperate(&self) -> bool {
+    pub fn has_lifted_role_bans(&self) -> bool {
         self.lifts > LIFTS_FOR_STEPS
     }
 }

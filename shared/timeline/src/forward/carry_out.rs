@@ -17,6 +17,8 @@ const MOST_EXPLORATIONS: usize = 8;
 const FREE_EXPLORATIONS: usize = 2;
 /// How many steps may directly serve one step. Its needs may undo each other for ever.
 const MOST_SUPPORTERS: usize = 32;
+/// Among so many of the waiting steps, one that would wait for itself is noticed at once.
+const LOOK_BACK: usize = 32;
 
 /// Why a step has not been added.
 pub(super) enum Obstacle {
@@ -47,10 +49,10 @@ impl Builder<'_> {
         Cast::new(&self.state, &self.exploration, self.goals, rule)
     }
 
-    /// Adds the steps by which the last exploration has reached a node.
-    pub fn reach(&mut self, node: NodeId) -> Result<(), Obstacle> {
-        let cast = self.supporting_action(node).and_then(|rule| self.cast(rule));
-        self.carry_out(cast.ok_or(Obstacle::Other)?)
+    /// Adds the steps by which the last exploration has reached a node, and returns the rule of the last one.
+    pub fn reach(&mut self, node: NodeId) -> Option<RuleId> {
+        let rule = self.supporting_action(node)?;
+        self.carry_out(self.cast(rule)?).ok().map(|()| rule)
     }
 
     /// After a failure, some of the steps may have been added.
@@ -79,7 +81,7 @@ impl Builder<'_> {
             if let Some(next) =
                 self.supporting_action(need).filter(is_harmless).and_then(|rule| self.cast(rule))
             {
-                if stack.iter().rev().take(MOST_SUPPORTERS).any(|other| other.cast.rule == next.rule) {
+                if stack.iter().rev().take(LOOK_BACK).any(|other| other.cast.rule == next.rule) {
                     return Err(Obstacle::Other);
                 }
                 stack.push(self.pending(next)?);

@@ -41,7 +41,7 @@ pub(super) struct Chooser<'c, 'a> {
     pub relaxed: &'c RelaxedPlan,
     pub goals: &'c [NodeId],
     /// The fluents that earlier choices were made for.
-    pub earned: &'c Set<Fluent>,
+    pub achieved: &'c Set<Fluent>,
 }
 
 impl Chooser<'_, '_> {
@@ -92,7 +92,7 @@ impl Chooser<'_, '_> {
         let (own, changes) = cast.consequences(state, exploration);
         let mut victims = Vec::new();
         for fluent in Set::from_iter(changes.iter().map(|(fluent, _)| *fluent)) {
-            let threat = if self.earned.contains(&fluent) { Threat::Strong } else { Threat::Weak };
+            let threat = if self.achieved.contains(&fluent) { Threat::Strong } else { Threat::Weak };
             let readers = if threat == Threat::Strong || policy.minds_weak_threats {
                 state.graph.readers(fluent)
             } else {

@@ -181,7 +181,7 @@ impl Exploration {
             time = time.max(self.labels[need].time);
             work += self.labels[need].work;
         }
-        let (time, work) = (time + rule.delay, work.clamp(-MOST_WORK, MOST_WORK));
+        let (time, work) = (time + rule.delay, work.min(MOST_WORK));
         if time + work < self.keys[head] && helps(state, id) {
             self.labels[head] = Label { time, work, supporter: Some(id), rank: 0 };
             self.keys[head] = time + work;

@@ -17,6 +17,8 @@ struct Demands {
 
 pub(super) struct Goals {
     pub nodes: Set<NodeId>,
+    /// More work follows, so no robot may end where it cannot refill.
+    pub keeps_reserve: bool,
     /// In the order of the task's goals.
     demands: Vec<Demands>,
     /// The position of the first goal that a node is, or that a step reaches by way of this node.
@@ -24,7 +26,7 @@ pub(super) struct Goals {
 }
 
 impl Goals {
-    pub fn new(task: &Task, graph: &Relaxation, ground: &Grounder) -> Self {
+    pub fn new(task: &Task, graph: &Relaxation, ground: &Grounder, keeps_reserve: bool) -> Self {
         let mut owners = Map::default();
         for (position, nodes) in graph.goals.iter().enumerate() {
             let mut open = nodes.clone();
@@ -43,7 +45,12 @@ impl Goals {
                 .as_ref()
                 .map(|names| names.iter().filter_map(|it| ground.names.object(it).ok()).collect()),
         });
-        Goals { nodes: graph.goals.iter().flatten().copied().collect(), demands: demands.collect(), owners }
+        Goals {
+            nodes: graph.goals.iter().flatten().copied().collect(),
+            keeps_reserve,
+            demands: demands.collect(),
+            owners,
+        }
     }
 
     pub fn contains(&self, node: NodeId) -> bool {

@@ -2,16 +2,16 @@
 //!
 //! Insertion plans a whole job at once, so its robots wait for each other, and it finds nothing where its rules for
 //! bringing conditions about end. Here all goals advance side by side in the order of time, as under a dispatcher, and the
-//! relaxed plan says which steps are of use. One pass makes a plan without branching. A hill climber varies the priority
-//! rule from pass to pass.
+//! relaxed plan says which steps are of use. One pass makes a plan without branching. A hill climber varies the policy, its
+//! priority rule, from pass to pass.
 
+mod auxiliary;
 mod bans;
 mod carry_out;
 mod cast;
 mod choice;
 mod exploration;
 mod goals;
-mod investments;
 mod pass;
 mod policy;
 mod progress;
@@ -25,17 +25,17 @@ use lamma_roadmap::Random;
 use crate::ground::relaxation::Relaxation;
 use crate::plan::timelines::Step;
 use crate::search::model::Model;
-use crate::task::Task;
+use crate::task::{Options, Task};
 use crate::value::{NEVER, Ticks};
 use exploration::Exploration;
 use goals::Goals;
 use pass::Pass;
-pub(crate) use policy::USUAL_RULES;
-use policy::{Lessons, Policy};
+pub(crate) use policy::PRESET_POLICIES;
+use policy::{PassSummary, Policy};
 use state::State;
 
-/// A pass takes about ten times the effort of building the relaxation, so that gets this part of what is allowed, and at
-/// most so much.
+/// Building the relaxation gets this part of the effort that is allowed, up to a cap, since a pass takes about ten times as
+/// much.
 const RELAXATION_PART: u64 = 8;
 const MOST_FOR_RELAXATION: u64 = 8_000_000;
 /// The search ends after so many passes without a plan, unless one has had a plan.
@@ -52,8 +52,8 @@ pub(crate) struct ForwardSearch {
     random: Random,
     /// The one that is varied, with what its pass has shown.
     policy: Policy,
-    lessons: Lessons,
-    /// Of that pass, once it has a plan.
+    summary: PassSummary,
+    /// The hill climber's score for that policy, once a pass has a plan.
     guide: Option<f64>,
     best: Option<(Ticks, Vec<Step>)>,
     passes: usize,
@@ -62,10 +62,10 @@ pub(crate) struct ForwardSearch {
 
 impl ForwardSearch {
     /// `None` if the task is too large for the effort that is allowed, or the relaxation does not reach its goal.
-    pub fn new(task: &Task, model: &mut Model, seed: u64) -> Option<Self> {
+    pub fn new(task: &Task, model: &mut Model, options: Options) -> Option<Self> {
         let allowed = model.effort_limit.saturating_sub(model.ground.effort) / RELAXATION_PART;
         let graph = Relaxation::new(task, &mut model.ground, allowed.min(MOST_FOR_RELAXATION))?;
-        let goals = Goals::new(task, &graph, &model.ground);
+        let goals = Goals::new(task, &graph, &model.ground, options.keeps_reserve);
         let mut exploration = Exploration::new(&graph, |rule| graph.rules[rule].duration);
         exploration.run(&mut State::new(&graph, model));
         let mut order = Vec::from_iter(goals.nodes.iter().copied());
@@ -76,8 +76,8 @@ impl ForwardSearch {
             policy: Policy::new(&graph, &model.ground, order),
             graph,
             goals,
-            random: Random::new(seed),
-            lessons: Lessons::default(),
+            random: Random::new(options.seed),
+            summary: PassSummary::default(),
             guide: None,
             best: None,
             passes: 0,
@@ -111,7 +111,7 @@ impl ForwardSearch {
         if model.ground.effort + self.costliest / 2 >= model.effort_limit || is_late() {
             return false;
         }
-        let policy = self.policy.next(self.passes, self.best.is_some(), &self.lessons, &mut self.random);
+        let policy = self.policy.next(self.passes, self.best.is_some(), &self.summary, &mut self.random);
         self.passes += 1;
         self.try_policy(model, policy, is_late);
         true
@@ -124,7 +124,7 @@ impl ForwardSearch {
         let horizon = self.objective().map_or(NEVER, |objective| objective + objective / SLACK);
         let must_stop = |effort: u64| effort - began > allowed || is_late();
         let result = Pass::new(&self.graph, &self.goals, model, &policy).run(horizon, &must_stop);
-        let Some((steps, lessons)) = result else { return };
+        let Some((steps, summary)) = result else { return };
         self.costliest = self.costliest.max(model.ground.effort - began);
         let makespan = steps.iter().map(|step| step.end() + 1).max().unwrap_or(0);
         let objective = makespan + steps.iter().map(|step| step.operator.cost).sum::<Ticks>();
@@ -133,7 +133,7 @@ impl ForwardSearch {
             steps.iter().map(|step| (step.end() as f64).powi(4)).sum::<f64>() / steps.len().max(1) as f64;
         let guide = objective as f64 + ends.sqrt().sqrt();
         if self.guide.is_none_or(|least| guide <= least) {
-            (self.guide, self.policy, self.lessons) = (Some(guide), policy, lessons);
+            (self.guide, self.policy, self.summary) = (Some(guide), policy, summary);
         }
         if self.objective().is_none_or(|least| objective < least) {
             self.best = Some((objective, steps));

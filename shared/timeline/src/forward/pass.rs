@@ -3,13 +3,13 @@
 
 use std::cmp::Reverse;
 
+use super::auxiliary::AuxiliaryGoals;
 use super::bans::Bans;
 use super::carry_out::{Builder, Obstacle};
 use super::choice::{Choice, Chooser};
 use super::exploration::Exploration;
 use super::goals::Goals;
-use super::investments::Investments;
-use super::policy::{Lessons, Policy};
+use super::policy::{PassSummary, Policy};
 use super::progress::Progress;
 use super::relaxed_plan::RelaxedPlan;
 use super::reserve::Added;
@@ -45,11 +45,11 @@ pub(super) struct Pass<'a> {
     relaxed: RelaxedPlan,
     progress: Progress,
     bans: Bans,
-    investments: Investments,
+    auxiliary: AuxiliaryGoals,
     /// The last change of the state, until an exploration has reached all goals from there.
-    on_trial: Option<Decision>,
+    unconfirmed: Option<Decision>,
     /// The fluents that choices were made for.
-    earned: Set<Fluent>,
+    achieved: Set<Fluent>,
     postponements: Map<RuleId, usize>,
     /// The envelopes whose ends have turned out to be deadlines.
     strict: Set<SchemaId>,
@@ -65,17 +65,21 @@ impl<'a> Pass<'a> {
             progress: Progress::new(&state),
             builder: Builder { state, exploration, goals, releases: Vec::new(), policy },
             bans: Bans::default(),
-            investments: Investments::new(policy),
-            on_trial: None,
-            earned: Set::default(),
+            auxiliary: AuxiliaryGoals::new(policy),
+            unconfirmed: None,
+            achieved: Set::default(),
             postponements: Map::default(),
             strict: Set::default(),
         }
     }
 
     /// The steps of a plan that ends by `horizon`. `must_stop` gets the effort so far.
-    pub fn run(mut self, horizon: Ticks, must_stop: &dyn Fn(u64) -> bool) -> Option<(Vec<Step>, Lessons)> {
-        while !self.progress.is_lost(&self.builder.state)
+    pub fn run(
+        mut self,
+        horizon: Ticks,
+        must_stop: &dyn Fn(u64) -> bool,
+    ) -> Option<(Vec<Step>, PassSummary)> {
+        while !self.progress.has_stalled(&self.builder.state)
             && !must_stop(self.builder.state.model.ground.effort)
         {
             if let Some((envelope, excess)) = self.builder.state.overdue_envelope() {
@@ -117,19 +121,19 @@ impl<'a> Pass<'a> {
                 || self.relaxed.uses(need).iter().any(|it| !it.is_consuming || !state.holds(need))
         };
         let mut harmful = Vec::new();
-        for &fluent in self.earned.iter().filter(|_| policy.caution > 0) {
+        for &fluent in self.achieved.iter().filter(|_| policy.threat_penalty > 0) {
             let kept = Vec::from_iter(state.graph.readers(fluent).iter().copied().filter(is_kept));
             harmful.extend(harmful_rules(state, fluent, &kept));
         }
-        state.model.ground.effort += self.earned.len() as u64;
-        exploration.run_avoiding(state, &harmful, policy.caution);
+        state.model.ground.effort += self.achieved.len() as u64;
+        exploration.run_avoiding(state, &harmful, policy.threat_penalty);
     }
 
     /// `None` if no single decision has led there.
     fn leave_dead_end(&mut self) -> Option<()> {
-        match self.on_trial.take()? {
+        match self.unconfirmed.take()? {
             Decision::Made(made) => {
-                self.investments.note_dead_end(&self.builder.state, &self.builder.exploration);
+                self.auxiliary.note_dead_end(&self.builder.state, &self.builder.exploration);
                 self.reject(made);
                 Some(())
             }
@@ -147,7 +151,7 @@ impl<'a> Pass<'a> {
             return self.choose_for(&goals);
         }
         let may_turn_to_robots = work.len() < goals.len() && self.bans.has_lifted();
-        work.splice(0..0, self.investments.goals(state.graph, exploration));
+        work.splice(0..0, self.auxiliary.goals(state.graph, exploration));
         self.choose_for(&work).or_else(|| may_turn_to_robots.then(|| self.choose_for(&goals))?)
     }
 
@@ -157,7 +161,8 @@ impl<'a> Pass<'a> {
         let strict = state.windows().filter(|window| is_strict(window.envelope.rule));
         let deadlines = Set::from_iter(strict.map(|window| window.node));
         self.relaxed.extract(state, exploration, goals, &deadlines);
-        let chooser = Chooser { builder: &self.builder, relaxed: &self.relaxed, goals, earned: &self.earned };
+        let chooser =
+            Chooser { builder: &self.builder, relaxed: &self.relaxed, goals, achieved: &self.achieved };
         let (choice, effort) = chooser.choose();
         self.builder.state.model.ground.effort += effort;
         choice
@@ -167,9 +172,10 @@ impl<'a> Pass<'a> {
     fn try_choice(&mut self, Choice { cast, goal }: Choice) -> Option<()> {
         let made = Made { mark: self.builder.state.mark(), rule: cast.rule, goal };
         let (least_ready, stocks) = (cast.least_ready, self.stocks_served_by(cast.rule));
-        match self.builder.carry_out_or_refill(cast, !self.bans.is_desperate()) {
+        let keeps_reserve = self.builder.goals.keeps_reserve || !self.bans.has_lifted_role_bans();
+        match self.builder.carry_out_or_refill(cast, keeps_reserve) {
             Ok(Added::Step) => self.judge(made, stocks),
-            Ok(Added::Refill) => self.on_trial = Some(Decision::Made(made)),
+            Ok(Added::Refill(rule)) => self.unconfirmed = Some(Decision::Made(Made { rule, ..made })),
             Err(Obstacle::Late(window, excess)) if window.envelope.mark == made.mark => {
                 self.postpone(window.envelope, excess)?
             }
@@ -177,7 +183,7 @@ impl<'a> Pass<'a> {
                 // Another envelope may do. If there is none, the next exploration shows a dead end.
                 self.builder.state.go_back(made.mark);
                 self.builder.state.close(window);
-                self.on_trial = Some(Decision::Closed(window, excess));
+                self.unconfirmed = Some(Decision::Closed(window, excess));
             }
             Err(Obstacle::Other) => {
                 self.reject(made);
@@ -200,26 +206,26 @@ impl<'a> Pass<'a> {
         stocks.unwrap_or_default()
     }
 
-    /// Puts steps on trial, unless they are plainly of no use.
+    /// Keeps steps for now, unless they are plainly of no use.
     fn judge(&mut self, made: Made, stocks: Vec<(NodeId, Ticks)>) {
         let Builder { state, exploration, .. } = &mut self.builder;
         if !stocks.is_empty() && stocks.iter().all(|&(stock, since)| state.since[stock] >= since) {
             state.go_back(made.mark);
             exploration.supplied.extend(stocks);
-        } else if let Some(first) = self.progress.find_circle(state, made.mark, made.goal) {
+        } else if let Some(first) = self.progress.find_cycle(state, made.mark, made.goal) {
             self.discourage(first);
             self.reject(made);
         } else {
-            self.earned.extend(state.graph.fluent(state.graph.rules[made.rule].head));
-            self.on_trial = Some(Decision::Made(made));
+            self.achieved.extend(state.graph.fluent(state.graph.rules[made.rule].head));
+            self.unconfirmed = Some(Decision::Made(made));
         }
     }
 
     fn accept(&mut self) {
-        if let Some(Decision::Made(Made { mark, rule, goal })) = self.on_trial.take() {
+        if let Some(Decision::Made(Made { mark, rule, goal })) = self.unconfirmed.take() {
             self.progress
                 .record(&self.builder.state, mark, goal, rule, |node| self.builder.goals.contains(node));
-            self.investments.count_choice(self.builder.state.graph, rule);
+            self.auxiliary.count_choice(self.builder.state.graph, rule);
             self.bans.count_choice(&mut self.builder.exploration);
         }
     }
@@ -230,7 +236,7 @@ impl<'a> Pass<'a> {
     }
 
     /// Lets all steps of a rule's action count as more work, and be added only with a step that needs them. Any other of
-    /// them would begin the same circle.
+    /// them would begin the same cycle.
     fn discourage(&mut self, rule: RuleId) {
         let Builder { state, exploration, policy, .. } = &mut self.builder;
         let graph = state.graph;
@@ -254,16 +260,18 @@ impl<'a> Pass<'a> {
         let least = (envelope.end - envelope.start) / LEAST_POSTPONEMENT + 1;
         exploration.postpone(envelope.rule, envelope.start + excess.max(least));
         self.strict.extend(state.graph.schema(envelope.rule));
-        self.progress.forget();
-        self.on_trial = None;
+        // To do the steps again that were taken back is no sign of a cycle.
+        self.progress = Progress::new(state);
+        state.model.ground.effort += state.graph.nodes.len() as u64 / 4;
+        self.unconfirmed = None;
         Some(())
     }
 
-    fn finish(self) -> Option<(Vec<Step>, Lessons)> {
+    fn finish(self) -> Option<(Vec<Step>, PassSummary)> {
         let state = self.builder.state;
         let mut late_goals = self.builder.policy.goal_order.clone();
         late_goals.sort_by_cached_key(|&goal| Reverse(state.reached_at(goal)));
         let actions = state.steps.iter().map(|step| step.operator.schema).collect();
-        state.is_solved().then_some((state.steps, Lessons { late_goals, actions }))
+        state.is_solved().then_some((state.steps, PassSummary { late_goals, actions }))
     }
 }

@@ -12,14 +12,14 @@ use crate::value::Ticks;
 const OWN_REPEATS: usize = 7;
 /// So many usual steps are better than a step that is the last resort.
 const LAST_RESORT: Ticks = 64;
-/// So many passes try rules that often help. Then each supplier is done ahead, in a pass of its own.
-pub(crate) const USUAL_RULES: usize = 4;
+/// So many passes try policies that often help. Then each supplying action gets one in which it comes before any goal needs it.
+pub(crate) const PRESET_POLICIES: usize = 4;
 /// The first passes change several things at once, since there may be effort for only a few.
-const BOLD_PASSES: usize = 24;
+const MULTI_CHANGE_PASSES: usize = 24;
 
 /// How the steps of one action are treated.
 #[derive(Clone, Copy)]
-struct Treatment {
+struct ActionBias {
     /// By how much they count as later.
     delay: Ticks,
     /// How many times their duration they count as work.
@@ -30,11 +30,11 @@ struct Treatment {
     ahead: usize,
 }
 
-const PLAIN: Treatment = Treatment { delay: 0, weight: 1.0, repeats: None, ahead: 0 };
+const PLAIN: ActionBias = ActionBias { delay: 0, weight: 1.0, repeats: None, ahead: 0 };
 
 /// What a pass with a plan has shown.
 #[derive(Default)]
-pub(super) struct Lessons {
+pub(super) struct PassSummary {
     /// The goals, the one that was reached last in front.
     pub late_goals: Vec<NodeId>,
     pub actions: Set<SchemaId>,
@@ -47,19 +47,19 @@ pub(super) struct Policy {
     robots: usize,
     suppliers: Vec<SchemaId>,
     /// The weight of work against time.
-    thrift: f64,
+    work_weight: f64,
     /// The weights of a step's slack, and of the chain of steps behind it.
-    patience: f64,
-    urgency: f64,
+    slack_weight: f64,
+    tail_weight: f64,
     pub goal_order: Vec<NodeId>,
     /// How many of the first open goals advance side by side.
     pub width: usize,
     pub minds_weak_threats: bool,
     /// What it counts as work to take away what a choice was made for.
-    pub caution: Ticks,
+    pub threat_penalty: Ticks,
     /// By how much the steps for a goal count as later.
     goal_delays: Map<NodeId, Ticks>,
-    actions: Map<SchemaId, Treatment>,
+    actions: Map<SchemaId, ActionBias>,
     /// Each step counts as later by up to so much.
     noise: Ticks,
     seed: u64,
@@ -75,13 +75,13 @@ impl Policy {
             unit,
             robots: graph.free.len(),
             suppliers: suppliers(graph, ground),
-            thrift: 0.5,
-            patience: 0.5,
-            urgency: 0.5,
+            work_weight: 0.5,
+            slack_weight: 0.5,
+            tail_weight: 0.5,
             goal_order,
             width: usize::MAX,
             minds_weak_threats: false,
-            caution: 2 * unit,
+            threat_penalty: 2 * unit,
             goal_delays: Map::default(),
             actions: durations.keys().map(|&schema| (schema, PLAIN)).collect(),
             noise: 0,
@@ -89,12 +89,12 @@ impl Policy {
         }
     }
 
-    fn treatment(&self, graph: &Relaxation, rule: RuleId) -> Treatment {
+    fn bias(&self, graph: &Relaxation, rule: RuleId) -> ActionBias {
         graph.schema(rule).map_or(PLAIN, |schema| self.actions[&schema])
     }
 
     pub fn work(&self, graph: &Relaxation, rule: RuleId) -> Ticks {
-        (self.thrift * self.treatment(graph, rule).weight * graph.rules[rule].duration as f64) as Ticks
+        (self.work_weight * self.bias(graph, rule).weight * graph.rules[rule].duration as f64) as Ticks
     }
 
     /// The actions of which steps are done ahead, each with their number.
@@ -109,10 +109,9 @@ impl Policy {
     pub fn repeats(&self, graph: &Relaxation, rule: RuleId) -> usize {
         let head = graph.rules[rule].head;
         match graph.nodes[head] {
-            Node::Change(_, Direction::Up | Direction::Down) => self
-                .treatment(graph, rule)
-                .repeats
-                .unwrap_or(if graph.is_own[head] { OWN_REPEATS } else { 0 }),
+            Node::Change(_, Direction::Up | Direction::Down) => {
+                self.bias(graph, rule).repeats.unwrap_or(if graph.is_own[head] { OWN_REPEATS } else { 0 })
+            }
             _ => 0,
         }
     }
@@ -120,46 +119,46 @@ impl Policy {
     /// By how much a step counts as later than its start. `tail` follows its effect.
     pub fn delay(&self, graph: &Relaxation, rule: RuleId, goal: NodeId, slack: Ticks, tail: Ticks) -> Ticks {
         let noise = Random::new(self.seed + rule.index() as u64).unit() * self.noise as f64;
-        (self.patience * slack as f64 - self.urgency * (tail + graph.rules[rule].delay) as f64 + noise)
-            as Ticks
-            + self.treatment(graph, rule).delay
+        (self.slack_weight * slack as f64 - self.tail_weight * (tail + graph.rules[rule].delay) as f64
+            + noise) as Ticks
+            + self.bias(graph, rule).delay
             + self.goal_delays.get(&goal).unwrap_or(&0)
     }
 
-    /// The one for the pass of this number: in the end, this with changes at random.
-    pub fn next(&self, pass: usize, has_plan: bool, lessons: &Lessons, random: &mut Random) -> Policy {
+    /// The policy for the pass of this number: first the presets, then one for each supplier, then random changes of this one.
+    pub fn next(&self, pass: usize, has_plan: bool, summary: &PassSummary, random: &mut Random) -> Policy {
         let mut next = self.clone();
-        match (pass, self.suppliers.get(pass.wrapping_sub(USUAL_RULES))) {
+        match (pass, self.suppliers.get(pass.wrapping_sub(PRESET_POLICIES))) {
             (0, _) => {}
-            (1, _) => (next.minds_weak_threats, next.caution) = (true, 0),
-            (2, _) => (next.patience, next.urgency) = (0.0, 1.0),
+            (1, _) => (next.minds_weak_threats, next.threat_penalty) = (true, 0),
+            (2, _) => (next.slack_weight, next.tail_weight) = (0.0, 1.0),
             (3, _) => next.width = (self.goal_order.len() / 4).max(1),
             (_, Some(supplier)) => next.actions[supplier].ahead = self.robots,
             _ => {
                 let changes = if !has_plan {
                     8
-                } else if pass < BOLD_PASSES {
+                } else if pass < MULTI_CHANGE_PASSES {
                     3
                 } else {
                     1 + random.below(2)
                 };
-                (0..changes).for_each(|_| next.vary(lessons, random));
+                (0..changes).for_each(|_| next.vary(summary, random));
             }
         }
         next
     }
 
-    fn vary(&mut self, lessons: &Lessons, random: &mut Random) {
+    fn vary(&mut self, summary: &PassSummary, random: &mut Random) {
         let goals = self.goal_order.len();
         let time = (random.pick(&[0.5, 1.0, 2.0, 4.0]) * random.unit() * self.unit as f64) as Ticks;
-        let late = if lessons.late_goals.is_empty() { &self.goal_order } else { &lessons.late_goals };
+        let late = if summary.late_goals.is_empty() { &self.goal_order } else { &summary.late_goals };
         match random.below(16) {
-            0 => self.thrift = random.pick(&[0.02, 0.1, 0.25, 0.5, 1.0, 2.0, 4.0]),
-            1 => self.patience = random.pick(&[0.0, 0.25, 0.5, 1.0]),
-            2 => self.urgency = random.pick(&[-0.25, 0.0, 0.25, 0.5, 1.0]),
+            0 => self.work_weight = random.pick(&[0.02, 0.1, 0.25, 0.5, 1.0, 2.0, 4.0]),
+            1 => self.slack_weight = random.pick(&[0.0, 0.25, 0.5, 1.0]),
+            2 => self.tail_weight = random.pick(&[-0.25, 0.0, 0.25, 0.5, 1.0]),
             3 => self.width = random.pick(&[1, 2, goals / 8, goals / 4, goals / 2, goals, goals]).max(1),
             4 => self.minds_weak_threats ^= true,
-            5 => self.caution = self.unit * random.pick(&[0, 1, 2, 4, 16]),
+            5 => self.threat_penalty = self.unit * random.pick(&[0, 1, 2, 4, 16]),
             6 => (self.noise, self.seed) = (time / 2, u64::from(random.bits())),
             7 | 8 => {
                 for &goal in late.iter().take(1 + random.below(1 + goals / 4)) {
@@ -168,18 +167,18 @@ impl Policy {
             }
             9 => {
                 let goal =
-                    late[random.below(if lessons.late_goals.is_empty() { goals } else { 1 + goals / 4 })];
+                    late[random.below(if summary.late_goals.is_empty() { goals } else { 1 + goals / 4 })];
                 let at = self.goal_order.iter().position(|&other| other == goal).unwrap_or(0);
                 self.goal_order[random.below(at)..=at].rotate_right(1);
             }
             10 => *self.goal_delays.entry(random.pick(late)).or_default() += time * random.pick(&[-1, 1]),
-            _ => self.vary_action(lessons, time, random),
+            _ => self.vary_action(summary, time, random),
         }
     }
 
     /// Half of the time, it is one that the plan has.
-    fn vary_action(&mut self, lessons: &Lessons, time: Ticks, random: &mut Random) {
-        let used = lessons.actions.get_index(random.below(2 * lessons.actions.len()));
+    fn vary_action(&mut self, summary: &PassSummary, time: Ticks, random: &mut Random) {
+        let used = summary.actions.get_index(random.below(2 * summary.actions.len()));
         let index = used.and_then(|schema| self.actions.get_index_of(schema));
         let index = index.unwrap_or_else(|| random.below(self.actions.len()));
         let Some((_, action)) = self.actions.get_index_mut(index) else { return };

@@ -1,4 +1,4 @@
-//! Tells whether a pass gets anywhere, or goes round in circles.
+//! Tells whether a pass gets anywhere, or goes round in cycles.
 
 use lamma_roadmap::Random;
 
@@ -6,7 +6,7 @@ use super::exploration::is_stock;
 use super::state::{Mark, State};
 use crate::ids::{Id, Map, NodeId, RuleId, Set, Table};
 
-/// A pass is lost after so many choices in a row that bring no shared condition nearer than it has ever been, and
+/// A pass has stalled after so many choices in a row that bring no shared condition nearer than it has ever been, and
 /// so many more for each robot, which may have to make way for the others.
 const MOST_IDLE_CHOICES: usize = 50;
 const PER_ROBOT: usize = 8;
@@ -17,36 +17,30 @@ pub(super) struct Progress {
     best_margins: Table<NodeId, f64>,
     idle_choices: usize,
     /// For each goal, the rules that were chosen for it, each with a hash of all that these have changed up to it.
-    courses: Map<NodeId, Vec<(RuleId, u64)>>,
-    /// The circles that have been reported. If a pass comes back to one, it has no other way.
+    histories: Map<NodeId, Vec<(RuleId, u64)>>,
+    /// The cycles that have been reported. If a pass comes back to one, it has no other way.
     reported: Set<(NodeId, u64)>,
 }
 
 impl Progress {
     pub fn new(state: &State<'_>) -> Self {
         let best_margins = state.graph.nodes.ids().map(|node| state.margin(node)).collect();
-        Progress { best_margins, idle_choices: 0, courses: Map::default(), reported: Set::default() }
+        Progress { best_margins, idle_choices: 0, histories: Map::default(), reported: Set::default() }
     }
 
-    pub fn is_lost(&self, state: &State<'_>) -> bool {
+    pub fn has_stalled(&self, state: &State<'_>) -> bool {
         self.idle_choices > MOST_IDLE_CHOICES + PER_ROBOT * state.graph.free.len()
     }
 
-    /// After steps have been taken back, doing them again is no circle.
-    pub fn forget(&mut self) {
-        self.idle_choices = 0;
-        self.courses.clear();
-    }
-
     /// If the steps since a mark undo all that was done for a goal from some choice on: the rule of that choice.
-    pub fn find_circle(&mut self, state: &State<'_>, mark: Mark, goal: NodeId) -> Option<RuleId> {
-        let (course, hash) = (self.courses.get(&goal)?, self.hash(state, mark, goal));
-        let first = course
+    pub fn find_cycle(&mut self, state: &State<'_>, mark: Mark, goal: NodeId) -> Option<RuleId> {
+        let (history, hash) = (self.histories.get(&goal)?, self.hash(state, mark, goal));
+        let first = history
             .iter()
             .rposition(|(_, own)| *own == hash)
             .map(|last| last + 1)
             .or((hash == 0).then_some(0))?;
-        let (rule, _) = *course.get(first)?;
+        let (rule, _) = *history.get(first)?;
         (!self.reported.swap_remove(&(goal, hash)) && self.reported.insert((goal, hash))).then_some(rule)
     }
 
@@ -59,7 +53,7 @@ impl Progress {
         is_goal: impl Fn(NodeId) -> bool,
     ) {
         let hash = self.hash(state, mark, goal);
-        self.courses.entry(goal).or_default().push((rule, hash));
+        self.histories.entry(goal).or_default().push((rule, hash));
         self.idle_choices += 1;
         let mut is_goal_reached = false;
         for &node in state.written_since(mark).iter().flat_map(|&fluent| state.graph.readers(fluent)) {
@@ -80,7 +74,8 @@ impl Progress {
 
     /// It is linear in the changes of shared fluents, so that those which cancel each other leave it as it was.
     fn hash(&self, state: &State<'_>, mark: Mark, goal: NodeId) -> u64 {
-        let before = self.courses.get(&goal).and_then(|course| course.last()).map_or(0, |(_, hash)| *hash);
+        let before =
+            self.histories.get(&goal).and_then(|history| history.last()).map_or(0, |(_, hash)| *hash);
         let shared =
             state.written_since(mark).into_iter().filter(|&it| state.model.ground.robot_in(it).is_none());
         shared.fold(before, |hash, fluent| {

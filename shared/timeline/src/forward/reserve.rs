@@ -3,12 +3,12 @@
 use super::carry_out::{Builder, Obstacle};
 use super::cast::Cast;
 use super::exploration::Exploration;
-use crate::ids::{Fluent, Set};
+use crate::ids::{Fluent, RuleId, Set};
 
 pub(super) enum Added {
     Step,
-    /// A robot has refilled instead.
-    Refill,
+    /// A robot has refilled instead, by this rule.
+    Refill(RuleId),
 }
 
 impl Builder<'_> {
@@ -17,42 +17,42 @@ impl Builder<'_> {
         let (graph, ground, mark) = (self.state.graph, &self.state.model.ground, self.state.mark());
         let refillable = graph.refills.iter().filter(|(_, refill)| self.exploration.is_reached(**refill));
         let fuels = Set::from_iter(refillable.map(|(fuel, _)| *fuel));
-        let is_of_crew = |fuel: &Fluent| {
+        let is_theirs = |fuel: &Fluent| {
             ground.robot_in(*fuel).is_some_and(|robot| cast.binding.contains(&ground.robots[robot]))
         };
-        let of_crew = Vec::from_iter(fuels.iter().copied().filter(is_of_crew));
+        let of_robots = Vec::from_iter(fuels.iter().copied().filter(is_theirs));
         let outcome = self.carry_out(cast);
         let used = self.state.written_since(mark).into_iter().filter(|fluent| fuels.contains(fluent));
         let short: Set<Fluent> = match outcome {
             Ok(()) => used.filter(|&fuel| keeps_reserve && !self.has_reserve(fuel)).collect(),
-            Err(Obstacle::Other) => used.rev().chain(of_crew).collect(),
+            Err(Obstacle::Other) => used.rev().chain(of_robots).collect(),
             Err(Obstacle::Late(..)) => Set::default(),
         };
         if short.is_empty() {
             return outcome.map(|()| Added::Step);
         }
-        let is_refilled = short.into_iter().any(|fuel| {
+        let refill = short.into_iter().find_map(|fuel| {
             // The place that is free first may be too far.
-            [Exploration::run, Exploration::run_without_waits].into_iter().any(|explore| {
+            [Exploration::run, Exploration::run_without_waits].into_iter().find_map(|explore| {
                 self.state.go_back(mark);
                 explore(&mut self.exploration, &mut self.state);
                 self.refill(fuel)
             })
         });
-        if is_refilled { Ok(Added::Refill) } else { Err(Obstacle::Other) }
+        refill.map(Added::Refill).ok_or(Obstacle::Other)
     }
 
     fn has_reserve(&mut self, fuel: Fluent) -> bool {
         let mark = self.state.mark();
         self.exploration.run_without_waits(&mut self.state);
-        let has_reserve = self.refill(fuel);
+        let has_reserve = self.refill(fuel).is_some();
         self.state.go_back(mark);
         has_reserve
     }
 
-    /// Adds the steps, and says whether they have made a difference.
-    fn refill(&mut self, fuel: Fluent) -> bool {
+    /// Adds the steps, and returns the rule of the last one if it has made a difference.
+    fn refill(&mut self, fuel: Fluent) -> Option<RuleId> {
         let before = self.state.value(fuel);
-        self.reach(self.state.graph.refills[&fuel]).is_ok() && self.state.value(fuel) != before
+        self.reach(self.state.graph.refills[&fuel]).filter(|_| self.state.value(fuel) != before)
     }
 }

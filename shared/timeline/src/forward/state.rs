@@ -17,7 +17,7 @@ use crate::search::{Search, Terms};
 use crate::value::{Change, NEVER, Ticks};
 
 /// A point to go back to.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Mark {
     steps: usize,
     changes: usize,
@@ -267,7 +267,7 @@ impl<'a> State<'a> {
     }
 
     pub fn written_since(&self, mark: Mark) -> Set<Fluent> {
-        self.steps_since(mark)
+        self.steps[mark.steps..]
             .iter()
             .flat_map(|step| &step.operator.writes)
             .map(|write| write.fluent)
@@ -276,10 +276,6 @@ impl<'a> State<'a> {
 
     pub fn mark(&self) -> Mark {
         Mark { steps: self.steps.len(), changes: self.changes.len() }
-    }
-
-    pub fn steps_since(&self, mark: Mark) -> &[Step] {
-        &self.steps[mark.steps..]
     }
 
     pub fn go_back(&mut self, mark: Mark) {

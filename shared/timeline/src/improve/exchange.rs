@@ -70,7 +70,7 @@ impl Editor<'_> {
         self.compete(|editor| editor.import(steps, false).is_ok());
     }
 
-    /// Keeps the plan that `make` enters for the empty one, if it succeeds and that is better.
+    /// Clears the plan and lets `make` enter another. Keeps that one if it is better, and says so.
     fn compete(&mut self, make: impl FnOnce(&mut Self) -> bool) -> bool {
         let (own, spacing) = (self.incumbent(), self.spacing);
         for (job, own) in self.jobs.iter() {

@@ -130,7 +130,7 @@ impl<'a> Editor<'a> {
     }
 
     /// Runs a search that has timelines of its own. It gets the model, and a test of whether its time is over.
-    pub fn lend<T>(&mut self, search: impl FnOnce(&mut Model, &dyn Fn() -> bool) -> T) -> T {
+    pub fn with_model<T>(&mut self, search: impl FnOnce(&mut Model, &dyn Fn() -> bool) -> T) -> T {
         search(&mut self.model, &|| (self.time_left)() <= self.spared || self.cancel.load(Ordering::Relaxed))
     }
 

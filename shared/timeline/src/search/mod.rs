@@ -166,7 +166,7 @@ impl<'a> Search<'a> {
     pub fn new(model: &'a mut Model, timelines: &'a mut Timelines, terms: Terms<'a>) -> Self {
         Search {
             first_step: timelines.next_id(),
-            effort_limit: (model.ground.search_effort()).saturating_add(terms.budget),
+            effort_limit: model.ground.search_effort().saturating_add(terms.budget),
             model,
             timelines,
             terms,

@@ -14,8 +14,8 @@ fn forward(task: &Task, passes: usize) -> Result<Vec<PlannedStep>, Failure> {
     let cancel = false.into();
     let mut editor = Editor::new(task, OPTIONS, &|| Duration::MAX, &cancel)?;
     editor.allow(10_000_000);
-    let search = editor.lend(|model, is_late| {
-        let mut search = ForwardSearch::new(task, model, 1)?;
+    let search = editor.with_model(|model, is_late| {
+        let mut search = ForwardSearch::new(task, model, OPTIONS)?;
         search.find_plan(model, is_late);
         search.improve(model, passes - 1, is_late);
         Some(search)

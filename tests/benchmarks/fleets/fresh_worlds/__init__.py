@@ -1,9 +1,11 @@
 """Team domains that are no deliveries. A language model wrote them and their greedy references."""
 
+from .benches import Breeding, Cryostat, Formation
 from .construction import Concrete, Hull, Paving, Pipeline, Turbines
 from .outdoors import Harbour, Rescue, Survey, Tillage
 from .plants import Banquet, Brewery, Overhaul, Riveting
 from .projects import Cantilever, Flooring, Outpost, Reactor
+from .rounds import Datacentre, Demining, Groynes, Jacking, Seismic
 from .services import Machining, Pottery, Snow, Ward
 from .totals import Foundry, Harvest, Mine, Wildfire
 from .works import Assay, Masonry, Outage, Stamping
@@ -15,10 +17,12 @@ KINDS = [
     *(Ward, Snow, Machining, Pottery),
     *(Assay, Stamping, Masonry, Outage),
     *(Harbour, Tillage, Rescue, Survey),
+    *(Banquet, Brewery, Overhaul, Riveting),
+    *(Cantilever, Flooring, Outpost, Reactor),
 ]
 ROWS: dict[str, type[World]] = {kind.__name__.lower(): kind for kind in KINDS}
 # These were written without knowledge of the planner, and have not been used in development.
 UNSEEN: dict[str, type[World]] = {
     kind.__name__.lower(): kind
-    for kind in (Banquet, Brewery, Overhaul, Riveting, Cantilever, Flooring, Outpost, Reactor)
+    for kind in (Datacentre, Jacking, Demining, Seismic, Groynes, Formation, Cryostat, Breeding)
 }

@@ -26,10 +26,10 @@ type Needs = SmallVec<[NodeId; 4]>;
 type RoleKey = (SchemaId, usize, Option<usize>, Arguments);
 
 /// A simple condition in a form that can be hashed.
-type Spelling = SmallVec<[u64; 3]>;
+type ConditionKey = SmallVec<[u64; 3]>;
 
-fn spelling(condition: &Condition) -> Spelling {
-    fn spell(number: &Number, words: &mut Spelling) {
+fn key_of(condition: &Condition) -> ConditionKey {
+    fn spell(number: &Number, words: &mut ConditionKey) {
         match number {
             Number::Constant(value) => words.extend([0, value.to_bits()]),
             Number::Fluent(fluent) => words.extend([1, fluent.index() as u64]),
@@ -40,7 +40,7 @@ fn spelling(condition: &Condition) -> Spelling {
             }
         }
     }
-    let mut words = Spelling::new();
+    let mut words = ConditionKey::new();
     match condition {
         Condition::Within(fluent, range) => {
             words.extend([fluent.index() as u64, range.low.to_bits(), range.high.to_bits()]);
@@ -58,7 +58,7 @@ struct Builder<'a> {
     ground: &'a mut Grounder,
     graph: Relaxation,
     always: NodeId,
-    simple: Map<Spelling, NodeId>,
+    simple: Map<ConditionKey, NodeId>,
     changes: Map<Fluent, Vec<(Direction, NodeId)>>,
     /// `None` for a role that no robot can have.
     roles: Map<RoleKey, Option<NodeId>>,
@@ -163,7 +163,7 @@ impl Builder<'_> {
 
     fn simple(&mut self, condition: Condition) -> NodeId {
         let id = NodeId::new(self.graph.nodes.len());
-        let known = *self.simple.entry(spelling(&condition)).or_insert(id);
+        let known = *self.simple.entry(key_of(&condition)).or_insert(id);
         if known != id {
             return known;
         }
@@ -317,7 +317,7 @@ impl Builder<'_> {
         time.is_finite().then_some(time.max(SEPARATION))
     }
 
-    /// `None` for a shift that the action's others make up for.
+    /// `None` for a shift that the action's others make up for, and for an assignment that depends on the state.
     fn outcome(
         &mut self,
         schema: &Schema,
@@ -325,7 +325,7 @@ impl Builder<'_> {
         binding: &Binding,
         time: f64,
     ) -> Option<(Fluent, Direction)> {
-        // An amount that depends on the state has no value here, and counts as positive.
+        // An amount that depends on the state has no value here. That of a shift counts as positive.
         let mut amount = |outcome: &Outcome| match outcome {
             Outcome::Fact(holds) => f64::from(*holds),
             Outcome::Number(op, amount) => {
@@ -335,7 +335,9 @@ impl Builder<'_> {
         };
         let own = amount(outcome);
         let direction = match outcome {
-            Outcome::Fact(_) | Outcome::Number(AssignOp::Assign, _) => Direction::To(own),
+            Outcome::Fact(_) | Outcome::Number(AssignOp::Assign, _) => {
+                (!own.is_nan()).then_some(Direction::To(own))?
+            }
             Outcome::Number(AssignOp::Increase | AssignOp::Decrease, _) if !own.is_nan() => {
                 let certain = schema.effects.iter().filter(|effect| effect.conditions.is_empty());
                 let others = certain.flat_map(|effect| &effect.outcomes).filter(|other| other.1 == *atom);
@@ -371,37 +373,44 @@ impl Builder<'_> {
         for (fluent, changes) in std::mem::take(&mut self.changes) {
             for reader in self.graph.readers(fluent).to_vec() {
                 for &(direction, node) in &changes {
-                    let may_help = match (&self.graph.nodes[reader], direction) {
-                        (Node::Simple(Condition::Within(_, range)), Direction::To(value)) => {
-                            range.contains(value)
-                        }
-                        (Node::Simple(Condition::Within(_, range)), Direction::Up) => range.low.is_finite(),
-                        (Node::Simple(Condition::Within(_, range)), Direction::Down) => {
-                            range.high.is_finite()
-                        }
-                        _ => true,
+                    let range = match self.graph.nodes[reader] {
+                        Node::Simple(Condition::Within(_, range)) => Some(range),
+                        _ => None,
                     };
-                    let is_for_moves = |&rule: &RuleId| {
-                        self.graph
-                            .fluent(self.graph.rules[rule].head)
-                            .is_some_and(|head| self.ground.is_place(head))
-                    };
-                    if may_help
-                        && self.graph.is_own[reader]
-                        && self.graph.users[reader].iter().any(is_for_moves)
-                    {
-                        let known = self.graph.refills.entry(fluent).or_insert(node);
-                        if matches!(direction, Direction::To(_)) {
-                            *known = node;
-                        }
-                    }
+                    let may_help = range.is_none_or(|range| match direction {
+                        Direction::To(value) => range.contains(value),
+                        Direction::Up => range.low.is_finite(),
+                        Direction::Down => range.high.is_finite(),
+                    });
                     if may_help {
                         self.effort_left()?;
+                        self.note_refill(reader, (fluent, direction), node);
                         self.link(Needs::from_elem(node, 1), reader, Source::Approach(fluent, direction));
                     }
                 }
             }
         }
         Some(())
+    }
+
+    /// Notes a change that restores what a robot needs to move. One that fills up at once is preferred.
+    fn note_refill(&mut self, reader: NodeId, (fluent, direction): (Fluent, Direction), change: NodeId) {
+        let (graph, ground) = (&self.graph, &*self.ground);
+        let Node::Simple(condition) = &graph.nodes[reader] else { return };
+        let is_move =
+            |&rule: &RuleId| graph.fluent(graph.rules[rule].head).is_some_and(|head| ground.is_place(head));
+        let initial = |other: Fluent| ground.fluents[other].initial;
+        let margin = condition.margin(&|other| {
+            if other == fluent { direction.applied_to(initial(other)) } else { initial(other) }
+        });
+        let is_full = matches!(direction, Direction::To(_));
+        let restores = if is_full { margin >= 0.0 } else { margin > condition.margin(&initial) };
+        if restores
+            && graph.is_own[reader]
+            && graph.users[reader].iter().any(is_move)
+            && (is_full || !graph.refills.contains_key(&fluent))
+        {
+            self.graph.refills.insert(fluent, change);
+        }
     }
 }

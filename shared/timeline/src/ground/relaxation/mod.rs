@@ -1,7 +1,7 @@
 //! The delete relaxation of the whole task, as a graph of conditions and the rules that bring them about.
 //!
-//! It does not list crews. Where an effect is not about a robot of its action, one node says that some robot is ready for
-//! that role. So the graph grows with the number of robots, and not with a power of it.
+//! Where an effect is not about a robot of its action, one node says that some robot is ready for that role. So the graph
+//! grows with the number of robots, and not with a power of it, unless a condition or the duration links two of them.
 
 mod build;
 mod template;

@@ -93,7 +93,7 @@ impl Grounder {
         let Outcome::Number(op, amount) = outcome else { return vec![(outcome.clone(), None)] };
         let is_static = self.is_static(amount);
         let shift = |op, by, amount| {
-            (Outcome::Number(op, Expression::Number(1.0)), Some(Formula::Compare(by, amount)))
+            (Outcome::Number(op, Expression::Number(f64::NAN)), Some(Formula::Compare(by, amount)))
         };
         match op {
             AssignOp::Increase | AssignOp::Decrease if !is_static => {
@@ -106,6 +106,13 @@ impl Grounder {
                     shift(AssignOp::Increase, Comparison::Greater, gain.clone()),
                     shift(AssignOp::Decrease, Comparison::Less, gain),
                 ]
+            }
+            // A rate of 0 for some robots says that they cannot do it.
+            AssignOp::Increase | AssignOp::Decrease => {
+                let signs =
+                    [Comparison::Greater, Comparison::Less].map(|by| Formula::Compare(by, amount.clone()));
+                let is_function = matches!(amount, Expression::Function(_));
+                vec![(outcome.clone(), is_function.then(|| Formula::Or(signs.into())))]
             }
             _ => vec![(outcome.clone(), None)],
         }

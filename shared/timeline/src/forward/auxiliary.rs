@@ -6,16 +6,16 @@ use super::state::State;
 use crate::ground::relaxation::Relaxation;
 use crate::ids::{Map, NodeId, RuleId, SchemaId, Set};
 
-pub(super) struct Investments {
+pub(super) struct AuxiliaryGoals {
     /// How many more steps of each action the policy has done ahead.
     ahead: Map<SchemaId, usize>,
     /// The changes that raise a stock which a choice would have used up for good.
     supplies: Set<NodeId>,
 }
 
-impl Investments {
+impl AuxiliaryGoals {
     pub fn new(policy: &Policy) -> Self {
-        Investments { ahead: policy.ahead().collect(), supplies: Set::default() }
+        AuxiliaryGoals { ahead: policy.ahead().collect(), supplies: Set::default() }
     }
 
     /// Notes the stocks that the exploration of a dead end has not reached.
