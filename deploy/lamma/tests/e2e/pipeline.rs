@@ -107,7 +107,7 @@ fn benchmark(script: &str, arguments: &[&str]) -> Option<String> {
 
 /// Jobs share batches of mortar, and three robots hoist a lintel. Insertion has no plan for that with 30 robots.
 #[test]
-fn patterns_plan_for_a_large_team_where_bids_are_costly() {
+fn forward_search_plans_for_a_large_team_where_bids_are_costly() {
     let world = ["masonry", "--robots=30", "--seeds=1", "--"];
     let options = ["--effort=quick", "--bus=inproc", "--time-limit=600"];
     let Some(table) = benchmark("fresh.py", &[&world[..], &options[..]].concat()) else { return };

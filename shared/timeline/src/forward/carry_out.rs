@@ -17,7 +17,7 @@ const MOST_EXPLORATIONS: usize = 8;
 const FREE_EXPLORATIONS: usize = 2;
 /// How many steps may directly serve one step. Its needs may undo each other for ever.
 const MOST_SUPPORTERS: usize = 32;
-/// Among so many of the waiting steps, one that would wait for itself is noticed at once.
+/// So many of the latest waiting steps are looked at for what they need, since a route may have thousands.
 const LOOK_BACK: usize = 32;
 
 /// Why a step has not been added.
@@ -57,10 +57,10 @@ impl Builder<'_> {
 
     /// After a failure, some of the steps may have been added.
     pub fn carry_out(&mut self, first: Cast) -> Result<(), Obstacle> {
-        let (mark, kept) = (self.state.mark(), first.needs.clone());
+        let mark = self.state.mark();
         let mut stack = vec![self.pending(first)?];
         let mut explorations = 0;
-        // Whether the last exploration has avoided harm to the first step, and no step has been added since.
+        // Whether the last exploration has avoided harm to the waiting steps, and no step has been added since.
         let mut is_fresh = false;
         while let Some(mut top) = stack.pop() {
             let Some(need) = self.next_need(&top.cast.needs) else {
@@ -75,6 +75,10 @@ impl Builder<'_> {
                 return Err(Obstacle::Other);
             }
             stack.push(top);
+            let waiting = stack.iter().take(1).chain(stack.iter().skip(1).rev().take(LOOK_BACK));
+            let kept = Vec::from_iter(
+                waiting.flat_map(|step| &step.cast.needs).copied().filter(|&it| !self.state.graph.is_own[it]),
+            );
             let is_harmless = |&rule: &RuleId| {
                 is_fresh || !kept.iter().any(|&need| hurts(&self.state, need, self.state.graph.changes(rule)))
             };

@@ -358,14 +358,23 @@ impl Builder<'_> {
     fn lasting_changes(&mut self, schema: &Schema, binding: &Binding, time: f64) -> Vec<(Fluent, Direction)> {
         let mut changes = Vec::new();
         for effect in schema.effects.iter().filter(|effect| effect.variables.is_empty()) {
-            for own @ (_, atom, outcome) in &effect.outcomes {
+            for own @ (at, atom, outcome) in &effect.outcomes {
                 let is_robot = |term: &Term| self.ground.robot_of[term.object(binding)].is_some();
                 if !atom.args.iter().any(is_robot) && !schema.is_passing(own) {
-                    changes.extend(self.outcome(schema, (atom, outcome), binding, time));
+                    changes.extend(
+                        self.outcome(schema, (atom, outcome), binding, time).map(|change| (*at, change)),
+                    );
                 }
             }
         }
-        changes
+        // Of two changes at one moment, an add wins over a delete.
+        changes.sort_by_key(|&(at, (_, direction))| (at == Moment::End, direction != Direction::To(0.0)));
+        let mut lasting: Vec<(Fluent, Direction)> = Vec::new();
+        for (_, (fluent, direction)) in changes {
+            lasting.retain(|(own, _)| *own != fluent || !matches!(direction, Direction::To(_)));
+            lasting.push((fluent, direction));
+        }
+        lasting
     }
 
     /// Links each change of a number to the comparisons that it may bring about.
