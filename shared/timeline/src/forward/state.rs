@@ -155,9 +155,12 @@ impl<'a> State<'a> {
             let is_timed = self.model.ground.fluents[write.fluent].is_timed;
             if matches!(write.change, Change::Set(_)) && !is_borrowed(write.fluent) && !is_timed {
                 let timeline = self.timelines.of(write.fluent);
-                // An envelope's end may be waiting for the fact.
-                let after =
-                    if write.change == Change::ADD { timeline.last_change() } else { timeline.last_use() };
+                // The last read may be that of an envelope's end, which waits for this very value.
+                let is_awaited = timeline
+                    .reads()
+                    .last()
+                    .is_some_and(|read| read.range.contains(write.change.applied_to(0.0)));
+                let after = if is_awaited { timeline.last_change() } else { timeline.last_use() };
                 start = start.max(after - operator.offset(write.at));
             }
         }
