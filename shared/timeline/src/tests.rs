@@ -570,6 +570,38 @@ fn rounds_are_repeated_until_each_job_has_the_amount_that_it_needs() {
     );
 }
 
+#[test]
+fn a_start_is_kept_apart_from_an_end_that_may_not_come_before_it() {
+    let wait = Action { head: "wait r a", time: "4", holds: "at ?r ?a", ends: "free ?a", ..NONE };
+    let sweep = Action {
+        head: "sweep r a",
+        time: "2",
+        needs: "free ?a, forall (?p - place) (imply (door ?a ?p) (key ?p))",
+        starts: "increase (riders) 1",
+        ends: "key ?a, decrease (riders) 1",
+        ..wait
+    };
+    let site = Site::new(
+        &[wait, sweep],
+        2,
+        &[0, 1],
+        "(free p0) (= (riders) 0)",
+        "(key p0) (key p1) (<= (riders) 0)",
+    );
+    let step = |action: &str, args: [&str; 2], start| PlannedStep {
+        action: action.into(),
+        args: args.map(Into::into).into(),
+        start,
+        duration: None,
+    };
+    let kept = vec![
+        step("wait", ["r1", "p1"], 0.0),
+        step("sweep", ["r0", "p0"], 3.0),
+        step("sweep", ["r1", "p1"], 4.1),
+    ];
+    assert_eq!(makespan(&site.plan_with(&Start::Kept(kept), |_| {}).unwrap()), 6.0);
+}
+
 /// Three rooms in a row. Between them is a road, a door or the lift.
 fn random_site(seed: u64) -> Site {
     let mut random = Random::new(seed);

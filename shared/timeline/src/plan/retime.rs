@@ -43,7 +43,6 @@ struct Precedence {
 
 /// The start or the end of a step, by the predicates and functions that it uses.
 struct Happening {
-    step: usize,
     offset: Ticks,
     mentioned: Vec<Symbol>,
     written: Vec<Symbol>,
@@ -54,7 +53,7 @@ impl Happening {
         let writes_for = |writer: &Happening, reader: &Happening| {
             writer.written.iter().any(|symbol| reader.mentioned.contains(symbol))
         };
-        self.step != other.step && (writes_for(self, other) || writes_for(other, self))
+        writes_for(self, other) || writes_for(other, self)
     }
 }
 
@@ -169,30 +168,35 @@ impl<'a> Network<'a> {
             precedence.delay = Ticks::from(schema.has_compound_invariant());
         }
         let mut starts = self.earliest_starts()?;
-        let mut happenings = Vec::new();
-        for (index, step) in self.steps.iter().enumerate() {
-            for (at, offset) in [(Moment::Start, 0), (Moment::End, self.durations[index])] {
-                let mut mentioned = Vec::new();
-                self.ground.schemas[step.operator.schema]
-                    .visit_mentioned_symbols(at, &mut |symbol| mentioned.push(symbol));
-                let writes = step.operator.writes.iter().filter(|write| write.at == at);
-                let written = writes.map(|write| self.ground.fluents[write.fluent].symbol).collect();
-                happenings.push(Happening { step: index, offset, mentioned, written });
+        let happenings = Vec::from_iter((0..self.steps.len()).map(|step| self.happenings(step)));
+        let mut order = Vec::from_iter(0..self.steps.len());
+        for pass in 0..MOST_PASSES {
+            order.sort_by_key(|&step| starts[step]);
+            // Of two steps, the second gives way. If the first may not come before it, both would move on for ever.
+            if pass % 3 == 2 {
+                order.reverse();
             }
-        }
-        for _ in 0..MOST_PASSES {
-            happenings.sort_by_key(|happening| (starts[happening.step] + happening.offset, happening.step));
             let mut placed: Map<Ticks, Vec<&Happening>> = Map::default();
             let before = starts.clone();
-            for happening in &happenings {
-                let time = |starts: &[Ticks]| starts[happening.step] + happening.offset;
-                while placed
-                    .get(&time(&starts))
-                    .is_some_and(|others| others.iter().any(|other| other.disturbs(happening)))
-                {
-                    starts[happening.step] += 1;
+            // A step that moves takes its successors along in the same pass. Otherwise each link of a chain would need one.
+            for &step in &order {
+                let first = self.precedences.partition_point(|precedence| precedence.later < step);
+                let own = self.precedences[first..].iter().take_while(|precedence| precedence.later == step);
+                let mut start = own.map(|it| starts[it.earlier] + it.delay).fold(starts[step], Ticks::max);
+                let is_disturbed = |start: Ticks, happening: &Happening| {
+                    placed
+                        .get(&(start + happening.offset))
+                        .into_iter()
+                        .flatten()
+                        .any(|other| other.disturbs(happening))
+                };
+                while happenings[step].iter().any(|happening| is_disturbed(start, happening)) {
+                    start += 1;
                 }
-                placed.entry(time(&starts)).or_default().push(happening);
+                starts[step] = start;
+                for happening in &happenings[step] {
+                    placed.entry(start + happening.offset).or_default().push(happening);
+                }
             }
             if starts == before {
                 return Some(starts);
@@ -200,6 +204,19 @@ impl<'a> Network<'a> {
             starts = self.starts_from(starts)?;
         }
         None
+    }
+
+    /// A step's start and end.
+    fn happenings(&self, step: usize) -> [Happening; 2] {
+        let operator = &self.steps[step].operator;
+        [(Moment::Start, 0), (Moment::End, self.durations[step])].map(|(at, offset)| {
+            let mut mentioned = Vec::new();
+            self.ground.schemas[operator.schema]
+                .visit_mentioned_symbols(at, &mut |symbol| mentioned.push(symbol));
+            let writes = operator.writes.iter().filter(|write| write.at == at);
+            let written = writes.map(|write| self.ground.fluents[write.fluent].symbol).collect();
+            Happening { offset, mentioned, written }
+        })
     }
 
     /// The earliest starts that are not before these.
