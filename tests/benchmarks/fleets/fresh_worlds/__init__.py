@@ -1,13 +1,12 @@
 """Team domains that are no deliveries. A language model wrote them and their greedy references."""
 
-from .benches import Breeding, Cryostat, Formation
 from .construction import Concrete, Hull, Paving, Pipeline, Turbines
 from .outdoors import Harbour, Rescue, Survey, Tillage
 from .plants import Banquet, Brewery, Overhaul, Riveting
 from .projects import Cantilever, Flooring, Outpost, Reactor
-from .rounds import Datacentre, Demining, Groynes, Jacking, Seismic
 from .services import Machining, Pottery, Snow, Ward
 from .totals import Foundry, Harvest, Mine, Wildfire
+from .trades import Forge, Histology, Railway, Salmon, Sawmill, Scaffold, Sewer, Spill
 from .works import Assay, Masonry, Outage, Stamping
 from .world import World
 
@@ -23,6 +22,5 @@ KINDS = [
 ROWS: dict[str, type[World]] = {kind.__name__.lower(): kind for kind in KINDS}
 # These were written without knowledge of the planner, and have not been used in development.
 UNSEEN: dict[str, type[World]] = {
-    kind.__name__.lower(): kind
-    for kind in (Datacentre, Jacking, Demining, Seismic, Groynes, Formation, Cryostat, Breeding)
+    kind.__name__.lower(): kind for kind in (Sewer, Scaffold, Sawmill, Forge, Histology, Railway, Spill, Salmon)
 }
