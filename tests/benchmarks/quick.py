@@ -36,7 +36,8 @@ def shipped(example: str, robots: int, goals: int, *options: str) -> Task:
 def crowded(lamma: program.Lamma, folder: Path) -> list[str]:
     site = CASES / "fleets/crowded-map/map.geojson"
     lamma.output("new", "--world", folder / "w", "--map", site, "--robots=9", "--goals=8", "--seed=1")
-    return ["--world=w", QUICK]
+    # Reinsertion would make up for a poor choice of robots.
+    return ["--world=w", QUICK, "--no-improve"]
 
 
 def twist(name: str, robots: int, jobs: int, *options: str) -> Task:
