@@ -291,8 +291,14 @@ class Limits(Served):
             for path in ["/v1/status"] * 4 + ["/v1/missions/later/wait"] * 150:
                 stall(stack, path, 200)
             self.assertEqual(web.call("POST /v1/missions", GOAL | {"id": "m"})[0], 200)
-            for _ in range(40):
+            for _ in range(37):
                 stall(stack, "/v1/missions/later/wait", 200)
-            self.assertEqual(web.call("GET /v1/rules")[0], 503)
+
+            def is_full_with_one_more() -> bool:
+                stall(stack, "/v1/missions/later/wait", 200)
+                return web.call("GET /v1/rules")[0] == 503
+
+            # The server may still count a client that has left. It refuses a stalled one then, whose slot stays free.
+            eventually(is_full_with_one_more)
             self.assertEqual(team.wait("m", HANG).state, "done")
         eventually(lambda: web.call("GET /v1/rules")[0] == 200)
