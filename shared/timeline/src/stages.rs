@@ -33,7 +33,7 @@ const POOR_UTILISATION: f64 = 0.3;
 const BRIEF_SHARE: f64 = 0.04;
 /// The share of the time that forward search takes at most while insertion is still to follow.
 const FORWARD_TIME: f64 = 0.75;
-/// Its first plan follows no more than a preset, so where it plans alone it gets at least this share of the normal effort.
+/// Where forward search plans alone, it gets at least this share of the normal effort to improve on its preset policies.
 const LEAST_SHARE: f64 = 0.15;
 /// The share of the normal effort for a few more passes, which show how forward search compares to insertion.
 const TRIAL_SHARE: f64 = 0.1;
@@ -56,78 +56,146 @@ pub fn search(
     time_left: &dyn Fn() -> Duration,
     cancel: &AtomicBool,
 ) -> Result<Vec<PlannedStep>, Failure> {
-    let mut editor = Editor::new(task, options, time_left, cancel)?;
-    let mut limit = options.limit.unwrap_or(u64::MAX);
-    editor.most_effort = limit.saturating_mul(MOST_LIMITS);
-    let first_plan = FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64;
-    editor.allow(first_plan.min(limit));
-    if let Start::Kept(steps) = start {
-        editor.import(steps, true)?;
+    let mut stages = Stages::new(Editor::new(task, options, time_left, cancel)?, task, start, options);
+    let is_too_hard = stages.construct(start)?;
+    if is_too_hard && stages.plan_forward_alone() {
+        return stages.editor.solution();
     }
-    let has_given_up = !editor.construct(true);
-    let is_too_hard = editor.score().missing > 0 && (has_given_up || editor.is_over());
-    if let Start::Rival(steps) = start {
-        editor.consider(steps);
+    stages.subdivide(task.robots.len());
+    let effort = stages.effort_for_edits();
+    let was_complete = stages.is_complete();
+    if was_complete && stages.editor.has_teamwork() && stages.try_forward_first(effort) {
+        return stages.editor.solution();
     }
-    // Forward search keeps nothing of the last plan, so a repair that needs it is made afresh.
-    let mut forward = Forward { task, options, search: None, may_begin: !matches!(start, Start::Kept(_)) };
-    let alone =
-        (FORWARD_PER_SHARE * options.share).clamp(*FORWARD_ALONE.start(), *FORWARD_ALONE.end()) as u64;
-    // A rival plan without teamwork shows a task that suits edits, although a short search has no first plan for it.
-    if is_too_hard && (editor.score().missing > 0 || editor.has_teamwork()) {
-        let before = editor.effort();
-        forward.begin(&mut editor, alone, FORWARD_TIME);
-        if forward.offer(&mut editor) && editor.has_teamwork() {
-            forward.improve(&mut editor, options.share.max(LEAST_SHARE));
+    stages.edit(effort);
+    stages.try_forward_last(was_complete);
+    stages.editor.solution()
+}
+
+struct Stages<'a> {
+    editor: Editor<'a>,
+    forward: Forward<'a>,
+    /// The share of the normal effort.
+    share: f64,
+    /// The effort for all stages together, for a first plan by insertion, and for one by forward search alone.
+    limit: u64,
+    first_plan: u64,
+    alone: u64,
+}
+
+impl<'a> Stages<'a> {
+    fn new(mut editor: Editor<'a>, task: &'a Task, start: &Start, options: Options) -> Self {
+        let limit = options.limit.unwrap_or(u64::MAX);
+        editor.most_effort = limit.saturating_mul(MOST_LIMITS);
+        let alone = (FORWARD_PER_SHARE * options.share).clamp(*FORWARD_ALONE.start(), *FORWARD_ALONE.end());
+        // Forward search keeps nothing of the last plan, so a repair that needs it is made afresh.
+        let may_begin = !matches!(start, Start::Kept(_));
+        Stages {
+            first_plan: FIRST_PLAN + FIRST_PLAN_PER_JOB * editor.job_count() as u64,
+            editor,
+            forward: Forward { task, options, search: None, may_begin },
+            share: options.share,
+            limit,
+            alone: alone as u64,
+        }
+    }
+
+    fn is_complete(&self) -> bool {
+        self.editor.score().missing == 0
+    }
+
+    fn effort_left(&self) -> u64 {
+        self.limit.saturating_sub(self.editor.effort())
+    }
+
+    /// Makes a first plan by insertion, and says whether the task seems too hard for that.
+    fn construct(&mut self, start: &Start) -> Result<bool, Failure> {
+        self.editor.allow(self.first_plan.min(self.limit));
+        if let Start::Kept(steps) = start {
+            self.editor.import(steps, true)?;
+        }
+        let has_given_up = !self.editor.construct(true);
+        let has_failed = !self.is_complete() && (has_given_up || self.editor.is_over());
+        if let Start::Rival(steps) = start {
+            self.editor.consider(steps);
+        }
+        // A rival plan without teamwork shows a task that suits edits, although a short search has no first plan for it.
+        Ok(has_failed && (!self.is_complete() || self.editor.has_teamwork()))
+    }
+
+    /// Says whether the search ends with the plan of forward search. Otherwise insertion has another attempt.
+    fn plan_forward_alone(&mut self) -> bool {
+        let before = self.editor.effort();
+        self.forward.begin(&mut self.editor, self.alone, FORWARD_TIME);
+        if self.forward.offer(&mut self.editor) && self.editor.has_teamwork() {
+            self.forward.improve(&mut self.editor, self.share.max(LEAST_SHARE));
             // Edits would mostly fail as the first plan has, but only they place the jobs that are still open.
-            if editor.penalties() > 0 || editor.score().missing > 0 {
-                editor.allow(first_plan.min(limit));
-                editor.improve();
+            if self.editor.penalties() > 0 || !self.is_complete() {
+                self.editor.allow(self.first_plan.min(self.limit));
+                self.editor.improve();
             }
-            return editor.solution();
+            return true;
         }
         // Nothing speaks for forward search, so insertion gets all its effort.
-        limit = limit.saturating_add(editor.effort() - before);
-        editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
-        if editor.score().missing > 0 {
-            editor.construct(false);
+        self.limit = self.limit.saturating_add(self.editor.effort() - before);
+        self.editor.allow(self.first_plan.min(self.effort_left()));
+        if self.is_complete() {
+            self.editor.construct_anew();
         } else {
-            editor.construct_anew();
+            self.editor.construct(false);
+        }
+        false
+    }
+
+    /// Divides the jobs into parts where that is possible, and inserts these.
+    fn subdivide(&mut self, robots: usize) {
+        let has_idle_robots = self.editor.job_count() < robots;
+        if self.editor.subdivide() {
+            self.limit = self.limit.saturating_mul(if has_idle_robots { MOST_LIMITS } else { 1 });
+            self.editor.allow(self.first_plan.min(self.effort_left()));
+            self.editor.construct_anew();
         }
     }
-    let has_idle_robots = editor.job_count() < task.robots.len();
-    if editor.subdivide() {
-        limit = limit.saturating_mul(if has_idle_robots { MOST_LIMITS } else { 1 });
-        editor.allow(first_plan.min(limit.saturating_sub(editor.effort())));
-        editor.construct_anew();
+
+    fn effort_for_edits(&self) -> f64 {
+        let normal = normal_effort(self.editor.job_count(), self.editor.step_count());
+        (normal * self.share).min(self.effort_left() as f64)
     }
-    let left = limit.saturating_sub(editor.effort()) as f64;
-    let effort = (normal_effort(editor.job_count(), editor.step_count()) * options.share).min(left);
-    let was_complete = editor.score().missing == 0;
-    if was_complete && editor.has_teamwork() {
+
+    /// Says whether the search ends with the plan of forward search, since edits with this effort would not catch up.
+    fn try_forward_first(&mut self, effort: f64) -> bool {
+        let Stages { editor, forward, .. } = self;
         editor.tighten();
         // A pass seldom takes more than the first plans of insertion have taken.
         let allowed = ((FORWARD_FIRST_SHARE * effort) as u64).max(editor.effort());
-        let is_poor = options.share >= BRIEF_SHARE && editor.utilisation() < POOR_UTILISATION;
-        forward.begin(&mut editor, if is_poor { allowed.max(alone) } else { allowed }, FORWARD_TIME);
-        if forward.ratio(&editor) * HOPELESS < 1.0 && forward.offer(&mut editor) {
-            forward.finish(&mut editor, 1.0);
-            return editor.solution();
+        let is_poor = self.share >= BRIEF_SHARE && editor.utilisation() < POOR_UTILISATION;
+        forward.begin(editor, if is_poor { allowed.max(self.alone) } else { allowed }, FORWARD_TIME);
+        let has_won = forward.ratio(editor) * HOPELESS < 1.0 && forward.offer(editor);
+        if has_won {
+            forward.finish(editor, 1.0);
+        }
+        has_won
+    }
+
+    /// Edits often insert what a first plan has missed, and forward search takes nothing from their effort.
+    fn edit(&mut self, effort: f64) {
+        self.editor.allow(effort as u64);
+        let may_follow =
+            self.forward.may_begin && !self.is_complete() || self.forward.ratio(&self.editor) < 1.0;
+        self.editor.allow_time(if may_follow { 0.5 } else { 1.0 });
+        self.editor.improve();
+        self.editor.allow_time(1.0);
+    }
+
+    /// Forward search begins if insertion has done badly, and goes on if its plan is close to the edited one.
+    fn try_forward_last(&mut self, had_first_plan: bool) {
+        if !self.is_complete() || !had_first_plan && self.editor.has_teamwork() {
+            self.forward.begin(&mut self.editor, self.alone, 1.0);
+        }
+        if self.forward.ratio(&self.editor) < PROMISING {
+            self.forward.finish(&mut self.editor, SECOND_SHARE);
         }
     }
-    // Edits often insert what a first plan has missed, and forward search takes nothing from their effort.
-    editor.allow(effort as u64);
-    let may_follow = forward.may_begin && editor.score().missing > 0 || forward.ratio(&editor) < 1.0;
-    editor.allow_time(if may_follow { 0.5 } else { 1.0 });
-    editor.improve();
-    editor.allow_time(1.0);
-    if editor.score().missing > 0 || !was_complete && editor.has_teamwork() {
-        forward.begin(&mut editor, alone, 1.0);
-    }
-    if forward.ratio(&editor) < PROMISING {
-        forward.finish(&mut editor, SECOND_SHARE);
-    }
-    editor.solution()
 }
 
 /// Forward search as a rival of the editor's plan.

@@ -100,7 +100,7 @@ impl Condition {
             Condition::Any(parts) => parts.iter().map(|part| part.margin(value)).fold(f64::MIN, f64::max),
             Condition::Within(fluent, range) => (value(*fluent) - range.low).min(range.high - value(*fluent)),
             Condition::Compare(by, number) => {
-                let difference = number.value(value, 0.0);
+                let difference = number.value(&mut |fluent| value(fluent), 0.0);
                 match by {
                     Comparison::Greater | Comparison::GreaterEqual => difference,
                     Comparison::Less | Comparison::LessEqual => -difference,
@@ -122,7 +122,7 @@ impl Condition {
 }
 
 impl Number {
-    pub fn value(&self, value: &dyn Fn(Fluent) -> f64, duration: f64) -> f64 {
+    pub fn value(&self, value: &mut impl FnMut(Fluent) -> f64, duration: f64) -> f64 {
         match self {
             Number::Constant(constant) => *constant,
             Number::Duration => duration,
@@ -140,18 +140,12 @@ impl Number {
         duration: f64,
         reasons: &mut Vec<(Fluent, Range)>,
     ) -> f64 {
-        match self {
-            Number::Constant(constant) => *constant,
-            Number::Duration => duration,
-            Number::Fluent(fluent) => {
-                let value = value(*fluent);
-                reasons.push((*fluent, Range::exactly(value)));
-                value
-            }
-            Number::Operation(op, operands) => {
-                calculate(*op, operands.iter().map(|operand| operand.evaluate(value, duration, reasons)))
-            }
-        }
+        let mut read = |fluent| {
+            let value = value(fluent);
+            reasons.push((fluent, Range::exactly(value)));
+            value
+        };
+        self.value(&mut read, duration)
     }
 
     pub fn visit_fluents(&self, visit: &mut dyn FnMut(Fluent)) {

@@ -15,6 +15,8 @@ use crate::value::{NEVER, Ticks};
 
 /// The most robots whose bids are estimated for one job.
 const MOST_ESTIMATES: usize = 64;
+/// One in so many offers with noise goes to a drawn robot, whatever its estimate.
+const ASKS_OUTSIDER_ONE_IN: usize = 8;
 /// Of so many robots, one becomes a bidder's helper.
 const HELPERS_DRAWN: usize = 4;
 /// So many jobs without a bid show that insertion does not suit a task.
@@ -65,7 +67,7 @@ impl Editor<'_> {
             robots.sort_by_key(|&robot| std::cmp::Reverse(self.plan.timelines.free_from(robot)));
         }
         // A robot of another kind may do the job in another way, of which the estimates know nothing.
-        if round.style.noise > 0.0 && robots.len() > 1 && self.model.random.one_in(8) {
+        if round.style.noise > 0.0 && robots.len() > 1 && self.model.random.one_in(ASKS_OUTSIDER_ONE_IN) {
             let outsider = robots.remove(self.model.random.below(robots.len() - 1));
             robots.push(outsider);
             return robots;

@@ -313,7 +313,7 @@ impl Builder<'_> {
     fn time(&mut self, schema: &Schema, binding: &Binding) -> Option<f64> {
         let Some(duration) = &schema.duration else { return Some(0.0) };
         let duration = self.ground.number(duration, binding);
-        let time = duration.value(&|fluent| self.ground.fluents[fluent].initial, 0.0).abs();
+        let time = duration.value(&mut |fluent| self.ground.fluents[fluent].initial, 0.0).abs();
         time.is_finite().then_some(time.max(SEPARATION))
     }
 
@@ -329,7 +329,7 @@ impl Builder<'_> {
         let mut amount = |outcome: &Outcome| match outcome {
             Outcome::Fact(holds) => f64::from(*holds),
             Outcome::Number(op, amount) => {
-                let amount = self.ground.number(amount, binding).value(&|_| f64::NAN, time);
+                let amount = self.ground.number(amount, binding).value(&mut |_| f64::NAN, time);
                 if *op == AssignOp::Decrease { -amount } else { amount }
             }
         };
