@@ -1,6 +1,5 @@
 """Worlds in which several trades work on each place in turn."""
 
-import math
 from collections.abc import Iterator
 from itertools import pairwise
 
@@ -15,16 +14,15 @@ class Paving(World):
     def build(self, robots: int) -> None:
         pavers = self.declare("paver", robots // 2)
         rollers = self.declare("roller", robots - len(pavers))
-        sections = self.declare("section", 2 * robots, "s")
-        self.network(sections, self.scatter(sections, 3 * math.sqrt(len(sections))), "road", "road-time")
+        sections = self.site("section", 2 * robots, "s")
         for machine in pavers + rollers:
             self.place([machine], self.rng.choice(sections))
         area = {s: self.rng.randint(6, 12) for s in sections}
         self.init += [f"(ordered {s}) (= (area {s}) {n})" for s, n in area.items()]
         self.goal += [f"(compacted {s})" for s in sections]
         while area:
-            paver = min(pavers, key=lambda p: self.free[p])
-            section = min(area, key=lambda s: self.route(paver, s)[0])
+            paver = self.first_free(pavers)
+            section = self.nearest(paver, area)
             self.go("move", paver, section)
             roller, takes = self.send("move", rollers, section), area.pop(section)
             start = max(self.free[paver], self.free[roller] - 20)
@@ -52,8 +50,7 @@ class Concrete(World):
         self.interleave([self.slab(slab, amount) for slab, amount in volume.items()], 2 * len(self.pumps))
 
     def slab(self, slab: str, missing: int) -> Iterator[float]:
-        carpenter = self.send("move", self.carpenters, slab)
-        time = self.do(f"form {carpenter} {slab}", 8, carpenter)
+        time = self.work("form", self.carpenters, slab, 8, 0)
         while not self.pumps:
             yield (time := time + 1)
         pump = self.send("move", self.pumps, slab)
@@ -68,11 +65,9 @@ class Concrete(World):
         self.do(f"fold {pump} {slab}", 3, pump)
         yield time
         self.pumps.append(pump)
-        carpenter = self.send("move", self.carpenters, slab)
-        time = self.do(f"float {carpenter} {slab}", 5, carpenter, after=time)
+        time = self.work("float", self.carpenters, slab, 5, time)
         yield (time := self.do(f"cure {slab}", 15, after=time))
-        carpenter = self.send("move", self.carpenters, slab)
-        self.do(f"strip {carpenter} {slab}", 3, carpenter, after=time)
+        self.work("strip", self.carpenters, slab, 3, time)
 
 
 class Hull(World):
@@ -91,22 +86,25 @@ class Hull(World):
         self.interleave([self.bay(bay) for bay in bays], robots)
 
     def spray(self, action: str, bay: str, duration: int, amount: int, after: float) -> float:
-        painter = min(self.paint, key=lambda p: self.route(p, bay)[0])
+        painter = self.first_to_arrive(self.paint, bay)
         if self.paint[painter] < amount:
-            self.go("move", painter, self.store)
-            self.do(f"refill {painter} {self.store}", 3, painter)
+            self.work("refill", [painter], self.store, 3, 0)
             self.paint[painter] = 6
         self.paint[painter] -= amount
-        self.go("move", painter, bay)
-        return self.do(f"{action} {painter} {bay}", duration, painter, after=after)
+        return self.work(action, [painter], bay, duration, after)
+
+    def rig(self, action: str, bay: str, duration: int, after: float) -> float:
+        rigger = self.send("move", self.riggers, bay)
+        # The default for `apart` would give another reference than that of the stored results.
+        return self.count(f"{action} {rigger} {bay}", duration, rigger, after=after, apart=GAP)
 
     def bay(self, bay: str) -> Iterator[float]:
-        yield (time := self.work("erect", self.riggers, bay, 6, self.kits.pop(0), counts=True))
+        yield (time := self.rig("erect", bay, 6, self.kits.pop(0)))
         yield (time := self.work("blast", self.blasters, bay, 9, time))
         yield (time := self.do(f"air {bay}", 12, after=self.spray("prime", bay, 5, 1, time)))
         yield (time := self.spray("coat", bay, 7, 2, time))
         yield (time := self.work("inspect", self.blasters, bay, 2, time))
-        self.kits.append(self.work("strike", self.riggers, bay, 4, time, counts=True))
+        self.kits.append(self.rig("strike", bay, 4, time))
 
 
 class Turbines(World):
@@ -129,8 +127,7 @@ class Turbines(World):
             pad = self.nearest(crane, pads)
             pads.remove(pad)
             self.go("move", crane, pad)
-            first = self.send("move", fitters, pad)
-            second = self.send("move", (f for f in fitters if f != first), pad)
+            first, second = self.send_pair(fitters, pad)
             self.do(f"rig {crane} {first} {pad}", 8, crane, first)
             for lower, upper in pairwise(levels):
                 self.do(f"lift {crane} {first} {second} {pad} {lower} {upper}", 6, crane, first, second)
@@ -162,8 +159,7 @@ class Pipeline(World):
 
     def joint(self, before: str, joint: str) -> Iterator[float]:
         yield (time := self.work("dig", self.diggers, joint, 6, 0))
-        first = self.send("move", self.booms, joint)
-        second = self.send("move", (b for b in self.booms if b != first), joint)
+        first, second = self.send_pair(self.booms, joint)
         self.laid[joint] = time = self.do(f"lower {first} {second} {joint}", 5, first, second, after=time)
         yield time
         while before not in self.laid:

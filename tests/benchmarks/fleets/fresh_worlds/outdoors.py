@@ -107,8 +107,7 @@ class Tillage(Dispatched):
         power = {t: self.let(f"power {t}", (10, 6)[n % 2]) for n, t in enumerate(tractors)}
         self.diesel = {t: self.let(f"diesel {t}", 10 * self.rng.randint(6, 12)) for t in tractors}
         (self.yard,), fields = self.declare("yard", 1), self.declare("field", 5 * robots // 4)
-        places = [self.yard, *fields]
-        self.network(places, self.scatter(places, 3 * math.sqrt(len(places))), "road", "road-time")
+        self.network([self.yard, *fields], "road", "road-time")
         self.far = distances(self)
         self.place([*tractors, *self.bowsers], self.yard)
         self.objects["soil"] = list(self.SOILS)
@@ -269,7 +268,7 @@ class Survey(Dispatched):
 
     def build(self, robots: int) -> None:
         drones, points = self.declare("drone", robots), self.declare("waypoint", 3 * robots)
-        self.network(points, self.scatter(points, 3 * math.sqrt(len(points))), "corridor", "flight-time")
+        self.network(points, "corridor", "flight-time")
         self.far = far = distances(self)
         docks: list[str] = []
         for _ in range(robots // 4):

@@ -20,6 +20,7 @@ class Shift(World):
         self.jobs: list[Job] = []
         self.timers: list[tuple[float, int]] = []
         self.held: set[str] = set()
+        self.done: set[str] = set()
         self.instants: set[int] = set()
         self.stock: Counter[str] = Counter()
         super().__init__(robots, seed)
@@ -43,9 +44,22 @@ class Shift(World):
             self.jobs.append(job)
 
     def let(self, term: str, value: int) -> int:
-        self.init.append(f"(= ({term}) {value})")
         self.stock[term] = value
-        return value
+        return super().let(term, value)
+
+    def after(self, *facts: str) -> Wait:
+        return lambda: self.done.issuperset(facts)
+
+    def draw(self, term: str, amount: int) -> Job:
+        yield lambda: self.stock[term] >= amount
+        self.stock[term] -= amount
+
+    def draw_any(self, function: str, names: list[str], amount: int) -> Generator[Wait, None, str]:
+        """Draws from the first that has enough, and returns its name."""
+        yield lambda: any(self.stock[f"{function} {n}"] >= amount for n in names)
+        name = next(n for n in names if self.stock[f"{function} {n}"] >= amount)
+        self.stock[f"{function} {name}"] -= amount
+        return name
 
     def step(self, step: str, duration: float) -> float:
         """Starts now, but at instants of its own, since nothing may be read while a step changes it."""
@@ -70,6 +84,11 @@ class Shift(World):
             yield lambda: when() and self.vacant(*pools)
         self.held.update(chosen := self.vacant(*pools))
         return chosen
+
+    def take_nearest(self, place: str, *pools: list[str]) -> Generator[Wait, None, list[str]]:
+        # Waits before it sorts, since robots move meanwhile.
+        yield lambda: self.vacant(*pools)
+        return (yield from self.take(*(sorted(pool, key=lambda r: self.direct_time(r, place)) for pool in pools)))
 
     def use(self, step: str, duration: float, *taken: str) -> Job:
         yield self.step(step, duration)
@@ -100,7 +119,6 @@ class Banquet(Shift):
         earlier = dict(zip(tickets[tables:], tickets, strict=False))
         self.init += [f"(comes-after {t} {e})" for t, e in earlier.items()] + [f"(ordered {t})" for t in tickets]
         self.goal += [f"(served {t})" for t in tickets]
-        self.done: set[str] = set()
         for n, ticket in enumerate(tickets):
             own = dishes[3 * n : 3 * n + 3]
             self.init += [f"(on-ticket {d} {ticket}) (raw {d})" for d in own]
@@ -123,9 +141,7 @@ class Banquet(Shift):
             self.residue[board].clear()
         self.residue[board].update(contains)
         yield from self.use(f"prep {cook} {board} {dish}", prep, cook, board)
-        yield lambda: any(self.stock[f"shelves {o}"] >= trays for o in self.ovens)
-        oven = next(o for o in self.ovens if self.stock[f"shelves {o}"] >= trays)
-        self.stock[f"shelves {oven}"] -= trays
+        oven = yield from self.draw_any("shelves", self.ovens, trays)
         yield self.step(f"roast {oven} {dish}", roast)
         self.stock[f"shelves {oven}"] += trays
         self.done.add(dish)

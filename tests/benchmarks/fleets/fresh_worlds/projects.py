@@ -22,11 +22,8 @@ class Cantilever(Shift):
         piers = self.declare("pier", 3 * robots // 8)
         for (m, a), (n, b) in permutations(enumerate(piers), 2):
             self.roads[a][b] = self.let(f"ferry-time {a} {b}", 1 + abs(m - n))
-        for pool in (self.cranes, self.fitters):
-            for n, robot in enumerate(pool):
-                self.place([robot], piers[n * len(piers) // len(pool)])
+        self.distribute(piers, self.cranes, self.fitters)
         self.let("limit", LIMIT)
-        self.done: set[str] = set()
         self.joints: dict[str, list[str]] = {}
         for pier in piers:
             west, east = self.declare("arm", 2, f"{pier}-arm")
@@ -45,10 +42,7 @@ class Cantilever(Shift):
         self.spawn(*(self.stitch(p, q) for p, q in pairwise(piers)))
 
     def gang(self, action: str, pier: str, rest: str, duration: float, *pools: list[str]) -> Job:
-        yield lambda: self.vacant(*pools)
-        crew = yield from self.take(
-            *(sorted(pool, key=lambda r: self.roads[self.at[r]].get(pier, 0)) for pool in pools)
-        )
+        crew = yield from self.take_nearest(pier, *pools)
         away = [(r, self.at[r]) for r in crew if self.at[r] != pier]
         yield max([self.now, *(self.step(f"ferry {r} {here} {pier}", self.roads[here][pier]) for r, here in away)])
         self.at.update(dict.fromkeys(crew, pier))
@@ -74,7 +68,7 @@ class Cantilever(Shift):
         own = min(excess, self.stock[f"ballast {arm}"])
         yield from self.pump(pier, arm, other, -own)
         yield from self.pump(pier, other, arm, excess - own)
-        yield lambda: before in self.done
+        yield self.after(before)
         yield from self.gang("hang", pier, f"{arm} {other} {before} {joint}", 4, self.cranes, *[self.fitters] * 2)
         self.stock[f"moment {arm}"] += adds
         self.spawn(self.stress(pier, arm, other, joint))
@@ -89,7 +83,7 @@ class Cantilever(Shift):
         j, k = self.joints[a][-1], self.joints[b][-1]
         self.init.append(f"(gap {pier} {j} {k})")
         self.goal.append(f"(closed {j} {k})")
-        yield lambda: {pier, neighbour, j, k} <= self.done
+        yield self.after(pier, neighbour, j, k)
         yield from self.gang("stitch", pier, f"{a} {b} {j} {k}", 6, self.fitters, self.fitters)
 
 
@@ -251,8 +245,7 @@ class Outpost(Shift):
         self.let(f"courses {shelter}", 0)
         for _ in range(height):
             yield from self.make("lay-course", shelter, 6, self.builders, 1, {"bricks": 2}, {})
-        yield lambda: self.stock["spare-power"] >= 2
-        self.stock["spare-power"] -= 2
+        yield from self.draw("spare-power", 2)
         yield self.step(f"pressurise {shelter}", 5)
 
 
@@ -265,8 +258,7 @@ class Reactor(Shift):
         self.technicians = self.declare("technician", robots // 6)
         self.cutters = self.declare("cutter", robots - len(self.technicians))
         vaults = self.declare("vault", robots)
-        for (a, b), time in self.scatter(["workshop", *vaults], 1.5 * math.sqrt(robots)).items():
-            self.roads[a][b] = self.let(f"travel-time {a} {b}", time)
+        self.open_ground(["workshop", *vaults], 1.5 * math.sqrt(robots), "travel-time")
         self.place(self.cutters, "workshop")
         self.dose = {r: self.let(f"dose {r}", 0) for r in self.cutters}
         self.init += [f"(on-call {t})" for t in self.technicians] + [f"(quiet {v})" for v in vaults]
@@ -292,7 +284,7 @@ class Reactor(Shift):
         while True:
             idle = [r for r in self.cutters if r not in self.held]
             if fit := [r for r in idle if self.dose[r] + dose <= TOLERANCE]:
-                self.held.add(robot := min(fit, key=lambda r: self.roads[self.at[r]].get(vault, 0)))
+                self.held.add(robot := min(fit, key=lambda r: self.direct_time(r, vault)))
                 return robot
             if idle and not self.dose.get(mending):
                 self.held.add(mending := max(idle, key=self.dose.__getitem__))
@@ -324,8 +316,7 @@ class Reactor(Shift):
             if field * max(takes.values()) > TOLERANCE:
                 screened.append(source)
                 field -= activity[source]
-        yield lambda: self.stock["blankets"] >= len(screened)
-        self.stock["blankets"] -= len(screened)
+        yield from self.draw("blankets", len(screened))
         for source in screened:
             yield from self.expose("screen", source, vault, 1, -activity[source])
         for source in sources:

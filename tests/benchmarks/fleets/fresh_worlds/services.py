@@ -27,12 +27,12 @@ class Ward(World):
         self.interleave([self.room(room) for room in sorted(self.hall, key=lambda r: self.hall[r])], robots)
 
     def room(self, room: str) -> Iterator[float]:
-        aide = min(self.linen, key=lambda a: self.route(a, room)[0])
+        aide = self.first_to_arrive(self.linen, room)
         if self.linen[aide] == 3:
             self.work("unload", [aide], self.sluice, 2, 0)
         self.linen[aide] = self.linen[aide] % 3 + 1
         yield (time := self.work("strip", [aide], room, 4, 0))
-        mopper = min(self.water, key=lambda m: self.route(m, room)[0])
+        mopper = self.first_to_arrive(self.water, room)
         if self.water[mopper] == 0:
             self.work("refill", [mopper], self.sluice, 3, 0)
         self.water[mopper] = (self.water[mopper] or 12) - 4
@@ -40,8 +40,7 @@ class Ward(World):
         self.go("move", mopper, self.hall[room])
         yield (time := self.free[mopper])
         yield (time := self.work("irradiate", self.lamps, room, 6, time))
-        first = self.send("move", self.linen, room)
-        second = self.send("move", (a for a in self.linen if a != first), room)
+        first, second = self.send_pair(self.linen, room)
         self.do(f"make-bed {first} {second} {room}", 3, first, second, after=time)
 
 

@@ -12,7 +12,7 @@ class Mine(World):
         drills, shovels = (self.declare("drill", robots // 8), self.declare("shovel", robots // 4))
         trucks = self.declare("truck", robots - len(drills) - len(shovels))
         crusher, *sites = self.declare("site", 6 + robots // 2)
-        self.network([crusher, *sites], self.scatter([crusher, *sites], 14), "ramp", "haul-time")
+        self.network([crusher, *sites], "ramp", "haul-time", width=14)
         ore = {s: 100 * self.rng.randint(8, 12) for s in self.rng.sample(sites, 2 * len(shovels))}
         payload = {t: self.rng.choice([100, 150]) for t in trucks}
         target = 3 * sum(payload.values())
@@ -36,7 +36,7 @@ class Mine(World):
         for shovel in shovels:
             next_face(shovel)
         while target > 0:
-            truck = min(trucks, key=lambda t: self.free[t])
+            truck = self.first_free(trucks)
             able = [h for h in shovels if faces or ore[self.at[h]] >= payload[truck]]
             shovel = min(able, key=lambda h: max(self.free[h], blasted[self.at[h]], self.route(truck, self.at[h])[0]))
             if ore[self.at[shovel]] < payload[truck]:
@@ -120,8 +120,7 @@ class Wildfire(World):
             cold[fire] = max(cold[fire], self.do(f"douse {engine} {fire}", 3, engine, after=ready[fire]))
             heat[fire] -= size[engine]
         for fire in sorted(fires, key=lambda f: cold[f]):
-            dozer = self.send("move", dozers, fire)
-            self.do(f"mop-up {dozer} {fire}", 4, dozer, after=cold[fire])
+            self.work("mop-up", dozers, fire, 4, cold[fire])
 
 
 class Foundry(World):

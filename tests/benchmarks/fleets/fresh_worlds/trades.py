@@ -15,7 +15,6 @@ class Trade(Shift):
     """Robots of several kinds, of which the nearest idle ones are called to a job."""
 
     def __init__(self, robots: int, seed: int) -> None:
-        self.done: set[str] = set()
         self.exposed: set[str] = set()  # those to be disinfected before they travel
         super().__init__(robots, seed)
 
@@ -25,26 +24,15 @@ class Trade(Shift):
         return [self.declare(k, n) for k, n in zip(self.AGENTS.split(), [robots - sum(counts), *counts], strict=True)]
 
     def spread(self, places: list[str], width: float, *pools: list[str]) -> None:
-        for (a, b), time in self.scatter(places, width).items():
-            self.roads[a][b] = self.let(f"drive-time {a} {b}", time)
-        for pool in pools:
-            for n, robot in enumerate(pool):
-                self.place([robot], places[n * len(places) // len(pool)])
-
-    def after(self, *facts: str) -> Wait:
-        return lambda: self.done.issuperset(facts)
-
-    def draw(self, term: str, amount: int) -> Job:
-        yield lambda: self.stock[term] >= amount
-        self.stock[term] -= amount
+        self.open_ground(places, width, "drive-time")
+        self.distribute(places, *pools)
 
     def call(self, place: str, *pools: list[str]) -> Generator[Wait, None, list[str]]:
-        yield lambda: self.vacant(*pools)
-        crew = yield from self.take(*(sorted(p, key=lambda r: self.roads[self.at[r]].get(place, 0)) for p in pools))
+        crew = yield from self.take_nearest(place, *pools)
         if away := [r for r in crew if self.at[r] != place]:
             yield max([self.now, *(self.step(f"disinfect {r}", 3) for r in away if r in self.exposed)])
             self.exposed.difference_update(away)
-            yield max(self.step(f"move {r} {self.at[r]} {place}", self.roads[self.at[r]][place]) for r in away)
+            yield max(self.step(f"move {r} {self.at[r]} {place}", self.direct_time(r, place)) for r in away)
             self.at.update(dict.fromkeys(away, place))
         return crew
 
@@ -220,17 +208,11 @@ class Forge(Trade):
         self.goal += [f"(Released {i})" for i in ingots]
         self.spawn(*map(self.ingot, ingots))
 
-    def hearth(self, tonnes: int) -> Generator[Wait, None, str]:
-        yield lambda: any(self.stock[f"Hearth {f}"] >= tonnes for f in self.furnaces)
-        furnace = next(f for f in self.furnaces if self.stock[f"Hearth {f}"] >= tonnes)
-        self.stock[f"Hearth {furnace}"] -= tonnes
-        return furnace
-
     def ingot(self, ingot: str) -> Job:
         tonnes, oversize = self.let(f"Tonnes {ingot}", self.rng.randint(1, 4)), self.stock[f"Oversize {ingot}"]
         able = [m for m in self.manipulators if self.stock[f"Payload {m}"] >= tonnes]
         while ingot not in self.done:
-            furnace = yield from self.hearth(tonnes)
+            furnace = yield from self.draw_any("Hearth", self.furnaces, tonnes)
             yield self.step(f"HEAT {ingot} {furnace}", 6 + 2 * tonnes)
             press, arm = yield from self.take(self.presses, able)
             cold = self.step(f"GLOW {ingot} {furnace}", 13)
@@ -245,7 +227,7 @@ class Forge(Trade):
                 oversize -= self.stock[f"Bite {press}"]
             self.held -= {press, arm}
             yield cold
-        furnace = yield from self.hearth(tonnes)
+        furnace = yield from self.draw_any("Hearth", self.furnaces, tonnes)
         yield self.step(f"ANNEAL {ingot} {furnace}", 10)
         self.stock[f"Hearth {furnace}"] += tonnes
         yield from self.task("ULTRASOUND", ingot, 1 + tonnes, self.testers)

@@ -5,43 +5,24 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Generator, Iterable, Iterator
 from dataclasses import dataclass
 
-from .world import GAP, World
+from .world import World
 
 
 class Dispatched(World):
-    """What the references here need besides: waiting for a state, and steps on shared numbers."""
-
-    def let(self, term: str, value: int) -> int:
-        self.init.append(f"(= ({term}) {value})")
-        return value
+    """What the references here need besides: waiting for a state, and travel over open ground."""
 
     def until(self, ready: Callable[[], object], time: float) -> Generator[float, None, float]:
         while not ready():
             yield (time := time + 0.25)
         return time
 
-    def count(self, step: str, duration: float, *busy: str, after: float = 0.0) -> float:
-        """Like `do`, but at distinct times: nothing may be read, even by a `forall`, while a step changes it."""
-        start = max([after, *(self.free[name] for name in busy)])
-        while any(abs(time - own) < 0.9 * GAP for time in self.counted for own in (start, start + duration)):
-            start += GAP
-        self.counted += [start, start + duration]
-        return self.do(step, duration, *busy, after=start)
-
-    def open_ground(self, places: list[str], width: float, function: str) -> None:
-        for (a, b), time in self.scatter(places, width).items():
-            self.roads[a][b] = self.let(f"{function} {a} {b}", time)
-
-    def arrival(self, robot: str, to: str) -> float:
-        """Only for open ground, where the direct way is the shortest."""
-        return self.free[robot] + self.roads[self.at[robot]].get(to, 0)
-
     def fetch(self, action: str, robots: Iterable[str], to: str, time: float, many: int = 1) -> list[str]:
         """Sends those that can start first over open ground, and of equals the nearest."""
-        ranked = sorted(robots, key=lambda r: (max(time, self.arrival(r, to)), self.roads[self.at[r]].get(to, 0)))
+        takes = {robot: self.direct_time(robot, to) for robot in robots}
+        ranked = sorted(takes, key=lambda r: (max(time, self.free[r] + takes[r]), takes[r]))
         for robot in ranked[:many]:
             if (here := self.at[robot]) != to:
-                self.do(f"{action} {robot} {here} {to}", self.roads[here][to], robot)
+                self.do(f"{action} {robot} {here} {to}", takes[robot], robot)
                 self.at[robot] = to
         return ranked[:many]
 

@@ -5,7 +5,7 @@ import json
 import math
 import random
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from itertools import pairwise, permutations
 from pathlib import Path
 
@@ -37,10 +37,20 @@ class World:
         self.objects.setdefault(kind, []).extend(names)
         return names
 
+    def let(self, term: str, value: int) -> int:
+        self.init.append(f"(= ({term}) {value})")
+        return value
+
     def place(self, robots: Iterable[str], where: str, predicate: str = "at") -> None:
         for robot in robots:
             self.at[robot] = where
             self.init.append(f"({predicate} {robot} {where})")
+
+    def distribute(self, places: list[str], *pools: list[str]) -> None:
+        """Spreads the robots of each pool evenly over the places."""
+        for pool in pools:
+            for n, robot in enumerate(pool):
+                self.place([robot], places[n * len(places) // len(pool)])
 
     def connect(self, a: str, b: str, time: int, predicate: str = "", function: str = "") -> None:
         for x, y in ((a, b), (b, a)):
@@ -54,20 +64,33 @@ class World:
         xy = {p: (self.rng.uniform(0, width), self.rng.uniform(0, width)) for p in places}
         return {(a, b): math.ceil(math.dist(xy[a], xy[b])) for a, b in permutations(places, 2)}
 
-    def network(self, places: list[str], far: dict[tuple[str, str], int], predicate: str, function: str) -> None:
-        """Joins two places unless a third is nearer to both."""
+    def open_ground(self, places: list[str], width: float, function: str) -> None:
+        """Scatters places, and joins each to every other."""
+        for (a, b), time in self.scatter(places, width).items():
+            self.roads[a][b] = self.let(f"{function} {a} {b}", time)
+
+    def network(self, places: list[str], predicate: str, function: str, width: float | None = None) -> None:
+        """Scatters places, by default at an even density, and joins two unless a third is nearer to both."""
+        far = self.scatter(places, width or 3 * math.sqrt(len(places)))
         for (a, b), distance in far.items():
             if a < b and not any(max(far[a, c], far[c, b]) < distance for c in places if c not in (a, b)):
                 self.connect(a, b, distance, predicate, function)
 
-    def site(self, kind: str, count: int) -> list[str]:
+    def site(self, kind: str, count: int, stem: str = "") -> list[str]:
         """Places at an even density, joined by `road` and `road-time`."""
-        places = self.declare(kind, count)
-        self.network(places, self.scatter(places, 3 * math.sqrt(count)), "road", "road-time")
+        places = self.declare(kind, count, stem)
+        self.network(places, "road", "road-time")
         return places
+
+    def direct_time(self, robot: str, to: str) -> int:
+        """Only for open ground, where the direct way is the shortest."""
+        return self.roads[self.at[robot]].get(to, 0)
 
     def first_free(self, names: Iterable[str]) -> str:
         return min(names, key=lambda name: self.free[name])
+
+    def first_to_arrive(self, robots: Iterable[str], to: str, opens: dict[str, float] | None = None) -> str:
+        return min(robots, key=lambda robot: self.route(robot, to, opens)[0])
 
     def nearest(self, robot: str, places: Iterable[str]) -> str:
         return min(places, key=lambda place: self.route(robot, place)[0])
@@ -78,6 +101,14 @@ class World:
         self.steps.append((start, step, duration))
         self.free.update(dict.fromkeys(busy, start + duration + GAP))
         return start + duration + GAP
+
+    def count(self, step: str, duration: float, *busy: str, after: float = 0.0, apart: float = 0.9 * GAP) -> float:
+        """Like `do`, but at distinct times: nothing may be read, even by a `forall`, while a step changes it."""
+        start = max([after, *(self.free[name] for name in busy)])
+        while any(abs(time - own) < apart for time in self.counted for own in (start, start + duration)):
+            start += GAP
+        self.counted += [start, start + duration]
+        return self.do(step, duration, *busy, after=start)
 
     def route(self, robot: str, to: str, opens: dict[str, float] | None = None) -> tuple[float, list[str]]:
         """The earliest arrival and its way. With `opens`, a robot sets out for a place only from that time on."""
@@ -100,20 +131,18 @@ class World:
 
     def send(self, action: str, robots: Iterable[str], to: str, opens: dict[str, float] | None = None) -> str:
         """Sends the robot that gets there first."""
-        robot = min(robots, key=lambda r: self.route(r, to, opens)[0])
+        robot = self.first_to_arrive(robots, to, opens)
         self.go(action, robot, to, opens)
         return robot
 
-    def work(
-        self, action: str, robots: Iterable[str], place: str, duration: float, after: float, counts: bool = False
-    ) -> float:
-        """Sends a robot for a step of its own at a place. Steps that count start and end at distinct times."""
+    def send_pair(self, robots: Collection[str], to: str) -> tuple[str, str]:
+        first = self.send("move", robots, to)
+        return first, self.send("move", (robot for robot in robots if robot != first), to)
+
+    def work(self, action: str, robots: Iterable[str], place: str, duration: float, after: float) -> float:
+        """Sends a robot for a step of its own at a place."""
         robot = self.send("move", robots, place)
-        start = max(after, self.free[robot])
-        while counts and any(abs(time - own) < GAP for time in self.counted for own in (start, start + duration)):
-            start += GAP
-        self.counted += [start, start + duration] * counts
-        return self.do(f"{action} {robot} {place}", duration, robot, after=start)
+        return self.do(f"{action} {robot} {place}", duration, robot, after=after)
 
     def interleave(self, jobs: list[Iterator[float]], most: int) -> None:
         """Runs at most so many jobs at a time. Each yields when it can go on, and the earliest does."""
