@@ -12,7 +12,7 @@ use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{
     Act, AgentId, Envelope, Epoch, Frame, Input, Machine, Message, Output, Revision, Status, Tick, Topic,
 };
-use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
+use lamma_simulator::{AgentSpec, Arbiter, Event, Happening, WorldConfig, WorldOptions};
 
 const DOMAIN: &str = "(define (domain door) (:requirements :typing :durative-actions :numeric-fluents :continuous-effects)
   (:types robot box) (:predicates (ajar) (outside ?r - robot) (inside ?r - robot)) (:functions (wh ?r - robot))
@@ -31,21 +31,17 @@ const B: AgentId = AgentId(1);
 const C: AgentId = AgentId(2);
 
 fn arbiter(real: Option<AgentId>, journal: &[String]) -> Arbiter {
+    arbiter_with_events(real, journal, vec![])
+}
+
+fn arbiter_with_events(real: Option<AgentId>, journal: &[String], events: Vec<Event>) -> Arbiter {
     let timed = parse_timed_domain(&Source::new("domain", DOMAIN)).unwrap().value;
     let problem = parse_problem(&Source::new("problem", PROBLEM)).unwrap().value;
     let skills = || timed.domain.actions.iter().map(|action| action.name.clone()).collect();
     let agents = NAMES.map(|name| AgentSpec { name: Name::new(name), skills: skills() }).into();
     let (domain, objects, init) = (timed.domain, problem.objects, problem.init);
-    let config = WorldConfig {
-        domain,
-        objects,
-        init,
-        agents,
-        on_lost: None,
-        step_ms: 0,
-        events: vec![],
-        travel: None,
-    };
+    let config =
+        WorldConfig { domain, objects, init, agents, on_lost: None, step_ms: 0, events, travel: None };
     let options =
         WorldOptions::default().with_timing(Timing::new(timed.durative, vec![])).with_executors(real);
     Arbiter::with_options(config, options).unwrap().replay(journal.iter().map(String::as_str)).unwrap()
@@ -58,12 +54,14 @@ struct Run {
     journal: Vec<String>,
     status: Status,
     refusals: Vec<String>,
+    now: Tick,
 }
 
 impl Run {
     fn new(real: Option<AgentId>) -> Run {
         let (revision, journal, status, refusals) = Default::default();
-        let mut run = Run { arbiter: arbiter(real, &[]), real, revision, journal, status, refusals };
+        let mut run =
+            Run { arbiter: arbiter(real, &[]), real, revision, journal, status, refusals, now: Tick(0) };
         run.grant(&[]);
         run
     }
@@ -87,7 +85,16 @@ impl Run {
 
     fn send(&mut self, topic: Topic, message: Message) {
         self.revision = self.revision.next();
-        self.arbiter.handle(Tick(0), Input::Message(topic, Envelope { revision: self.revision, message }));
+        self.handle(Input::Message(topic, Envelope { revision: self.revision, message }));
+    }
+
+    fn wait_until(&mut self, ms: u64) {
+        self.now = Tick(0).after_ms(ms);
+        self.handle(Input::Timeout);
+    }
+
+    fn handle(&mut self, input: Input<'_, ()>) {
+        self.arbiter.handle(self.now, input);
         while let Some(output) = self.arbiter.poll_output() {
             match output {
                 Output::Persist(record) => self.journal.push(record),
@@ -231,4 +238,18 @@ fn an_observation_is_applied_whole_or_not_at_all_and_stops_what_it_contradicts()
     assert_eq!((run.world().as_str(), run.status.rejected.len()), ("(ajar) 20", wrong.len()));
     run.observe(&["(not (ajar))", "(= (wh b) -2.5)"]);
     assert_eq!((run.world().as_str(), run.status.attempts[0].stop), (" -2.5", true));
+}
+
+#[test]
+fn an_event_waits_until_the_world_has_been_still() {
+    let mut run = Run::new(None);
+    run.arbiter = arbiter_with_events(None, &[], vec![Event { agent: A, step: 1, what: Happening::Fail }]);
+    run.grant(&[]);
+    run.ask(A, Act::new("slam", ["a"]));
+    run.wait_until(200);
+    run.ask(C, Act::new("slam", ["c"]));
+    run.wait_until(400);
+    assert!(run.refusals.is_empty(), "{:?}", run.refusals);
+    run.wait_until(600);
+    assert_eq!(run.refusals.len(), 1, "{:?}", run.refusals);
 }

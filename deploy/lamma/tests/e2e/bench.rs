@@ -74,10 +74,11 @@ fn ctrl_c_ends_a_benchmark_with_what_was_done() {
 #[test]
 fn events_are_planned_around() {
     let folder = Folder::new("events");
+    // robot1's fourth step waits for all steps of robot2, so the episode is the same however late robot2 is.
     let script = folder.file(
         "script.jsonl",
-        "{\"robot\": \"robot1\", \"before_step\": 2, \"fail\": true}\n\
-         {\"robot\": \"robot1\", \"before_step\": 4, \"move\": \"Apple_1\", \"to\": \"CounterTop_1\"}\n",
+        "{\"robot\": \"robot1\", \"before_step\": 4, \"fail\": true}\n\
+         {\"robot\": \"robot1\", \"before_step\": 5, \"move\": \"Apple_1\", \"to\": \"CounterTop_1\"}\n",
     );
     let mut seen = Vec::new();
     for _ in 0..2 {
