@@ -58,10 +58,19 @@ pub fn levels_converge<F: Fixture>() {
 
 pub fn a_partition_heals<F: Fixture>() {
     let bus = F::new(1);
-    let plan: Plan = "partition=coordinator@0s+200ms".parse().unwrap();
+    let cut_off_for = |length: &str| {
+        let plan: Plan = format!("partition=coordinator@0s+{length}").parse().unwrap();
+        FaultyBus::new(bus.open(Node::Coordinator), plan, 0)
+    };
     let mut simulator = bus.open(Node::Simulator);
-    let mut coordinator = FaultyBus::new(bus.open(Node::Coordinator), plan, 0);
     let (mut said, mut newest) = (0, None);
+    // A short partition may be over before anything is said.
+    let mut isolated = cut_off_for("600s");
+    say(&mut isolated, &mut said, 1);
+    assert_eq!(isolated.faults().cut, 1, "what is said while it is cut off is swallowed");
+    drop(isolated);
+    let began = Instant::now();
+    let mut coordinator = cut_off_for("200ms");
     let end = Instant::now() + PATIENCE;
     while newest.is_none() {
         assert!(Instant::now() < end, "the partition does not end");
@@ -69,5 +78,5 @@ pub fn a_partition_heals<F: Fixture>() {
         coordinator.wait(Some(Duration::from_millis(5))).unwrap();
         hear(&mut simulator, &mut newest);
     }
-    assert!(coordinator.faults().cut > 0, "something was said while it was cut off");
+    assert!(began.elapsed() >= Duration::from_millis(200), "it was heard while it was cut off");
 }
