@@ -8,7 +8,7 @@ while read -r line; do
     id=${id%%\"*}
     case $mode in
         crash | ledger) exit 3 ;;
-        slow) sleep 2; end '"ok":true' ;;
+        slow) sleep 4; end '"ok":true' ;;
         fail) end '"ok":false,"reason":"slipped","observations":["(= (tins top) 1)"]' ;;
         noisy)
             printf 'a stray print\n\n\377\n{"type":"song"}\n%0100000d\n' 0

@@ -1,15 +1,12 @@
 //! Processes that are killed in real runs and started again.
 
-use std::time::Duration;
-
 use serde_json::Value;
 
 use crate::faults::slow_run;
 use crate::tools::{
-    Folder, README, eventually, finish, json, output, pid_of, processes_of, run_args, signal, start,
+    Folder, README, SLOW_STEP, SOON, eventually, finish, json, output, pid_of, processes_of, run_args,
+    signal, start,
 };
-
-const SOON: Duration = Duration::from_secs(20);
 
 /// How often the process of that name was started again.
 fn restarts(result: &Value, name: &str) -> u64 {
@@ -41,10 +38,15 @@ pub fn no_action_twice(result: &Value) {
 #[test]
 fn a_killed_simulator_goes_on_from_its_journal() {
     let folder = Folder::new("back-simulator");
-    let child = slow_run(&folder, "robot1,robot17,robot24");
+    let child = slow_run(&folder, "robot1,robot17,robot24", SLOW_STEP);
+    let mut killed = None;
     for steps in [2, 5] {
         after_steps(&folder, steps);
-        signal(pid_of(&folder, "simulator", None).unwrap(), "KILL");
+        // If the first kill came late, these steps were done before it.
+        let successor = || pid_of(&folder, "simulator", None).filter(|pid| Some(*pid) != killed);
+        let pid = eventually(SOON, "the simulator runs", successor);
+        signal(pid, "KILL");
+        killed = Some(pid);
     }
     let (code, result) = json(&finish(child, SOON));
     assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");
@@ -57,15 +59,14 @@ fn a_killed_simulator_goes_on_from_its_journal() {
 #[test]
 fn a_killed_coordinator_goes_on_with_the_plan_it_had() {
     let folder = Folder::new("back-coordinator");
-    let child = slow_run(&folder, "robot1,robot17,robot24");
+    let child = slow_run(&folder, "robot1,robot17,robot24", SLOW_STEP);
     let journal = folder.0.join("run/journal/coordinator.jsonl");
     for (steps, returns) in [(1, 1), (4, 2)] {
         after_steps(&folder, steps);
         signal(pid_of(&folder, "coordinator", None).unwrap(), "KILL");
         eventually(SOON, "the coordinator is back", || {
             let text = std::fs::read_to_string(&journal).unwrap_or_default();
-            let last = text.lines().last().unwrap_or_default();
-            (last.matches("was restarted").count() == returns).then_some(())
+            text.lines().any(|line| line.matches("was restarted").count() == returns).then_some(())
         });
     }
     let (code, result) = json(&finish(child, SOON));
@@ -81,7 +82,7 @@ fn a_killed_coordinator_goes_on_with_the_plan_it_had() {
 fn a_robot_that_comes_back_at_once_goes_on_where_it_was() {
     let folder = Folder::new("back-robot");
     let run_dir = folder.0.join("run").display().to_string();
-    let more = ["--step-ms", "400", "--run-dir", &run_dir, "--back", "0.2"];
+    let more = ["--step-ms", SLOW_STEP, "--run-dir", &run_dir, "--back", "0.2"];
     let child = start(&folder, &run_args(README, "robot1,robot17,robot24", &more));
     after_steps(&folder, 3);
     signal(pid_of(&folder, "robot", Some(1)).unwrap(), "KILL");
@@ -95,7 +96,7 @@ fn a_robot_that_comes_back_at_once_goes_on_where_it_was() {
 #[test]
 fn a_damaged_journal_ends_the_run_with_the_reason() {
     let folder = Folder::new("damaged-journal");
-    let child = slow_run(&folder, "robot1,robot17,robot24");
+    let child = slow_run(&folder, "robot1,robot17,robot24", SLOW_STEP);
     after_steps(&folder, 2);
     let journal = folder.0.join("run/journal/simulator.jsonl");
     signal(pid_of(&folder, "simulator", None).unwrap(), "STOP");

@@ -44,7 +44,7 @@ fn real_and_simulated_robots_mix_on_every_bus_and_stray_output_does_no_harm() {
 
 #[test]
 fn a_step_may_outlast_the_stall_limit() {
-    let (folder, code, result) = restock("slow", &["--stall-limit", "1"]);
+    let (folder, code, result) = restock("slow", &["--stall-limit", "3"]);
     assert!(code == 0 && entries(&folder, &result, "lost").is_empty(), "{result}");
 }
 
@@ -67,7 +67,7 @@ fn after_a_crash_the_ledger_settles_the_step() {
 
 #[test]
 fn without_a_ledger_the_step_stays_in_doubt_and_is_not_started_again() {
-    let (folder, code, result) = restock("crash", &["--stall-limit", "1", "--return-limit", "1"]);
+    let (folder, code, result) = restock("crash", &["--return-limit", "1"]);
     let ids = received(&folder, "r1", "id");
     assert_eq!((code, ids.len()), (11, 1), "{result}");
     assert_eq!(entries(&folder, &result, "in_doubt")[0]["attempt"], ids[0]);

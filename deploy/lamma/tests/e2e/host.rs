@@ -4,13 +4,11 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
-use std::time::Duration;
 
 use crate::tools::{
-    Folder, README, eventually, finish, json, lamma, missing, output, pid_of, processes_of, run_args, signal,
+    Folder, README, SOON, eventually, finish, json, lamma, missing, output, pid_of, processes_of, run_args,
+    signal,
 };
-
-const SOON: Duration = Duration::from_secs(30);
 
 /// As `nohup` starts it: the logout that follows is not for this run. SIGTERM still is.
 #[test]

@@ -11,7 +11,7 @@ use crate::team::Team;
 use crate::tools::{Folder, HANG, README, eventually, json, missing, output, processes_of, run_args};
 
 /// Gives every job to its bidder with the last name, which no built-in method would, and keeps both lines.
-const LAST_BIDDER: &str = r#"
+pub const LAST_BIDDER: &str = r#"
 import json, sys
 for line in sys.stdin:
     robots = {}

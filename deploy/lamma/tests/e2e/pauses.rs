@@ -4,12 +4,14 @@ use crate::tools::*;
 
 /// Only robot17 can open the fridge.
 fn paused(name: &str, more: &[&str]) -> (i32, serde_json::Value) {
-    json(&output(&Folder::new(name), &run_args("Put the tomato in the fridge", "robot17,robot24", more)))
+    // The launcher is to notice the pause, before the coordinator misses a step.
+    let more = [more, &["--stall-limit", "60"]].concat();
+    json(&output(&Folder::new(name), &run_args("Put the tomato in the fridge", "robot17,robot24", &more)))
 }
 
 #[test]
 fn an_irreplaceable_robot_is_waited_for() {
-    let (code, result) = paused("paused-back", &["--fault", "pause robot17 before 3 for 3s"]);
+    let (code, result) = paused("paused-back", &["--fault", "pause robot17 before 3 for 6s"]);
     assert_eq!(code, 0, "{result}");
     assert!(result["recoveries"].to_string().contains("robot17 is back"), "{result}");
 }

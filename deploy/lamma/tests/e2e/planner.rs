@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::tools::{Folder, finish, lamma, output, signal, start};
+use crate::tools::{Folder, SOON, eventually, finish, lamma, output, signal, start};
 
 const DOMAIN: &str = "(define (domain ferry) (:requirements :strips :typing)
   (:types place car)
@@ -119,6 +119,14 @@ fn limits_end_a_search_without_a_claim() {
     assert!(said.contains("the memory limit was reached"), "{said}");
 }
 
+/// Whether the process catches SIGTERM, whose handler `plan` installs after that of SIGINT.
+fn handles_signals(pid: u32) -> bool {
+    let status = std::fs::read_to_string(format!("/proc/{pid}/status")).unwrap();
+    let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:")).unwrap();
+    let sigterm = 1 << 14;
+    u64::from_str_radix(caught.trim(), 16).unwrap() & sigterm != 0
+}
+
 /// Without limits nobody but the search itself looks for the signal.
 #[test]
 fn an_interrupted_search_says_so() {
@@ -127,9 +135,10 @@ fn an_interrupted_search_says_so() {
     let (domain, problem) = (folder.file("domain.pddl", &domain), folder.file("problem.pddl", &problem));
     for more in [&[][..], &["--search", "anytime"], &["--time-limit", "60"]] {
         let child = start(&folder, &[&["plan", &domain, &problem][..], more].concat());
+        eventually(SOON, "the signal handlers", || handles_signals(child.id()).then_some(()));
         std::thread::sleep(Duration::from_millis(500));
         signal(child.id(), "INT");
-        let out = finish(child, Duration::from_secs(5));
+        let out = finish(child, SOON / 4);
         let said = String::from_utf8_lossy(&out.stderr).into_owned();
         assert_eq!(
             (out.status.code(), said.as_str()),

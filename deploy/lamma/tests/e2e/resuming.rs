@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use lamma_domains::seed::Seed;
 
+use crate::own_methods::LAST_BIDDER;
 use crate::tools::{Folder, eventually, finish, json, output, signal, start};
 use crate::verdicts::yard;
 
@@ -57,18 +58,24 @@ fn interrupted_output_is_marked_and_the_same_command_completes_it() {
         )
     };
     for line in [
-        "bench|--tasks|tasks.jsonl|--goals-given|--jobs|1|--out|out|--format|json|--step-ms|150",
-        "fault|--tasks|tasks.jsonl|--goals-given|--only|t1|--fault|fail each at time every|--jobs|1|--out|out|--format|json|--step-ms|150",
-        "scale|Open the fridge|--scene|6|--agents|2|--repeats|3|--out|out|--format|json|--|--step-ms|150",
+        "bench|--tasks|tasks.jsonl|--goals-given|--jobs|1|--out|out|--format|json",
+        "fault|--tasks|tasks.jsonl|--goals-given|--only|t1|--fault|fail each at time every|--jobs|1|--out|out|--format|json",
+        "scale|Open the fridge|--scene|6|--agents|2|--repeats|3|--out|out|--format|json",
     ] {
         let folder = Folder::new("resume-interrupt");
         folder.file("tasks.jsonl", &[1, 2, 3].map(task).join("\n"));
-        let args: Vec<&str> = line.split('|').collect();
-        let child = until_stored(&folder, &args, if args[0] == "fault" { 2 } else { 1 });
+        folder.file("last.py", LAST_BIDDER);
+        let args: Vec<&str> = line.split('|').chain(["--allocator", "command:sh allocator.sh"]).collect();
+        let results = if args[0] == "fault" { 2 } else { 1 };
+        // After so many results the allocator does not answer, so the command cannot end before the signal.
+        let is_early = format!(r#"[ "$(grep -c '^."result"' out/progress.jsonl)" -lt {results} ]"#);
+        folder.file("allocator.sh", &format!("{is_early} && exec python3 last.py; exec sleep 600"));
+        let child = until_stored(&folder, &args, results);
         signal(child.id(), "INT");
         let (code, result) = json(&finish(child, LIMIT));
         assert_eq!((code, &result["partial"]), (11, &true.into()), "{line}: {result:#}");
         assert!(read(&folder, "out/results.csv").contains("partial"), "{line}");
+        folder.file("allocator.sh", "exec python3 last.py");
         let (code, result) = json(&output(&folder, &args));
         assert!(code == 0 && result["partial"] != true && stored(&folder) == 3, "{line}: {result:#}");
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::tools::{
-    Folder, README, eventually, finish, json, output, processes_of, run_args, shared_memory_of, signal,
+    Folder, HANG, README, eventually, finish, json, output, processes_of, run_args, shared_memory_of, signal,
     start, tag_of,
 };
 
@@ -93,7 +93,7 @@ fn robots_that_stood_still_catch_up() {
     stopped.iter().for_each(|pid| signal(*pid, "STOP"));
     std::thread::sleep(Duration::from_millis(1500));
     stopped.iter().for_each(|pid| signal(*pid, "CONT"));
-    let (code, result) = json(&finish(child, Duration::from_secs(60)));
+    let (code, result) = json(&finish(child, HANG));
     assert_eq!(code, 0, "{result:#}");
     assert_eq!(result["levels"][0]["barriers"], 199);
     assert_eq!(processes_of(&folder), []);

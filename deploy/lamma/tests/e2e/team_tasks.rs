@@ -1,11 +1,11 @@
 //! Multi-agent PDDL tasks: one process per agent, each with its own files.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::tools::{Folder, eventually, finish, json, lamma, output, pid_of, processes_of, signal, start};
+use crate::comebacks::after_steps;
+use crate::tools::{Folder, SOON, finish, json, lamma, output, pid_of, processes_of, signal, start};
 
 const FERRY: &str = "(define (domain harbour)
   (:requirements :typing :factored-privacy)
@@ -112,11 +112,9 @@ fn a_killed_agent_ends_the_run_with_a_reason() {
     let run_dir = folder.0.join("run").display().to_string();
     let args = ["run", "--codmap", &dir, "--step-ms", "400", "--run-dir", &run_dir, "--format", "json"];
     let child = start(&folder, &args);
-    let pid = || pid_of(&folder, "robot", Some(2));
-    let south = eventually(Duration::from_secs(20), "the team starts", pid);
-    std::thread::sleep(Duration::from_millis(1500));
-    signal(south, "KILL");
-    let (code, result) = json(&finish(child, Duration::from_secs(15)));
+    after_steps(&folder, 1);
+    signal(pid_of(&folder, "robot", Some(2)).unwrap(), "KILL");
+    let (code, result) = json(&finish(child, SOON));
     assert_eq!((code, &result["outcome"]), (10, &"infeasible".into()), "{result:#}");
     let reason = result["reason"].as_str().unwrap();
     assert!(reason.contains("south has died"), "{reason}");

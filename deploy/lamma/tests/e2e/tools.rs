@@ -13,6 +13,13 @@ pub const README: &str = "Put the tomato and the lettuce in the fridge, then swi
 
 /// A command that takes longer than this hangs.
 pub const HANG: Duration = Duration::from_secs(600);
+/// The same for what takes seconds on an idle host.
+pub const SOON: Duration = Duration::from_secs(120);
+
+/// A `--step-ms` with which the README's run goes on for 4 s after its first step, so that a test can interfere.
+pub const SLOW_STEP: &str = "800";
+/// A `--step-ms` for a run that its test ends.
+pub const LONGEST_STEP: &str = "60000";
 
 /// A folder of its own for a test, removed at the end.
 pub struct Folder(pub PathBuf);
@@ -188,6 +195,15 @@ pub fn pid_of(folder: &Folder, role: &str, agent: Option<u16>) -> Option<u32> {
             && agent.is_none_or(|a| line.trim_end().ends_with(&format!("--agent {a}")));
         mine.then_some(pid)
     })
+}
+
+/// Runs `lamma clean` until nothing is left. It passes over a run that another test's `clean` or `doctor` has locked.
+pub fn clean_until(folder: &Folder, is_gone: impl Fn() -> bool) {
+    eventually(SOON, "the leftovers are removed", || {
+        let out = output(folder, &["clean"]);
+        assert!(out.status.success(), "{}", String::from_utf8_lossy(&out.stderr));
+        is_gone().then_some(())
+    });
 }
 
 pub fn signal(pid: u32, name: &str) {

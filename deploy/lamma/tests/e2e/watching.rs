@@ -1,12 +1,11 @@
 //! Watching a run: `lamma top`, `lamma logs`, `lamma list runs`.
 
-use std::time::Duration;
-
 use serde_json::Value;
 
 use crate::picture::picture;
 use crate::tools::{
-    Folder, README, eventually, finish, json, lamma, output, pid_of, processes_of, run_args, signal, start,
+    Folder, LONGEST_STEP, README, SOON, eventually, finish, json, lamma, output, pid_of, processes_of,
+    run_args, signal, start,
 };
 
 fn text(folder: &Folder, args: &[&str]) -> String {
@@ -17,15 +16,20 @@ fn text(folder: &Folder, args: &[&str]) -> String {
 
 const TEAM: &str = "robot1,robot17,robot24";
 
-/// Most of its time it takes steps: it can be looked at meanwhile.
-const SLOW: [&str; 2] = ["--step-ms", "400"];
+/// An executor that puts nothing down until the file `seen` is there.
+const HOLDING: &str = r#"while read -r line; do
+    case $line in *PutObject*) until [ -e seen ]; do sleep 0.1; done ;; esac
+    id=${line#*\"id\":\"}
+    echo "{\"type\":\"end\",\"id\":\"${id%%\"*}\",\"ok\":true}"
+done"#;
 
 #[test]
 fn a_run_is_watched_while_it_goes_on() {
     let folder = Folder::new("top");
-    let run = start(&folder, &run_args(README, TEAM, &SLOW));
+    folder.file("executor.sh", HOLDING);
+    let run = start(&folder, &run_args(README, TEAM, &["--executor", "robot1=sh executor.sh"]));
     // Some robot acts, and the one at the light waits for what was to be done before.
-    let seen = eventually(Duration::from_secs(60), "a robot that acts", || {
+    let seen = eventually(SOON, "a robot that acts", || {
         let out = output(&folder, &["top", "--once", "--format", "json"]);
         let seen: Value = serde_json::from_slice(&out.stdout).ok()?;
         let members = seen["members"].as_array()?;
@@ -48,9 +52,10 @@ fn a_run_is_watched_while_it_goes_on() {
     assert!(text(&folder, &["list", "runs"]).contains("running"));
     // Who follows sees the end, and the run is none the worse for it.
     let follow = start(&folder, &["logs", "--follow"]);
-    let (code, result) = json(&finish(run, Duration::from_secs(120)));
+    folder.file("seen", "");
+    let (code, result) = json(&finish(run, SOON));
     assert_eq!(code, 0, "{result:#}");
-    let followed = finish(follow, Duration::from_secs(20));
+    let followed = finish(follow, SOON);
     assert!(String::from_utf8_lossy(&followed.stdout).contains("ended: success"));
     let out = output(&folder, &["top", "--once"]);
     assert!(String::from_utf8_lossy(&out.stderr).contains("no run is active"));
@@ -110,16 +115,14 @@ fn logs_are_merged_and_chosen_from() {
 #[test]
 fn a_run_that_was_broken_off_is_known_as_such() {
     let folder = Folder::new("broken-off");
-    let run = start(&folder, &run_args(README, TEAM, &SLOW));
-    let follow = eventually(Duration::from_secs(60), "the simulator", || {
+    let run = start(&folder, &run_args(README, TEAM, &["--step-ms", LONGEST_STEP]));
+    let follow = eventually(SOON, "the simulator", || {
         pid_of(&folder, "simulator", None).map(|_| start(&folder, &["logs", "--follow"]))
     });
     signal(run.id(), "KILL");
     crate::tools::finish(run, crate::tools::HANG);
-    eventually(Duration::from_secs(20), "the end of its processes", || {
-        processes_of(&folder).is_empty().then_some(())
-    });
-    finish(follow, Duration::from_secs(20));
+    eventually(SOON, "the end of its processes", || processes_of(&folder).is_empty().then_some(()));
+    finish(follow, SOON);
     assert!(text(&folder, &["list", "runs"]).contains("broken off"));
     output(&folder, &["clean"]);
 }

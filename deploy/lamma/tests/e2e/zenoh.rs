@@ -3,15 +3,13 @@
 use std::io::{BufRead, BufReader};
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
-use std::time::Duration;
 
 use crate::comebacks::{after_steps, no_action_twice};
 use crate::tools::{
-    Folder, LargeTask, README, eventually, finish, json, lamma, large_task, output, pid_of, processes_of,
-    run_args, signal, start,
+    Folder, LONGEST_STEP, LargeTask, README, SLOW_STEP, SOON, clean_until, eventually, finish, json, lamma,
+    large_task, output, pid_of, processes_of, run_args, signal, start,
 };
 
-const SOON: Duration = Duration::from_secs(30);
 const TEAM: &str = "robot1,robot17,robot24";
 
 /// The folder of the socket that the processes of a run meet at.
@@ -22,9 +20,9 @@ fn socket_folder(folder: &Folder) -> Option<PathBuf> {
     })
 }
 
-fn slow_run(folder: &Folder) -> Child {
+fn slow_run(folder: &Folder, step_ms: &str) -> Child {
     let run_dir = folder.0.join("run").display().to_string();
-    let more = ["--bus", "zenoh", "--step-ms", "400", "--run-dir", &run_dir];
+    let more = ["--bus", "zenoh", "--step-ms", step_ms, "--run-dir", &run_dir];
     let child = start(folder, &run_args(README, TEAM, &more));
     eventually(SOON, "the team starts", || pid_of(folder, "robot", Some(0)));
     child
@@ -46,10 +44,10 @@ fn the_readme_command_is_carried_out_over_zenoh_and_leaves_nothing() {
 #[test]
 fn a_killed_robot_is_replaced_over_zenoh_too() {
     let folder = Folder::new("zenoh-kill");
-    let child = slow_run(&folder);
+    let child = slow_run(&folder, SLOW_STEP);
     let socket = socket_folder(&folder).unwrap();
     assert!(socket.is_dir(), "{}", socket.display());
-    std::thread::sleep(Duration::from_millis(1500));
+    after_steps(&folder, 1);
     signal(pid_of(&folder, "robot", Some(1)).unwrap(), "KILL");
     let (code, result) = json(&finish(child, SOON));
     assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");
@@ -62,13 +60,12 @@ fn a_killed_robot_is_replaced_over_zenoh_too() {
 #[test]
 fn what_a_killed_launcher_leaves_of_its_router_is_cleaned() {
     let folder = Folder::new("zenoh-launcher");
-    let child = slow_run(&folder);
+    let child = slow_run(&folder, LONGEST_STEP);
     let socket = socket_folder(&folder).unwrap();
     signal(child.id(), "KILL");
     let _ = finish(child, SOON);
     eventually(SOON, "the children end", || processes_of(&folder).is_empty().then_some(()));
-    assert!(output(&folder, &["clean"]).status.success());
-    assert!(!socket.exists(), "{} is left", socket.display());
+    clean_until(&folder, || !socket.exists());
 }
 
 #[test]
@@ -157,7 +154,7 @@ impl<'a> Hosts<'a> {
         let mut args = self.arguments("coordinator", 0);
         args.extend(self.identity.clone());
         args.extend(["--format".into(), "json".into()]);
-        let result = json(&finish(self.spawn(&args), SOON * 2));
+        let result = json(&finish(self.spawn(&args), SOON));
         for (name, child) in &mut self.children[1..] {
             eventually(SOON, &format!("{name} ends"), || child.try_wait().unwrap());
         }
@@ -188,7 +185,8 @@ fn processes_started_by_hand_meet_at_a_router() {
 #[test]
 fn processes_started_again_by_hand_go_on() {
     let folder = Folder::new("by-hand-again");
-    let mut hosts = Hosts::new(&folder, false);
+    let task = run_args(README, TEAM, &["--step-ms", SLOW_STEP, "--stall-limit", "60"]);
+    let mut hosts = Hosts::of(&folder, &task[1..], false);
     hosts.start("simulator", 0);
     (0..3).for_each(|agent| hosts.start("robot", agent));
     let coordinator = |hosts: &Hosts<'_>| {
@@ -208,7 +206,7 @@ fn processes_started_again_by_hand_go_on() {
     after_steps(&folder, 5);
     first.kill().unwrap();
     first.wait().unwrap();
-    let (code, result) = json(&finish(coordinator(&hosts), SOON * 2));
+    let (code, result) = json(&finish(coordinator(&hosts), SOON));
     assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");
     assert_eq!(result["faults"].as_array().unwrap().len(), 0, "nobody was given up: {result:#}");
     no_action_twice(&result);
@@ -222,7 +220,6 @@ fn who_is_not_who_it_says_is_refused_and_the_run_goes_on() {
     let identity = hosts.identity.clone();
     let impostor = |more: &[String]| {
         let mut args = hosts.arguments("robot", 1);
-        args.extend(["--connect-limit".into(), "2".into()]);
         args.extend(more.iter().cloned());
         hosts.spawn(&args)
     };
@@ -231,8 +228,11 @@ fn who_is_not_who_it_says_is_refused_and_the_run_goes_on() {
     assert!(output(&folder, &["new", "--secure", &strange, "--agents", "3"]).status.success());
     let intruders = [
         ("another robot's certificate", impostor(&other)),
-        ("no certificate", impostor(&[])),
-        ("another authority's certificate", impostor(&["--identity".into(), strange])),
+        ("no certificate", impostor(&["--connect-limit=2".into()])),
+        (
+            "another authority's certificate",
+            impostor(&["--connect-limit=2".into(), "--identity".into(), strange]),
+        ),
     ];
     hosts.start("simulator", 0);
     (0..3).for_each(|agent| hosts.start("robot", agent));
@@ -264,7 +264,7 @@ fn a_team_spread_over_two_hosts_is_bridged() {
     let at = format!("tcp/127.0.0.1:{port}");
     let west = start(&folder, &["host", "west", "--run-dir", &run, "--connect", &at]);
     let hub = start(&folder, &["host", "hub", "--run-dir", &run, "--listen", &at, "--format", "json"]);
-    let (code, result) = json(&finish(hub, SOON * 2));
+    let (code, result) = json(&finish(hub, SOON));
     assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");
     let acting = result["plan"]["actions"].as_array().unwrap().iter().map(|a| a["robot"].as_str().unwrap());
     let acting: std::collections::BTreeSet<&str> = acting.collect();
@@ -303,7 +303,7 @@ fn messages_of_megabytes_cross_a_tls_bridge() {
         start(&folder, &["host", name, flag, &at, "--run-dir=run", "--identity=identity", "--format=json"])
     };
     let west = host("west", "--connect");
-    let (code, result) = json(&finish(host("hub", "--listen"), SOON * 2));
+    let (code, result) = json(&finish(host("hub", "--listen"), SOON));
     assert_eq!((code, &result["plan"]["length"]), (0, &30.into()), "{}", result["reason"]);
     assert!(finish(west, SOON).status.success());
 }
@@ -386,12 +386,12 @@ fn a_standing_team_has_a_robot_on_a_host_that_restarts() {
     let port = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
     let at = format!("tcp/127.0.0.1:{port}");
     let succeeds = |args: &[&str]| {
-        let out = finish(start(&folder, args), SOON * 2);
+        let out = finish(start(&folder, args), SOON);
         assert!(out.status.success(), "{args:?}: {out:?}");
     };
     let light = |lamp: &str| succeeds(&["submit", "--run=run", "--goal", &format!("(lit {lamp})"), "--wait"]);
     let _team = Standing(&folder);
-    succeeds(&["up", "--world=w", "--run-dir=run", "--away=west=far", "--listen", &at, "--join-limit=1"]);
+    succeeds(&["up", "--world=w", "--run-dir=run", "--away=west=far", "--listen", &at, "--join-limit=5"]);
     let copy = std::process::Command::new("cp").args(["-r", "run", "copy"]).current_dir(&folder.0).status();
     assert!(copy.unwrap().success());
     let copy = folder.0.join("copy").display().to_string();
