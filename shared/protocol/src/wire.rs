@@ -196,6 +196,7 @@ pub(crate) mod tests {
     use crate::codec::{self, CodecError, packets};
     use crate::id::{AgentId, Revision};
     use crate::liveness::Liveness;
+    use crate::look_ahead::Readiness;
     use crate::message::Grant;
     use crate::payload::{Object, ObjectChanges, OperatorInput, Packet, Payload};
     use crate::status::Session;
@@ -287,12 +288,24 @@ pub(crate) mod tests {
         }
     }
 
+    /// A report of what an executor takes, for which [`crate::Message`] has no form.
+    fn with_readiness() -> Payload {
+        Payload::ExecutorReport {
+            agent: AgentId(1),
+            report: ExecutorReport { session: Session(7), attempt: None, observations: Vec::new() },
+            step: None,
+            after: Some("a1".into()),
+            readiness: Some(Readiness::default()),
+        }
+    }
+
     /// If this fails the wire format has changed: raise `WIRE_VERSION` if it is released, and pin the new bytes.
     #[test]
     fn the_bytes_of_typed_messages_are_pinned() {
         let hex = |payload| -> String {
             packets::encode(&packet(payload)).unwrap().iter().map(|byte| format!("{byte:02x}")).collect()
         };
-        insta::assert_snapshot!(Vec::from_iter(samples().into_iter().map(hex)).join("\n"));
+        let payloads = samples().into_iter().chain([with_readiness()]);
+        insta::assert_snapshot!(Vec::from_iter(payloads.map(hex)).join("\n"));
     }
 }
