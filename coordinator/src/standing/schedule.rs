@@ -233,7 +233,9 @@ impl Standing {
     /// Adds to the reason why a mission has no plan where the robots stand that cannot make way.
     fn with_obstacles_named(&self, why: String) -> String {
         let available = self.core.roster().available();
-        let out = self.agents().into_iter().filter(|agent| !available.contains(&agent.index()));
+        let is_stuck =
+            |agent: &AgentId| !available.contains(&agent.index()) || self.ranges.stranded.contains_key(agent);
+        let out = self.agents().into_iter().filter(is_stuck);
         let out = Vec::from_iter(out.map(|agent| &self.core.team().members[agent.index()].name));
         let plan = self.dispatching.plan.as_ref().filter(|_| !available.is_empty());
         let obstacles = plan.map(|plan| plan.whereabouts(&out)).unwrap_or_default();

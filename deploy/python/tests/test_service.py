@@ -419,6 +419,11 @@ class AmongExclusiveCells(InFolder):
         self.assertEqual(near.wait(HANG).state, "done")
         self.assertIn("strands", far.wait(HANG).reason or "")
 
+    def test_a_blocked_mission_names_the_stranded_robot_in_its_way(self) -> None:
+        self.start({"a": ("c0-0", 10), "b": ("c2-0", 0)}, {"item": "c0-0"})
+        eventually(lambda: self.team.status().robots[1].state == "stranded")
+        self.assertIn("b at c2-0", self.team.submit(goal="(lies item c2-0)").wait(HANG).reason or "")
+
     def test_a_mission_waits_for_a_robot_that_is_off_duty_in_its_way(self) -> None:
         self.start({"a": ("c1-1", 10), "b": ("c0-1", 10)}, {"item": "c0-1"})
         self.team.leave("a")

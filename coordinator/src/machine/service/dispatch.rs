@@ -40,12 +40,14 @@ impl Service {
             return Some("the dispatcher is switched off");
         }
         let core = &self.core;
+        if !matches!(core.config.mission, Mission::Divide(_)) {
+            return Some("only a world is dispatched: give --world, or --pddl with --agent-type");
+        }
         let is_usual_method = !core.is_written()
             && !self.has_own_method()
             && core.config.method.divide
             && core.config.rule == AllocationRule::Shortest
-            && core.options.recovery != Recovery::None
-            && matches!(core.config.mission, Mission::Divide(_));
+            && core.options.recovery != Recovery::None;
         (!is_usual_method).then_some("the team's method or recovery policy is defined on whole plans")
     }
 
