@@ -23,7 +23,7 @@ const SUBMIT: &str = "Give the team a mission: either a PDDL `goal` or an Englis
     until `answer` accepts it.";
 const ANSWER: &str =
     "Answer the question about a mission in the state `needs_clarification`. THE ROBOTS WILL ACT on it.";
-const CANCEL: &str = "Withdraw a mission. This is not an emergency stop: running steps end, a load that is being \
+const CANCEL: &str = "Withdraw a mission. This is not an emergency stop: running steps may go on, a load that is being \
     carried is taken back, and nothing else is undone.";
 
 /// What a tool does to the team.

@@ -274,7 +274,7 @@ class Team:
         self._call("remove_rule", id=id)
 
     def pause(self) -> None:
-        """Let no new step begin. Running steps end: this is not an emergency stop."""
+        """Let no new step begin. Running steps go on: this is not an emergency stop."""
         self._call("pause")
 
     def resume(self) -> None:

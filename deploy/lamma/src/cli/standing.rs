@@ -74,7 +74,7 @@ fn for_up(arg: Arg) -> Arg {
     match arg.get_id().as_str() {
         "instruction" | "reading" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort"
         | "plan_file" | "confirm" | "effort" | "no_improve" | "makespan_limit" => arg.hide(true),
-        "time_limit" => arg.help("Time limit of each planning round, in seconds"),
+        "time_limit" => arg.help("Time limit for making one plan, in seconds"),
         "back" => arg.help("Restart a robot this many seconds after its process has died [default: 1]"),
         "run_dir" => {
             arg.help("The team's folder; one that holds a team is resumed [default: .lamma/runs/<id>]")
@@ -264,7 +264,7 @@ pub enum ClientCommand {
     /// Add, list or remove rules that bind every mission of a standing team.
     #[command(subcommand)]
     Rule(RuleCommand),
-    /// Let no new step begin. Running steps end: this is not an emergency stop.
+    /// Let no new step begin. Running steps go on: this is not an emergency stop.
     Pause {
         #[command(flatten)]
         client: ClientArgs,
