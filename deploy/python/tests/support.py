@@ -4,6 +4,7 @@ import contextlib
 import os
 import random
 import signal
+import socket
 import subprocess
 import tempfile
 import threading
@@ -39,7 +40,9 @@ def serve(executor: Executor) -> str:
     """Serve from this process, and return the address."""
     path = Path("executor.sock").absolute()
     threading.Thread(target=executor.serve, args=(path,), daemon=True).start()
-    eventually(path.exists)
+    # The path exists before the executor listens, and a robot that is refused records a fault.
+    with socket.socket(socket.AF_UNIX) as probe:
+        eventually(lambda: probe.connect_ex(str(path)) == 0)
     return f"unix:{path}"
 
 
@@ -80,8 +83,10 @@ def kill_at_random(team: Team, rng: random.Random) -> str:
 def show(team: Team) -> None:
     """Print the end of the record and of each log, since the folder is gone when a failure is read."""
     for file in [team.run_dir / "record.jsonl", *team.run_dir.glob("logs/*")]:
-        for line in file.read_text(errors="replace").splitlines()[-15:]:
-            print(f"{file.name}: {line[:240]}")
+        # The empty log of a removed robot goes once its process has ended.
+        with contextlib.suppress(FileNotFoundError):
+            for line in file.read_text(errors="replace").splitlines()[-15:]:
+                print(f"{file.name}: {line[:240]}")
 
 
 class InFolder(unittest.TestCase):

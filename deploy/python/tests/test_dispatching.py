@@ -69,7 +69,7 @@ class InHall(InFolder):
         return sum(step[1] == action for step in self.log)
 
     def record(self, kind: str) -> list[dict]:  # type: ignore[type-arg]
-        lines = Path("run/record.jsonl").read_text().splitlines()[:-1]
+        lines = Path("run/record.jsonl").read_text().split("\n")[:-1]
         return [entry for entry in map(json.loads, lines) if entry["kind"] == kind]
 
 
@@ -180,7 +180,8 @@ class Urgency(InHall):
         self.await_held()
         before = len(self.log)
         urgent = self.order("u", "c12-0", priority, deadline)
-        time.sleep(0.3)
+        # Once its bids are in, it runs or says what it waits for.
+        eventually(lambda: (now := self.team.mission(urgent.id)).state == "running" or now.reason)
         self.step_seconds = 0.02
         go.set()
         self.done(urgent)
@@ -225,10 +226,12 @@ class LocalTrouble(InHall):
         self.floor.before = lambda step, _: links.update({step.robot: step._link})
         self.done(*self.orders({"a": "c1-0", "b": "c10-1"}))
         self.floor.before = self.before
+        # r2 has had no step, so it may not have connected yet.
+        eventually(lambda: len(self.floor.executor._links) == len(robots))
         Path("executor.sock").unlink()
         with socket.socket(fileno=os.dup(links["r0"]._output.fileno())) as connection:
             connection.shutdown(socket.SHUT_RDWR)
-        time.sleep(0.3)
+        eventually(lambda: any(fault["by"] == "r0" for fault in self.record("fault")))
 
     def test_another_robot_takes_over_from_one_whose_executor_has_gone_between_steps(self) -> None:
         self.cut_off_r0()
@@ -264,15 +267,23 @@ class LocalTrouble(InHall):
         """The moves of a delivery over 12 cells, or 16 the other way round, if something is observed after the first."""
         self.build(["." * 13, "." + "#" * 11 + ".", "." * 13], {"r0": "c0-0"}, {"i": "c0-0"})
         self.start(in_rounds)
-        # At this pace a robot has four committed steps. Faster ones have up to eight.
-        self.step_seconds = 0.07
+
+        def once_seen(step: Step, duration: int) -> None:
+            eventually(lambda: self.team.status().robots[0].attempt == step.id)
+            self.before(step, duration)
+
+        # At this pace a robot has four committed steps. Faster ones have up to eight. The coordinator times a step from
+        # when it sees it.
+        self.step_seconds, self.floor.before = 0.07, once_seen
         if before:
             self.team.observe(before)
         go = self.hold("c0-0", "r0")
         mission = self.order("i", "c12-0" if before is None else "c2-0")
         self.await_held()
         self.team.observe(meanwhile)
-        time.sleep(0.3)
+        if not in_rounds:
+            # The map is surveyed again beside the robots' work. This goal holds, but its bids wait for that survey.
+            self.done(self.team.submit(goal="(charger c0-0)"))
         go.set()
         self.done(mission)
         return self.count("drive")

@@ -36,7 +36,7 @@ class Site(InYard):
         self.assertEqual(len(self.yard.started(f"{cart} lower")), before + 1)
 
     def events(self, kind: str) -> list[dict[str, Any]]:
-        lines = map(json.loads, Path("run/record.jsonl").read_text().splitlines())
+        lines = map(json.loads, Path("run/record.jsonl").read_text().split("\n")[:-1])
         return [line for line in lines if line["kind"] == kind]
 
     def roster(self) -> dict[str, str]:
@@ -183,8 +183,8 @@ class ThreeHosts(Site):
 
         # The link is cut in mid-step, until the robot is given up. Another host works meanwhile.
         release = self.hold("r2", "move")
-        cut_off = self.team.submit(goal="(stored p2 b1)")
         moves = len(self.yard.started("r2 move"))
+        cut_off = self.team.submit(goal="(stored p2 b1)")
         eventually(lambda: len(self.yard.started("r2 move")) > moves)
         ip("link set west down")
         release.set()

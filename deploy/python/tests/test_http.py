@@ -284,6 +284,12 @@ class Limits(Served):
             client.sendall(head.encode() * times)
             return client
 
+        def is_answered_with(status: int) -> bool:
+            # A client too many has only a second to send its request.
+            with contextlib.suppress(ConnectionError):
+                return web.call("GET /v1/rules")[0] == status
+            return False
+
         with contextlib.ExitStack() as stack:
             for _ in range(64):
                 self.assertIn(b"200 OK", stall(stack, "/v1/events").recv(100))
@@ -296,9 +302,9 @@ class Limits(Served):
 
             def is_full_with_one_more() -> bool:
                 stall(stack, "/v1/missions/later/wait", 200)
-                return web.call("GET /v1/rules")[0] == 503
+                return is_answered_with(503)
 
             # The server may still count a client that has left. It refuses a stalled one then, whose slot stays free.
             eventually(is_full_with_one_more)
             self.assertEqual(team.wait("m", HANG).state, "done")
-        eventually(lambda: web.call("GET /v1/rules")[0] == 200)
+        eventually(lambda: is_answered_with(200))

@@ -1,5 +1,6 @@
 """Steps that are granted ahead, robots that are not available, and robots that are moved by hand."""
 
+import contextlib
 import json
 import sys
 import threading
@@ -104,7 +105,15 @@ class LookAhead(Corridor):
         self.floor.robots["r1"] = "c2-0"
         team.observe("(stands c2-0 r1)")
         eventually(lambda: self.robot().attempt == third.id)
-        team.resolve(third.id, done=False)
+
+        def is_resolved() -> bool:
+            # The robot reports it as running until it has read the executor's answer about it.
+            with contextlib.suppress(LammaError):
+                team.resolve(third.id, done=False)
+                return True
+            return False
+
+        eventually(is_resolved)
         self.finish()
 
     def test_one_run_and_a_fault_experiment_grant_steps_ahead(self) -> None:

@@ -258,6 +258,8 @@ class Tools(InFolder):
         command("new", "--world=w", "--robots=1")
         team = self.up("w")
         team.submit(goal="(tote-at tote1 bay3)", id="m", after=86400)
+        # This waits for the first epoch. Before that, a cancelled mission is only "cancelling".
+        team.pause()
 
         def request(id: int, method: str, **params: object) -> dict[str, object]:
             return {"jsonrpc": "2.0", "id": id, "method": method, "params": params}

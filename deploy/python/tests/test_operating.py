@@ -51,6 +51,9 @@ class Operating(InFolder):
         def finished() -> list[str]:
             return [m.id for m in team.status().missions if m.id.startswith("round/") and m.state == "done"]
 
+        def unfinished() -> list[str]:
+            return [m.id for m in team.status().missions if m.id.startswith("round/") and m.outcome is None]
+
         team.submit(goal="(tote-at tote2 bay3)", id="round", every=0.2)
         eventually(lambda: len(finished()) >= 2)
         crash_and_resume(team)
@@ -58,7 +61,7 @@ class Operating(InFolder):
         eventually(lambda: len(finished()) > before)
         team.pause()
         time.sleep(0.7)
-        waiting = [m.id for m in team.status().missions if m.id.startswith("round/") and m.outcome is None]
+        waiting = eventually(unfinished)
         self.assertEqual(waiting, [f"round/{len(finished()) + 1}"])
         self.assertEqual(team.cancel("round").state, "cancelled")
         self.assertEqual(team.wait(waiting[0], HANG).state, "cancelled")

@@ -55,7 +55,8 @@ class Ros2(InFolder):
         node, executor = rclpy.create_node("robot", namespace="r1"), MultiThreadedExecutor(4)
         options = {"callback_group": ReentrantCallbackGroup(), "cancel_callback": lambda _: CancelResponse.ACCEPT}
         for action in (self.drive, self.load, self.unload):
-            ActionServer(node, Fibonacci, action.__name__, execute_callback=action, **options)
+            # A result must outlast the restart of the adapter, which may take more than the default of 10 s.
+            ActionServer(node, Fibonacci, action.__name__, execute_callback=action, result_timeout=int(HANG), **options)
         executor.add_node(node)
         spinner = threading.Thread(target=executor.spin, daemon=True)
         spinner.start()

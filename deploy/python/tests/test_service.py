@@ -295,13 +295,16 @@ class Failures(InYard):
         self.start()
 
     def test_retries_back_off_and_a_failing_robot_loses_its_work(self) -> None:
+        rest_is_seen = threading.Event()
+
         def jam(step: Step) -> None:
-            if step.action == "lower" and len(self.yard.started("lower")) <= 4:
+            if step.action == "lower" and (len(self.yard.started("lower")) <= 4 or not rest_is_seen.is_set()):
                 raise Failed("jammed")
 
         self.yard.before = jam
         mission = self.team.submit(goal="(stored p1 b1)")
         eventually(lambda: self.robot("r1").state == "resting")
+        rest_is_seen.set()
         self.done(mission)
         pauses = [later - earlier for earlier, later in itertools.pairwise(self.yard.started("lower"))]
         self.assertGreaterEqual(pauses[3], 1)

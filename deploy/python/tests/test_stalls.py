@@ -548,8 +548,10 @@ class Layouts(OnSite):
         self.deliver(*["pharmacy nurses"] * 4)
 
         def are_parked():
-            places = {step["robot"]: step["args"][-1] for step in self.record("applied")}
-            return "r1" in places and all(place.startswith("nook") for place in places.values())
+            steps = self.record("applied")
+            places = {step["robot"]: step["args"][-1] for step in steps}
+            # On its way to the charger, r1 may make way in a nook.
+            return any(step["action"] == "recharge" for step in steps) and all(place.startswith("nook") for place in places.values())
 
         eventually(are_parked)
         self.assertIn("recharge", [step["action"] for step in self.steps() if step["robot"] == "r1"])

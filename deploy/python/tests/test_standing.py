@@ -108,7 +108,8 @@ class Commands(Warehouse):
     def test_a_mission_that_only_a_lost_robot_can_do_goes_on_when_it_returns(self) -> None:
         team = self.up(None, "--scene=FloorPlan6", "--team=robot1,robot17", "--step-ms=300")
         mission = team.submit("Slice the lettuce")
-        eventually(lambda: "Lettuce" in json.dumps(run("status")[1]["robots"]))
+        # Simulated steps cannot be held, so a test that is late finds the mission over.
+        eventually(lambda: "Lettuce" in json.dumps(run("status")[1]["robots"]) or team.mission(mission.id).outcome)
         kill(eventually(lambda: team.status().robots[0].pid))
         self.done(mission)
 
@@ -283,6 +284,8 @@ class MidStep(Warehouse):
 
         # A step that is overdue opens an epoch of its own.
         eventually(lambda: "overdue" in (self.team.mission(self.first.id).reason or ""))
+        # The simulator records an epoch after it has opened it, and before it takes the next request.
+        self.assertRaisesRegex(LammaError, "no attempt", self.team.resolve, "none", True)
         before = epochs()
         self.team.observe("(heavy tote3)")
         self.team.observe("(not (heavy tote3))")
