@@ -14,7 +14,7 @@ from pathlib import Path
 
 import audit
 import tomllib
-from rig import ROOT, SCHEMAS, Rig, Team, eventually, fleet
+from rig import ROOT, SCHEMAS, LammaError, Rig, Team, eventually, fleet
 
 DEMO = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")) / "layouts/Demo-01.xml"
 VICTIMS = ("lamma", "the broker", "a vehicle")
@@ -95,8 +95,13 @@ class Shift:
         time.sleep(3)
         if self.team.status().robots[0] == robot:
             finished = [it.action for it in audit.handlings(robot.name, self.rig.log(robot.name))]
-            self.team.resolve(robot.attempt, robot.attempt in finished)
-            self.resolved += 1
+            try:
+                self.team.resolve(robot.attempt, robot.attempt in finished)
+                self.resolved += 1
+            except LammaError:
+                # lamma may have settled it just now.
+                if self.team.status().robots[0] == robot:
+                    raise
 
     def work(self) -> None:
         waiting = list(self.goals)

@@ -3,6 +3,7 @@
 `.ci/vehicles` installs what is needed. `$LAMMA` names the command.
 """
 
+import atexit
 import json
 import os
 import re
@@ -31,9 +32,9 @@ if "LAMMA" in os.environ:
 import fleet
 import jsonschema
 import paho.mqtt.client as mqtt
-from lamma import Team
+from lamma import LammaError, Team
 
-__all__ = ["HERE", "ROOT", "Rig", "Team", "client", "eventually", "fleet", "free_port", "schema"]
+__all__ = ["HERE", "ROOT", "LammaError", "Rig", "Team", "client", "eventually", "fleet", "free_port", "schema"]
 
 T = TypeVar("T")
 SCHEMAS = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")) / "vda5050"
@@ -60,9 +61,12 @@ def eventually(what: str, condition: Callable[[], T | None], seconds: float = 12
 
 
 def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
+    """It stays bound, so the kernel gives it to nobody else. Mosquitto can listen there, since it reuses addresses too."""
+    holder = socket.socket()
+    atexit.register(holder.close)
+    holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    holder.bind(("127.0.0.1", 0))
+    return int(holder.getsockname()[1])
 
 
 def client(port: int, topics: Sequence[str], receive: Callable[[str, Any], None], will: tuple[str, str] | None = None) -> Any:

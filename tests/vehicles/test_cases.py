@@ -157,6 +157,7 @@ class Teams(Case):
         c1.update(loads=[])
         eventually("a missed load", lambda: "lists 0 loads" in (team.status().robots[0].reason or ""))
         team.observe("(lies crate1 bay)")
+        eventually("its return to duty", lambda: team.status().robots[0].state == "idle")
         self.assertEqual(team.submit(goal="(lies crate1 dock)").wait(120).state, "done")
         self.assertEqual(c1.did[3:], ["N-bay", "pick", "bay-dock", "drop"])
 
