@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import sys
 import threading
+import time
 from pathlib import Path
 
 from lamma import Executor, Failed, Team, Unknown
@@ -166,7 +167,7 @@ class StandingTeams(Case):
             self.assertEqual((mission.wait(HANG).state, mission.wait().robots), ("done", ["r1"]))
         self.assertEqual([robot.name for robot in team.status().robots], ["r1"])
 
-    def test_a_further_mission_does_not_end_the_envelopes(self):
+    def test_neither_a_further_mission_nor_an_overdue_step_ends_the_envelopes(self):
         laying, submitted = threading.Event(), threading.Event()
         executor = Executor()
         executor.action("lay")(lambda *_: laying.set() or submitted.wait(HANG))
@@ -183,6 +184,8 @@ class StandingTeams(Case):
         first = team.submit(goal="(and (compacted s1) (compacted s2) (compacted s3))")
         self.assertTrue(laying.wait(HANG))
         others = [team.submit(goal=f"(compacted s{number})") for number in (4, 5)]
+        # Beside moves that take no time, a step is overdue after a second.
+        time.sleep(1.8)
         submitted.set()
         self.assertEqual([mission.wait(HANG).state for mission in (first, *others)], ["done"] * 3)
 

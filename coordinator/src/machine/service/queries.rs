@@ -215,6 +215,13 @@ impl Service {
         left.any(|step| encloses_steps(&step.act))
     }
 
+    /// Whether such a step has begun, and is not in doubt.
+    pub fn has_open_envelope(&self) -> bool {
+        let running = self.view().status().attempts.iter().filter(|attempt| attempt.doubt.is_none());
+        let mut own = running.filter(|attempt| self.team().channels().any(|it| it == attempt.agent.index()));
+        own.any(|attempt| self.next_step(attempt.agent).is_some_and(|step| encloses_steps(&step.act)))
+    }
+
     /// The first step of a robot that has not ended.
     pub fn next_step(&self, agent: AgentId) -> Option<&Step> {
         self.steps_left(agent).first()

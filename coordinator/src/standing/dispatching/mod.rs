@@ -201,11 +201,13 @@ impl Standing {
     /// Takes note of ended steps and of observations. False if committed steps have to be taken back.
     fn follow_world(&mut self) -> bool {
         let stuck = BTreeSet::from_iter(self.stuck_steps().map(|(id, _)| id.clone()));
-        if stuck != self.dispatching.stuck {
-            // The steps behind one that hangs would hold up their robots.
-            if !stuck.is_subset(&self.dispatching.stuck) {
+        if !stuck.is_subset(&self.dispatching.stuck) {
+            // The steps behind one that hangs would hold up their robots. But the work inside an open envelope would be
+            // lost for good, so the new epoch waits for that to end.
+            if !self.core.has_open_envelope() {
                 return false;
             }
+        } else if stuck != self.dispatching.stuck {
             self.dispatching.stuck = stuck;
             self.dispatching.advanced_at = None;
         }
