@@ -31,6 +31,8 @@ const FORWARD_FIRST_SHARE: f64 = 0.6;
 /// not hold for a search with less than this share of the normal effort: a standing team's robots may just have no work.
 const POOR_UTILISATION: f64 = 0.3;
 const BRIEF_SHARE: f64 = 0.04;
+/// Above this share, forward search is unlikely to beat a rival plan by much.
+const GOOD_UTILISATION: f64 = 0.5;
 /// The share of the time that forward search takes at most while insertion is still to follow.
 const FORWARD_TIME: f64 = 0.75;
 /// Where forward search plans alone, it gets at least this share of the normal effort to improve on its preset policies.
@@ -118,6 +120,11 @@ impl<'a> Stages<'a> {
         let has_failed = !self.is_complete() && (has_given_up || self.editor.is_over());
         if let Start::Rival(steps) = start {
             self.editor.consider(steps);
+            // A search with a limit looks for a large gain, and forward search would take most of its time.
+            let is_busy = self.is_complete() && self.editor.utilisation() > GOOD_UTILISATION;
+            if has_failed && self.limit < u64::MAX && (is_busy || self.editor.only_moves_robots()) {
+                self.forward.may_begin = false;
+            }
         }
         // A rival plan without teamwork shows a task that suits edits, although a short search has no first plan for it.
         Ok(has_failed && (!self.is_complete() || self.editor.has_teamwork()))

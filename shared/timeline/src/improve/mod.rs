@@ -108,6 +108,11 @@ impl<'a> Editor<'a> {
         busy as f64 / (self.plan.makespan() as f64 * self.model.ground.robots.len() as f64).max(1.0)
     }
 
+    /// Whether each job is only where some robot ends, so that there is no work to share out.
+    pub fn only_moves_robots(&self) -> bool {
+        self.jobs.values().all(|job| job.parks.is_some())
+    }
+
     pub fn step_count(&self) -> usize {
         self.plan.jobs().values().flatten().map(|work| work.steps.len()).sum()
     }
