@@ -1,6 +1,7 @@
 """Latency, throughput, growth and crash safety of a standing team in the generated warehouse. Prints JSON lines."""
 
 import argparse
+import contextlib
 import json
 import os
 import random
@@ -33,8 +34,12 @@ class Load:
 
 def memory_kib(team: Team) -> int:
     """The proportional set sizes of all processes, so that shared memory counts once."""
-    maps = (Path(f"/proc/{pid}/smaps_rollup").read_text() for pid in processes(team))
-    return sum(int(re.findall(r"Pss: +(\d+)", text)[0]) for text in maps)
+    total = 0
+    for pid in processes(team):
+        # A process that was killed may end just now.
+        with contextlib.suppress(OSError):
+            total += sum(map(int, re.findall(r"^Pss: +(\d+)", Path(f"/proc/{pid}/smaps_rollup").read_text(), re.MULTILINE)))
+    return total
 
 
 def report(**figures: object) -> None:

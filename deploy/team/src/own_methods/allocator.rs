@@ -17,7 +17,7 @@ use super::process::{Deadline, Interrupted, POLL, Process, ending, excerpt, last
 
 const LONGEST_LINE: u64 = 4 << 20;
 /// How long an answer may still come after the command has ended.
-const LAST_LINE: Duration = Duration::from_millis(500);
+const LAST_LINE: Duration = Duration::from_secs(2);
 
 /// The allocator that the user has named, if any.
 pub(crate) fn allocator(own: &OwnMethods) -> Option<Arc<dyn OwnAllocator>> {

@@ -18,7 +18,7 @@ pub(super) const POLL: Duration = Duration::from_millis(5);
 /// How much of the end of its messages is kept.
 const TAIL_BYTES: usize = 16 << 10;
 /// How long its last messages are waited for. A process that has left the group may hold the pipe open.
-const LAST_MESSAGES: Duration = Duration::from_millis(500);
+const LAST_MESSAGES: Duration = Duration::from_secs(2);
 /// Of its text in a message.
 const SHOWN_CHARS: usize = 200;
 

@@ -26,6 +26,8 @@ use crate::watch::Silent;
 
 /// The size at which the record is rotated.
 const RECORD_BYTES: u64 = 8 << 20;
+/// The least that a launcher gets to open its socket, however short `--join-limit` is.
+const LEAST_START_LIMIT: Duration = Duration::from_secs(30);
 
 /// Runs the team from this process until it is taken down or the process is interrupted. Changes the current
 /// directory to the one in which the team was created.
@@ -141,7 +143,9 @@ pub fn start(team: &TeamDir, lamma: &Path) -> Result<Answer, Failure> {
                 supervisor = Some(command.spawn().map_err(|e| Failure::io("start", lamma, &e))?);
             }
             (Err(ClientError::Down(_)), Some(child)) => {
-                if !matches!(child.try_wait(), Ok(None)) || began.elapsed() > 2 * join {
+                if !matches!(child.try_wait(), Ok(None))
+                    || began.elapsed() > (2 * join).max(LEAST_START_LIMIT)
+                {
                     return Err(not_started(team.path()));
                 }
             }

@@ -127,7 +127,8 @@ mod tests {
         let soon = Instant::now().checked_add(Duration::from_millis(30));
         let used = resident_bytes().expect("this host has /proc");
         assert!(used > 100_000, "{used} bytes for a whole process");
-        let both = Allowance { deadline: soon, memory_bytes: Some(used / 2) };
+        let late = Instant::now().checked_add(Duration::from_secs(600));
+        let both = Allowance { deadline: late, memory_bytes: Some(used / 2) };
         assert_eq!(wait(both, &quiet), Stop::Memory);
         let time = Allowance { deadline: soon, memory_bytes: Some(usize::MAX) };
         assert_eq!(wait(time, &quiet), Stop::Time);
