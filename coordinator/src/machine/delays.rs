@@ -101,6 +101,13 @@ impl Coordinator {
         if !self.repairs_delays() || self.fleet.view.epoch() != self.fleet.epoch {
             return None;
         }
+        let next_step = |agent: AgentId| {
+            following.plan.steps.get(agent.index())?.get(self.fleet.view.progress(agent).index())
+        };
+        // Simulated robots finish the work inside an envelope before a repair. Real ones would lose it.
+        if self.fleet.view.status().has_executors && self.has_open_envelope(next_step) {
+            return None;
+        }
         let has_news = std::mem::take(&mut self.fleet.tempo.has_news) || self.undecided_pause().is_some();
         self.hanging(following).or_else(|| has_news.then(|| self.slow(following)).flatten())
     }

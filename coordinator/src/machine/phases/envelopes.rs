@@ -39,6 +39,20 @@ impl Coordinator {
         !status.has_executors && !status.carried_over.is_empty()
     }
 
+    /// Whether a channel's next step encloses others, and runs or is about to begin.
+    pub(crate) fn has_open_envelope<'a>(&self, next_step: impl Fn(AgentId) -> Option<&'a Step>) -> bool {
+        let view = &self.fleet.view;
+        self.config.team.channels().map(|member| AgentId(member as u16)).any(|channel| {
+            let Some(step) = next_step(channel).filter(|step| encloses_steps(&step.act)) else {
+                return false;
+            };
+            match view.status().attempts.iter().find(|attempt| attempt.agent == channel) {
+                Some(attempt) => attempt.epoch == view.epoch() && attempt.doubt.is_none(),
+                None => view.is_ready(step),
+            }
+        })
+    }
+
     /// Goes on with the closed plan, of which each member has `begun` so many steps, or else asks for the next epoch.
     pub(crate) fn finish_envelopes(&mut self, closed: Option<(TeamPlan, Vec<StepIndex>)>) {
         let may_replan = matches!(self.options.recovery, Recovery::Repair | Recovery::Replan);

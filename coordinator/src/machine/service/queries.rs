@@ -215,11 +215,9 @@ impl Service {
         left.any(|step| encloses_steps(&step.act))
     }
 
-    /// Whether such a step has begun, and is not in doubt.
+    /// Whether such a step runs or is about to begin.
     pub fn has_open_envelope(&self) -> bool {
-        let running = self.view().status().attempts.iter().filter(|attempt| attempt.doubt.is_none());
-        let mut own = running.filter(|attempt| self.team().channels().any(|it| it == attempt.agent.index()));
-        own.any(|attempt| self.next_step(attempt.agent).is_some_and(|step| encloses_steps(&step.act)))
+        self.core.has_open_envelope(|channel| self.next_step(channel))
     }
 
     /// The first step of a robot that has not ended.

@@ -56,7 +56,7 @@ impl Standing {
             let is_next =
                 |it: &Open| it.escalation.approach.is_whole() && self.dispatching.eligible.contains(&it.key);
             // A step that hangs may keep that plan waiting for good.
-            return self.dispatching.stuck.is_empty()
+            return self.stuck_steps().next().is_none()
                 && self.store.submitted().any(|it| is_planned(it) || is_next(it));
         }
         // Simulated steps need not take any longer than a search.

@@ -98,6 +98,7 @@ impl Standing {
         let Some(request) = self.long_request(key) else { return };
         self.long_plans.count += 1;
         let job = JobId(SIDE_JOB.0 + self.long_plans.count);
+        let has_stuck_steps = self.stuck_steps().next().is_some();
         self.long_plans.running = Some(LongPlan {
             job,
             key,
@@ -108,7 +109,7 @@ impl Standing {
             avoided: self.core.avoided().collect(),
             is_restricted: self.is_restricted(),
             is_in_company: self.dispatching.eligible.iter().any(|other| *other != key),
-            has_stuck_steps: !self.dispatching.stuck.is_empty(),
+            has_stuck_steps,
         });
         self.outputs
             .push_back(Output::Spawn(job, StandingJob::Core(Work(WorkKind::Alone(Box::new(request))))));

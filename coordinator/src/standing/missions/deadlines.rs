@@ -67,7 +67,8 @@ impl Standing {
                 let same_priority = other.status.submission.priority == mission.status.submission.priority;
                 other.key != key && other.is(State::Running) && same_priority && !other.pressed
             };
-            if is_at_risk && !mission.pressed && self.store.submitted().any(is_in_the_way) {
+            let may_preempt = !mission.pressed && (is_new || !self.core.has_envelopes_left());
+            if is_at_risk && may_preempt && self.store.submitted().any(is_in_the_way) {
                 self.store.set(key, State::Queued, None, now);
                 self.store.edit(key, |mission| mission.pressed = true);
                 self.core.interrupt();
