@@ -160,7 +160,7 @@ BENCHMARKS = {
     "service-world": Benchmark("writes one of its worlds", f"{TEAMS}/service.py write", needs="DIR ROW"),
     "lifelong": Benchmark(
         "a standing team's deliveries on public maps, beside the same reference",
-        f"{STANDING}/lifelong_table.py {{lamma}} {{data}}",
+        f"{STANDING}/lifelong_table.py {{lamma}} {{data}} --seeds=1",
         keys=2,
         higher=("Throughput",),
         times=("CPU s an order",),
