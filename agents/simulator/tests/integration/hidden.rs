@@ -1,7 +1,5 @@
 //! No truth leaves the arbiter: worlds that differ only in unseen facts give the same messages until one is seen.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
-
 use lamma_pddl::ast::{Condition, TypedName};
 use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Prior};
 use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_problem};

@@ -1,7 +1,5 @@
 //! The arbiter between the begin and the end of a step, with requests that no correct plan would make.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
-
 use lamma_pddl::{Name, Source, Timing, parse_ground_atom, parse_problem, parse_timed_domain};
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
 use lamma_protocol::control::{Control, Intervention};

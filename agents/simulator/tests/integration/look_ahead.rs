@@ -1,7 +1,5 @@
 //! Steps that are granted ahead, and observations that meet open steps.
 
-#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
-
 use lamma_pddl::{Name, Source, Timing, parse_problem, parse_timed_domain};
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
 use lamma_protocol::internal::{Awaited, Input, OperatorInput, Output, Packet, Payload, Stage, Waits};

@@ -1,0 +1,7 @@
+//! The arbiter as its clients see it. One binary, since each would compile the arbiter's generic code again.
+
+#![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
+
+mod hidden;
+mod look_ahead;
+mod steps;
