@@ -9,7 +9,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
 
-use crate::tools::{Folder, finish, json, processes_of, start};
+use crate::tools::{Folder, finish, json, processes_of, start, try_signal};
 
 const ROUNDS: &str = "(define (domain rounds)
   (:requirements :typing :multi-agent)
@@ -82,11 +82,6 @@ fn process(folder: &Folder, node: &str) -> Option<u32> {
     processes_of(folder).into_iter().find(|(_, line)| of(line)).map(|(pid, _)| pid)
 }
 
-/// False if the process is gone: it may have been replaced, or the run may be over.
-fn try_signal(pid: u32, flag: &str) -> bool {
-    std::process::Command::new("kill").args([flag, &pid.to_string()]).output().unwrap().status.success()
-}
-
 /// Every step is of the open epoch and follows the one before it.
 fn is_in_order(run: &Path) {
     let (mut epoch, mut done) = (Value::Null, BTreeMap::new());
@@ -132,7 +127,7 @@ fn run(bus: &str, back: bool, faults: &[(&str, What)], times: &mut Times) -> usi
     for (node, what) in faults {
         let Some(pid) = process(&folder, node) else { break };
         let at = now_us();
-        if !try_signal(pid, if *what == What::Kill { "-KILL" } else { "-STOP" }) {
+        if !try_signal(pid, if *what == What::Kill { "KILL" } else { "STOP" }) {
             break;
         }
         landed.push((*node, *what, at));
@@ -143,7 +138,7 @@ fn run(bus: &str, back: bool, faults: &[(&str, What)], times: &mut Times) -> usi
         };
         std::thread::sleep(length);
         if *what != What::Kill {
-            try_signal(pid, "-CONT");
+            try_signal(pid, "CONT");
         }
         std::thread::sleep(Duration::from_millis(120));
     }

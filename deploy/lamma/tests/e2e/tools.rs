@@ -206,9 +206,13 @@ pub fn clean_until(folder: &Folder, is_gone: impl Fn() -> bool) {
     });
 }
 
+/// False if the process is gone.
+pub fn try_signal(pid: u32, name: &str) -> bool {
+    Command::new("kill").args([&format!("-{name}"), &pid.to_string()]).output().unwrap().status.success()
+}
+
 pub fn signal(pid: u32, name: &str) {
-    let status = Command::new("kill").args([&format!("-{name}"), &pid.to_string()]).status().unwrap();
-    assert!(status.success(), "kill -{name} {pid}");
+    assert!(try_signal(pid, name), "kill -{name} {pid}");
 }
 
 pub fn workspace_data() -> Option<PathBuf> {

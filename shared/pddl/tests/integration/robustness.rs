@@ -150,7 +150,7 @@ proptest! {
 }
 
 #[test]
-fn hostile_shapes_end_quickly() {
+fn hostile_shapes_do_not_hang() {
     let many = |piece: &str, times: usize| piece.repeat(times);
     let domain = |body: String| format!("(define (domain d) {body})");
     for text in [
