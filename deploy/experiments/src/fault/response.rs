@@ -49,7 +49,7 @@ pub struct Response {
     pub onset: f64,
     /// When the last fault was over, since the run began. None if one lasts for good.
     pub end: Option<f64>,
-    /// The longest time from the onset on in which no step ended.
+    /// The longest time from the onset on in which no step ended, up to the last step of a completed mission.
     pub outage: f64,
     pub detector: Detector,
     /// From the onset until the detector noticed.
@@ -161,7 +161,9 @@ impl Faults<'_> {
         let onset = spans.iter().map(|(onset, _)| *onset).min_by(f64::total_cmp)?;
         let mut ends = step_ends(lines);
         ends.retain(|end| *end >= onset);
-        let outcome = first(lines, onset, |entry| matches!(entry, Entry::Outcome(_) | Entry::End { .. }));
+        // A team that has taken all its steps is not out, however long its outcome takes.
+        let outcome = first(lines, onset, |entry| matches!(entry, Entry::Outcome(_) | Entry::End { .. }))
+            .filter(|_| !is_completed);
         let moments = Vec::from_iter([onset].into_iter().chain(ends.iter().copied()).chain(outcome.map(ms)));
         let outage = moments.windows(2).map(|pair| pair[1] - pair[0]).fold(0.0, f64::max);
 
@@ -223,6 +225,12 @@ mod tests {
         assert_eq!((frozen.outage, frozen.recovery, frozen.end), (2100.0, Some(2300.0), None));
         assert_eq!(response("kill r1 before 1", &[], vec![died()], true).detector, Detector::ProcessExit);
         assert_eq!(response("cut r1", &[], vec![lost()], true).detector, Detector::Silence);
+    }
+
+    #[test]
+    fn the_wait_for_the_outcome_after_the_last_step_is_no_outage() {
+        let end = (9100, Entry::End { outcome: "success".into(), reason: None });
+        assert_eq!(response("kill coordinator before 1", &[120, 150], vec![end], true).outage, 30.0);
     }
 
     #[test]
