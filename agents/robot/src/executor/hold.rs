@@ -4,16 +4,22 @@ use lamma_protocol::internal::Hold;
 
 use super::wire::ToExecutor;
 
+/// The last message on the present connection.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Sent {
+    #[default]
+    Nothing,
+    Hold,
+    Proceed,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Holding {
     /// What the newest frame asks for; `None` before the first frame.
     is_wanted: Option<bool>,
-    /// `hold` has been sent on the present connection.
-    is_sent: bool,
+    sent: Sent,
     /// The executor may have been sent `hold` on an earlier connection, also by an earlier process of this robot.
     was_ever_held: bool,
-    /// It has been sent `proceed` on the present connection, and no `hold` since.
-    is_let_go: bool,
     /// What the arbiter is told. It is `None` again only once the executor has been let go.
     pub state: Option<Hold>,
 }
@@ -29,20 +35,20 @@ impl Holding {
     }
 
     pub fn reconnect(&mut self) {
-        self.is_sent = false;
-        self.is_let_go = false;
+        self.sent = Sent::Nothing;
     }
 
     /// The message that is due to an executor which `offers` holding or does not.
     pub fn next_message(&mut self, offers: bool) -> Option<ToExecutor> {
         match (self.is_wanted?, offers) {
-            (true, true) if !self.is_sent => {
-                (self.is_sent, self.was_ever_held, self.is_let_go) = (true, true, false);
+            (true, true) if self.sent != Sent::Hold => {
+                self.sent = Sent::Hold;
+                self.was_ever_held = true;
                 self.state = Some(Hold::Asked);
                 return Some(ToExecutor::Hold);
             }
-            (false, true) if self.was_ever_held && !self.is_let_go => {
-                (self.is_sent, self.is_let_go) = (false, true);
+            (false, true) if self.was_ever_held && self.sent != Sent::Proceed => {
+                self.sent = Sent::Proceed;
                 self.state = None;
                 return Some(ToExecutor::Proceed);
             }
@@ -58,7 +64,7 @@ impl Holding {
 
     /// An answer that arrives after `proceed` is out of date.
     pub fn answer(&mut self, answer: Hold) {
-        if self.is_sent {
+        if self.sent == Sent::Hold {
             self.state = Some(answer);
         }
     }
