@@ -60,16 +60,18 @@ fn complete(cx: &mut Context, key: Key) {
         cx.missions.edit(key, |mission| mission.status.assumptions.extend(notes));
     }
     age(&mut cx.missions, key);
-    renew_again_after(cx, key);
     let Some(mission) = cx.missions.get(key) else { return };
     let late =
         mission.lateness(mission.age_ms(cx.now())).map(|late| format!("done {late:.1} s after its deadline"));
     let was_reached = mission.status.steps == Some(0) && !mission.has_begun();
+    if !was_reached {
+        renew_again_after(cx, key);
+    }
     let idle = was_reached.then(|| "it needed no step: its goal held already".to_owned());
     cx.missions.end(key, State::Done, OutcomeKind::Success, late.or(idle));
 }
 
-/// A mission is done. If it was blocked for a while, one behind it may have withdrawn its facts too early, and would now take
+/// A mission has done its work. If it was blocked for a while, one behind it may have withdrawn its facts too early, and would now take
 /// this mission's work for its own.
 fn renew_again_after(cx: &mut Context, done: Key) {
     let Some(subjects) = cx.missions.get(done).map(|mission| mission.subjects.clone()) else { return };
