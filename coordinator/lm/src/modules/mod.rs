@@ -8,7 +8,8 @@
 //! | Task Allocator | [`robots`]: who does it, where the model decides that | by the planner |
 //! | Sub-Plan Combiner | [`order_of_plans`]: which plan waits for which, where the model decides that | by the coordinator |
 //!
-//! The room comes first and the instruction last, so that servers keep what they have read of the room.
+//! A server reads a prompt only from where it differs from an earlier one. So what never changes comes first, then the room,
+//! and the team and the instruction last.
 
 mod account;
 mod coverage;
@@ -87,6 +88,9 @@ impl Inquiry<'_> {
             states.clear();
         } else if format != Format::V3 {
             things.push_str(&scene::details(request));
+            if format < Format::Current {
+                things = format!("{things}\n{}", scene::members(request));
+            }
             states = scene::states(request, &[&STATES[..], &FURTHER_STATES[..1]].concat());
             if format >= Format::V5 && question == Question::Facts {
                 things.push_str(&scene::particulars(request, self.asked.fixtures));
@@ -168,6 +172,9 @@ impl<T: Transport> ChatModel<T> {
         let is_reworded = format >= Format::V5 && parts[0].text != request.instruction.trim();
         if format != Format::V3 && parts.len() > 1 || is_reworded {
             said = format!("The whole instruction: {}\n{said}", request.instruction);
+        }
+        if format == Format::Current && !self.wording.bare {
+            said = format!("{}\n{said}", scene::members(request));
         }
         for why in self.objections.iter().filter(|why| !why.starts_with(FAILED_ALLOCATION)) {
             said.push_str("\nYour last answer cannot be brought about, so take it otherwise: ");

@@ -51,7 +51,7 @@ pub fn room(request: &Request, bare: bool) -> String {
     text
 }
 
-/// What [`room`] leaves out: the single objects of types that have several, the remaining states, and the team.
+/// What [`room`] leaves out: the single objects of types that have several, and the remaining states.
 pub fn details(request: &Request) -> String {
     let (room, mut text) = (Room::new(&request.objects), String::new());
     let words = || {
@@ -77,11 +77,13 @@ pub fn details(request: &Request) -> String {
             );
         }
     }
+    text
+}
+
+/// The names of the first robots.
+pub fn members(request: &Request) -> String {
     let more = if request.robots.len() > 20 { ", …" } else { "." };
-    format!(
-        "{text}\nRobots: {}{more}",
-        listed(request.robots.iter().take(20).map(|robot| robot.name.as_str()))
-    )
+    format!("Robots: {}{more}", listed(request.robots.iter().take(20).map(|robot| robot.name.as_str())))
 }
 
 /// What tells objects apart beyond their states: masses, and where the fixtures are.
