@@ -105,6 +105,16 @@ class Recurring(WithLog):
                 self.assertEqual(self.inspections("gas"), 3)
                 team.down()
 
+    def test_again_in_one_clause_counts_while_the_first_time_is_still_to_come(self) -> None:
+        team = self.start(watch())
+        self.may_end.clear()
+        team.submit(goal="(inspected gas)")
+        second = team.submit("Inspect the gas again and inspect the power")
+        eventually(lambda: team.mission(second.id).read_back)
+        self.may_end.set()
+        self.assertEqual(second.wait(HANG).state, "done")
+        self.assertEqual([self.inspections("gas"), self.inspections("power")], [2, 1])
+
     def test_each_turn_of_a_series_does_the_work_once_through_a_crash(self) -> None:
         team = self.start(watch())
         series = team.submit(goal="(and (inspected gas) (inspected power))", id="round", times=12)

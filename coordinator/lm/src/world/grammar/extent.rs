@@ -10,7 +10,7 @@ use lamma_pddl::internal::substitute;
 use super::choices::taken_note;
 use super::modifiers::{Modifier, Reach, Said, modifiers};
 use super::sentence::tokens;
-use crate::world::effects::{is_feasible, is_position, literals};
+use crate::world::effects::{achievable, is_feasible, is_position, literals};
 use crate::world::extent::{Extent, Stay, Times};
 use crate::world::forbidden::{Forbidden, against_effects};
 use crate::world::meaning::{Meaning, Step, WorldRequest};
@@ -217,7 +217,7 @@ impl Reading<'_> {
             Modifier::Anew => {
                 let mut others = (0..self.meaning.steps.len()).filter(|at| own.binary_search(at).is_err());
                 let spares_others = !own.is_empty() && others.all(|at| self.needs_work(at));
-                let is_needed = !own.iter().all(|at| self.needs_work(*at));
+                let is_needed = own.iter().any(|at| !self.needs_work(*at) || self.may_be_done_first(*at));
                 extent.again |= self.is_standing() && (may_extend || is_needed && spares_others);
                 extent.again || !is_needed
             }
@@ -373,6 +373,14 @@ impl Reading<'_> {
             same().count() >= times && same().filter(|step| !step.lasting).count() + 1 >= times
         };
         times == 1 || !own.is_empty() && own.iter().all(recurs)
+    }
+
+    /// Whether an earlier mission of a standing team may yet reach a part of this goal, which no action takes back.
+    fn may_be_done_first(&self, at: usize) -> bool {
+        let domain = &self.request.vocabulary.domain;
+        let is_only_added = |name: &Name| achievable(domain, name, true) && !achievable(domain, name, false);
+        let parts = literals(&self.meaning.steps[at].goal);
+        self.is_standing() && parts.into_iter().any(|(atom, holds)| holds && is_only_added(&atom.predicate))
     }
 
     /// Whether a goal may be open when its turn comes: "open the gate, then close it again".
