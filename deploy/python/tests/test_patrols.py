@@ -54,7 +54,7 @@ def desk() -> str:
 
 
 class WithLog(InFolder):
-    def start(self, world: str, *options: str, hold: bool = False) -> Team:
+    def start(self, world: str, *options: str, hold: bool = False, seconds: float = 0) -> Team:
         """The robots' steps are logged when they end, which none does while `self.may_end` is clear."""
         self.log: list[tuple[str, ...]] = []
         self.begun: list[Step] = []
@@ -64,6 +64,7 @@ class WithLog(InFolder):
 
         def act(step: Step, *args: str) -> None:
             self.begun.append(step)
+            time.sleep(seconds)
             while not self.may_end.wait(0.01):
                 step.wait_while_held()
             step.wait_while_held()
@@ -125,6 +126,13 @@ class Recurring(WithLog):
         self.assertEqual([self.inspections("gas"), self.inspections("power")], [12, 12])
         metrics = team.status().metrics
         self.assertEqual(metrics and metrics.done, 12)
+
+    def test_the_idle_rule_takes_no_robot_away_between_two_turns(self) -> None:
+        # Idle robots are looked at five times a second.
+        team = self.start(watch(IDLE), seconds=0.3)
+        team.leave("r2")
+        self.assertEqual(team.submit(goal="(inspected water)", times=3).wait(HANG).turns, 3)
+        self.assertEqual([step[1] for step in self.log[:6]], ["drive"] * 3 + ["inspect"] * 3)
 
     def test_a_series_with_a_period_renews_its_work_and_ends_after_its_turns(self) -> None:
         self.start(watch())

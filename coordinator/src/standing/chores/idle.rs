@@ -10,7 +10,7 @@ use crate::standing::api::{Objective, Submission};
 use crate::standing::context::Context;
 use crate::standing::epochs::Cause;
 use crate::standing::lifecycle::goals::parse_goal;
-use crate::standing::missions::{Chore, Mission};
+use crate::standing::missions::{Chore, Mission, Phase};
 
 /// Stands for the robot in the conditions of an [`IdleRule`].
 pub const IDLE_ROBOT: &str = "lamma-idle-robot";
@@ -74,7 +74,7 @@ fn apply_idle_rule(cx: &mut Context, state: &WorldState) {
             continue;
         }
         let has_chore = [chore, Chore::SetDown(agent)].iter().any(|it| cx.missions.get(it.key()).is_some());
-        if has_chore || cx.has_attempt(agent) {
+        if has_chore || cx.has_attempt(agent) || is_between_turns(cx, agent) {
             continue;
         }
         let name = cx.core.name_of(agent);
@@ -96,6 +96,19 @@ fn apply_idle_rule(cx: &mut Context, state: &WorldState) {
             cx.missions.add_chore(chore, submission, task);
         }
     }
+}
+
+/// Whether the robot works for a series without a period, whose turn is about to end or to get steps. An idle job would
+/// be a detour.
+fn is_between_turns(cx: &Context, agent: AgentId) -> bool {
+    let name = cx.core.name_of(agent);
+    cx.missions.submitted().any(|turn| {
+        let Some(series) = turn.series.and_then(|key| cx.missions.get(key)) else { return false };
+        matches!(series.phase(), Phase::Recurring { .. })
+            && matches!(turn.phase(), Phase::Renewing(None) | Phase::Ready(None) | Phase::Running(None))
+            && (series.status.robots.contains(&name) || turn.status.robots.contains(&name))
+            && !cx.progress.has_steps_for(turn.key)
+    })
 }
 
 /// Ends the idle job's running recharge early if the robot reports its level, so that what it has gained is not lost.
