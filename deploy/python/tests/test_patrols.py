@@ -250,6 +250,13 @@ class Holding(WithLog):
         self.assertEqual((status.paused, status.robots[0].state, status.robots[0].hold), (False, "paused", "held"))
         self.assertEqual((self.inspections("gas"), self.way("r1")), (2, []))
 
+    def test_a_robot_that_is_named_as_for_leave_lets_nobody_go(self) -> None:
+        team = self.up(watch())
+        team.pause(now=True)
+        with self.assertRaisesRegex(LammaError, "`robots`"):
+            team._call("resume", robot="r1")
+        self.assertTrue(team.status().paused)
+
     def test_a_plain_executor_gets_the_two_messages_only_if_it_offers_them(self) -> None:
         Path("robot.py").write_text(
             "import json, sys\n"

@@ -101,6 +101,10 @@ pub fn request_of(mut fields: Map<String, Value>) -> Result<Request, Rejection> 
                 "`robots` is empty: name some, or leave it out for all".into(),
             ));
         }
+        // `leave` and `join` have that key. Were it ignored here, every held robot would go on.
+        Some("pause" | "resume") if has("robot") => {
+            return Err(Rejection::BadRequest("unknown key \"robot\"; give a list as `robots`".into()));
+        }
         Some("pause") if has("robots") || has("now") => from_value(fields.into()).map(Request::PauseRobots),
         Some("resume") if has("robots") => from_value(fields.into()).map(Request::ResumeRobots),
         _ => from_value(fields.into()),
