@@ -85,10 +85,14 @@ pub(crate) fn messages(
         let _ = write!(known, "\n{action} {}", parameters.join(" "));
     }
     if !prompts.is_v3() && !wording.bare {
-        if knows_domains {
-            known.push_str(&preconditions(&asked.request));
-        }
-        known.push_str(&rules(&asked.request));
+        let (places, loads) = (accepted(&asked.request), loads(&asked.request));
+        let needs = |title| if knows_domains { preconditions(title, &asked.request) } else { String::new() };
+        known = if prompts.format < Format::Current {
+            format!("{known}{}{places}{loads}", needs("Their preconditions"))
+        } else {
+            // What depends least on the team comes first, so that a server can keep it.
+            format!("What fits where:{places}{}\n{known}{loads}", needs("The actions' preconditions"))
+        };
     }
     let mut said = asked.request.instruction.clone();
     for (number, part) in (1..).zip(&asked.parts) {
@@ -100,16 +104,16 @@ pub(crate) fn messages(
     prompts.messages(Question::Steps, &told, |_| true, &said)
 }
 
-fn preconditions(request: &Request) -> String {
-    let (mut text, known) = (String::from("\nTheir preconditions (PDDL):"), actions(request));
+fn preconditions(title: &str, request: &Request) -> String {
+    let (mut text, known) = (format!("\n{title} (PDDL):"), actions(request));
     for action in union_domain().actions.iter().filter(|action| known.contains_key(action.name.as_str())) {
         let _ = write!(text, "\n{}: {}", action.name, action.precondition);
     }
     text
 }
 
-/// What the planner knows of the scene and `steps.txt` cannot tell: what fits where, masses and crews.
-fn rules(request: &Request) -> String {
+/// What each receptacle of the scene accepts.
+fn accepted(request: &Request) -> String {
     let mut text = String::new();
     let room = crate::offline::room::Room::new(&request.objects);
     for place in room.kinds().filter(|kind| room.affords(kind, "receptacle")) {
@@ -124,6 +128,13 @@ fn rules(request: &Request) -> String {
             _ => write!(text, "\n{place} accepts {}", taken.join(", ")),
         };
     }
+    text
+}
+
+/// The objects that some robot cannot lift, and the crews for them.
+fn loads(request: &Request) -> String {
+    let mut text = String::new();
+    let room = crate::offline::room::Room::new(&request.objects);
     let loads = request
         .objects
         .iter()
