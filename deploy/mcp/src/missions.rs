@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use lamma_coordinator::result::Reading;
 use lamma_team::error::Failure;
 use lamma_team::standing::internal::request_of;
-use lamma_team::standing::{Answer, MissionStatus, Request, RobotState, State};
+use lamma_team::standing::{Answer, MissionStatus, Request, RobotState, State, Stay};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -75,6 +75,11 @@ fn in_full(mission: &MissionStatus) -> Value {
             Some("It stays open, and starts if the world or the team changes. Call `cancel` if it must not.")
         }
         state if state.is_final() => None,
+        _ if mission.submission.stay_ms == Some(Stay::Forever) => {
+            Some(
+                "Its robots stay at its goal until you call `cancel`. Call `status` with this id to see if they are there.",
+            )
+        }
         _ => Some("Call `status` with this id and `wait_ms` to wait for its outcome."),
     });
     answer

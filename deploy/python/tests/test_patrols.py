@@ -206,6 +206,19 @@ class Staying(WithLog):
                 self.assertEqual(ends, ["first", "second"])
                 team.down()
 
+    def test_a_robot_stays_away_from_a_place(self) -> None:
+        team = self.up(watch(IDLE))
+        team.submit(goal="(not (at r1 bay1))", stay="forever")
+        eventually(lambda: team.status().robots[0].state == "staying")
+
+    def test_a_stay_fails_if_its_robot_is_observed_elsewhere(self) -> None:
+        team = self.up(watch())
+        mission = team.submit(goal="(at r1 hall)", stay=10)
+        eventually(lambda: team.status().robots[0].state == "staying")
+        team.observe("(at r1 ward)")
+        ended = mission.wait(HANG)
+        self.assertEqual((ended.state, ended.reason), ("failed", "r1 has not stayed: it was observed elsewhere"))
+
     def test_two_simulated_robots_stay_each_from_its_own_arrival(self) -> None:
         team = self.up(watch(IDLE), "--step-ms=20")
         team.submit(goal="(and (at r1 cellar) (at r2 hall))", id="both", stay="forever")

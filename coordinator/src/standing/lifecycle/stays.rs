@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_planner::WorldState;
+use lamma_planner::{GroundCondition, WorldState};
 use lamma_protocol::AgentId;
 
 use super::goals::supporting_facts;
@@ -43,13 +43,39 @@ pub(super) fn begin_stay(cx: &mut Context, key: Key, state: &WorldState) -> bool
 
 /// The robots that the goal is about, and those that have done the last of its work.
 fn robots_at_goal(cx: &Context, mission: &Mission, state: &WorldState) -> BTreeSet<AgentId> {
-    let member = |name: &Name| cx.core.team().member(name).map(|member| AgentId(member as u16));
-    let goal = mission.understanding.as_ref().map(|task| task.final_goal());
-    let goal = goal.and_then(|goal| cx.core.interpreter().ground_condition(&goal).ok());
-    let facts = goal.iter().flat_map(|goal| supporting_facts(cx, state, goal));
-    let mut robots = BTreeSet::from_iter(facts.flat_map(|fact| &fact.args).filter_map(member));
+    let Some(goal) = final_goal(cx, mission) else { return mission.arrived.clone() };
+    let facts = supporting_facts(cx, state, &goal);
+    let mut robots = BTreeSet::from_iter(facts.iter().flat_map(|fact| robots_in(cx, &fact.args)));
     robots.extend(&mission.arrived);
+    if robots.is_empty() {
+        // A goal such as "not in the barn" has no fact that holds.
+        let denied = goal.literals().into_iter().filter(|literal| !literal.holds);
+        let has_worked = |agent: &AgentId| mission.status.robots.contains(&cx.core.name_of(*agent));
+        robots.extend(denied.flat_map(|literal| robots_in(cx, &literal.atom.args)).filter(has_worked));
+    }
     robots
+}
+
+fn final_goal(cx: &Context, mission: &Mission) -> Option<GroundCondition> {
+    cx.core.interpreter().ground_condition(&mission.understanding.as_ref()?.final_goal()).ok()
+}
+
+fn robots_in(cx: &Context, objects: &[Name]) -> Vec<AgentId> {
+    objects
+        .iter()
+        .filter_map(|name| cx.core.team().member(name))
+        .map(|member| AgentId(member as u16))
+        .collect()
+}
+
+/// A robot that was to stay for this mission, and is no longer as its goal says: somebody has observed it elsewhere.
+pub(super) fn absent_robot(cx: &Context, key: Key, state: &WorldState) -> Option<AgentId> {
+    let mission = cx.missions.get(key)?;
+    let Phase::Staying(stay) = mission.phase() else { return None };
+    let goal = final_goal(cx, mission).filter(|goal| !cx.core.interpreter().holds(state, goal))?;
+    let literals = goal.literals();
+    let broken = literals.iter().filter(|literal| state.facts.contains(&literal.atom) != literal.holds);
+    broken.flat_map(|literal| robots_in(cx, &literal.atom.args)).find(|agent| stay.robots.contains(agent))
 }
 
 /// The missions whose robots have stayed long enough.
