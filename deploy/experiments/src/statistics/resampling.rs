@@ -1,6 +1,7 @@
 //! Intervals and tests that resample the independent cases.
 
 use std::f64::consts::FRAC_2_PI;
+use std::sync::OnceLock;
 
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
@@ -30,15 +31,14 @@ pub fn bootstrap(values: &[f64]) -> Option<Mean> {
     if !(2..=MOST_RESAMPLED).contains(&n) {
         return Some(Mean { n, mean, interval });
     }
-    // A fixed seed makes the interval a function of the table.
-    let mut random = SplitMix64::seed_from_u64(0);
-    let mut means = Vec::with_capacity(RESAMPLES);
-    for _ in 0..RESAMPLES {
-        let mut sum = 0.0;
-        for _ in 0..n {
-            sum += values[(((random.next_u64() >> 32) * n as u64) >> 32) as usize];
+    let mut means = vec![0.0; RESAMPLES];
+    for draws in draws_of(n) {
+        for (sum, case) in means.iter_mut().zip(draws) {
+            *sum += values[usize::from(*case)];
         }
-        means.push(sum / n as f64);
+    }
+    for sum in &mut means {
+        *sum /= n as f64;
     }
     let tail = RESAMPLES / 40;
     let low = *means.select_nth_unstable_by(tail, f64::total_cmp).1;
@@ -46,6 +46,24 @@ pub fn bootstrap(values: &[f64]) -> Option<Mean> {
     let widening = student(n - 1) / Z * (n as f64 / (n - 1) as f64).sqrt();
     let (below, above) = ((mean - low).max(0.0), (high - mean).max(0.0));
     Some(Mean { n, mean, interval: Some((mean - widening * below, mean + widening * above)) })
+}
+
+/// Row `k` has the `k`th case of every resample of `n` cases. A fixed seed makes an interval a function of its values, so
+/// the rows are drawn once for all intervals.
+fn draws_of(n: usize) -> &'static [[u8; RESAMPLES]] {
+    static DRAWN: [OnceLock<Vec<[u8; RESAMPLES]>>; MOST_RESAMPLED + 1] =
+        [const { OnceLock::new() }; MOST_RESAMPLED + 1];
+    const { assert!(MOST_RESAMPLED <= u8::MAX as usize) };
+    DRAWN[n].get_or_init(|| {
+        let mut random = SplitMix64::seed_from_u64(0);
+        let mut rows = vec![[0; RESAMPLES]; n];
+        for resample in 0..RESAMPLES {
+            for row in &mut rows {
+                row[resample] = (((random.next_u64() >> 32) * n as u64) >> 32) as u8;
+            }
+        }
+        rows
+    })
 }
 
 /// How many of the paired differences are not 0.

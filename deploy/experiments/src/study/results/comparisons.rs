@@ -1,5 +1,9 @@
 //! Each method against the baseline, in each setting and by each measure.
 
+use std::num::NonZero;
+use std::panic::resume_unwind;
+use std::thread;
+
 use serde_json::{Value, json};
 
 use super::measures::{COMPLETED, Family, MAKESPAN, Quantity, View};
@@ -49,14 +53,28 @@ pub struct Comparisons(pub Vec<Comparison>);
 
 impl Comparisons {
     pub fn of(view: &View<'_>) -> Comparisons {
-        let mut all = Vec::new();
-        for baseline in &view.settings {
-            for level in 1..view.names().len() {
-                let compared =
-                    view.quantities.iter().map(|quantity| Comparison::of(view, baseline, level, *quantity));
-                all.extend(compared.filter(|one| one.n > 0 || one.quantity == MAKESPAN));
+        let of_settings = |settings: &[Cell]| {
+            let mut found = Vec::new();
+            for baseline in settings {
+                for level in 1..view.names().len() {
+                    let compared = view
+                        .quantities
+                        .iter()
+                        .map(|quantity| Comparison::of(view, baseline, level, *quantity));
+                    found.extend(compared.filter(|one| one.n > 0 || one.quantity == MAKESPAN));
+                }
             }
-        }
+            found
+        };
+        // Resampling is the dearest part of a summary, so the cores share the settings.
+        let cores = thread::available_parallelism().map_or(1, NonZero::get);
+        let shares = view.settings.chunks(view.settings.len().div_ceil(cores).max(1));
+        let mut all = thread::scope(|scope| {
+            let workers = Vec::from_iter(shares.map(|share| scope.spawn(move || of_settings(share))));
+            Vec::from_iter(
+                workers.into_iter().flat_map(|it| it.join().unwrap_or_else(|why| resume_unwind(why))),
+            )
+        });
         for family in Family::ALL {
             // Where the methods never differ, no test is made that could err.
             let mut tested = Vec::from_iter(
