@@ -48,6 +48,10 @@ impl Answers {
         Answers { all, answered, asked: finished.len(), fall_back }
     }
 
+    fn has_unusable_order(&self) -> bool {
+        self.all.ledger.questions.get("order").is_some_and(|it| it.usage.answered < it.usage.questions)
+    }
+
     /// The model's name.
     pub fn name(&self) -> &str {
         &self.all.name
@@ -132,6 +136,11 @@ impl fmt::Display for Answers {
             (others, true) => {
                 write!(f, "; the other {others} were handled by the built-in model (--fall-back)")
             }
+            (others, false) if self.has_unusable_order() => write!(
+                f,
+                "; the other {others} count as failures, unless only the Sub-Plan Combiner has failed: then the \
+                 coordinator has combined the plans"
+            ),
             (others, false) => write!(f, "; the other {others} count as failures"),
         }
     }

@@ -201,6 +201,8 @@ pub fn references(suite: &Suite, n: usize, travel: bool) -> String {
                 (--travel: the references in task files are in unit steps)"
             .into();
     }
+    // After an interruption, fewer tasks have a result than the suite has.
+    let n = n.max(suite.entries.len());
     let known = || suite.entries.iter().filter_map(|e| e.task.reference);
     let tight = known().filter(|r| r.makespan == r.lower_bound).count();
     format!(
