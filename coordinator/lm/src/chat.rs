@@ -654,7 +654,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         let (first, schema) =
             (order_of_plans::messages(plans, &prompts), order_of_plans::schema(plans.len(), prompts.format));
         let read = |text: &str| {
-            let order = order_of_plans::read(text, plans.len())?;
+            let order = order_of_plans::read(text, plans.len(), prompts.format)?;
             let errors = check(&order);
             if errors.is_empty() { Ok(order) } else { Err(errors) }
         };

@@ -9,7 +9,7 @@
 //! | Sub-Plan Combiner | [`order_of_plans`]: which plan waits for which, where the model decides that | by the coordinator |
 //!
 //! A server reads a prompt only from where it differs from an earlier one. So what never changes comes first, then the room,
-//! and the team and the instruction last.
+//! and the instruction last.
 
 mod account;
 mod coverage;
@@ -88,7 +88,8 @@ impl Inquiry<'_> {
             states.clear();
         } else if format != Format::V3 {
             things.push_str(&scene::details(request));
-            if format < Format::Current {
+            // Robots matter here only if the person speaks of them. Without them, a server can keep the prompt for any team.
+            if format < Format::Current || !parts::named(request).is_empty() {
                 things = format!("{things}\n{}", scene::members(request));
             }
             states = scene::states(request, &[&STATES[..], &FURTHER_STATES[..1]].concat());
@@ -172,9 +173,6 @@ impl<T: Transport> ChatModel<T> {
         let is_reworded = format >= Format::V5 && parts[0].text != request.instruction.trim();
         if format != Format::V3 && parts.len() > 1 || is_reworded {
             said = format!("The whole instruction: {}\n{said}", request.instruction);
-        }
-        if format == Format::Current && !self.wording.bare {
-            said = format!("{}\n{said}", scene::members(request));
         }
         for why in self.objections.iter().filter(|why| !why.starts_with(FAILED_ALLOCATION)) {
             said.push_str("\nYour last answer cannot be brought about, so take it otherwise: ");

@@ -20,7 +20,7 @@ pub fn schema(plans: usize, format: Format) -> Value {
 }
 
 /// For each plan those that it waits for, counted from 0, or what is wrong with the answer.
-pub fn read(text: &str, plans: usize) -> Result<Vec<Vec<usize>>, Vec<String>> {
+pub fn read(text: &str, plans: usize, format: Format) -> Result<Vec<Vec<usize>>, Vec<String>> {
     let said: BTreeMap<String, Vec<String>> = serde_json::from_str(object(text)?)
         .map_err(|error| vec![format!("not the format asked for: {error}")])?;
     let number =
@@ -28,7 +28,20 @@ pub fn read(text: &str, plans: usize) -> Result<Vec<Vec<usize>>, Vec<String>> {
     let waits_for = |plan: usize| -> Result<Vec<usize>, Vec<String>> {
         let said = said.get(&(plan + 1).to_string()).map(Vec::as_slice).unwrap_or_default();
         let wrong = || vec![format!("\"{}\": give numbers from 1 to {plans}", plan + 1)];
-        said.iter().map(number).collect::<Option<_>>().ok_or_else(wrong)
+        let mut earlier: Vec<usize> = said.iter().map(number).collect::<Option<_>>().ok_or_else(wrong)?;
+        // A small model lists a plan among its own, and drops the right entries too if that is sent back.
+        earlier.retain(|other| *other != plan || format < Format::Current);
+        Ok(earlier)
     };
     (0..plans).map(waits_for).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_plan_does_not_wait_for_itself() {
+        assert_eq!(read(r#"{"1": [], "2": ["1", "2"]}"#, 2, Format::Current), Ok(vec![vec![], vec![0]]));
+    }
 }
