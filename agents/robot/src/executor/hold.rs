@@ -20,6 +20,8 @@ pub(super) struct Holding {
     sent: Sent,
     /// The executor may have been sent `hold` on an earlier connection, also by an earlier process of this robot.
     was_ever_held: bool,
+    /// No frame so far is known to be newer than a hold that an earlier process of this robot may have passed on.
+    may_be_stale: bool,
     /// What the arbiter is told. It is `None` again only once the executor has been let go.
     pub state: Option<Hold>,
 }
@@ -31,7 +33,9 @@ impl Holding {
         if self.is_wanted.replace(is_wanted).is_none() {
             self.state = shows.cloned();
             self.was_ever_held = is_under_way;
+            self.may_be_stale = is_under_way;
         }
+        self.may_be_stale &= !is_wanted && shows.is_none();
     }
 
     pub fn reconnect(&mut self) {
@@ -47,6 +51,8 @@ impl Holding {
                 self.state = Some(Hold::Asked);
                 return Some(ToExecutor::Hold);
             }
+            // A frame that shows this answer was made after it, and so has every hold that was ordered before.
+            (false, true) if self.may_be_stale => self.state = Some(Hold::Asked),
             (false, true) if self.was_ever_held && self.sent != Sent::Proceed => {
                 self.sent = Sent::Proceed;
                 self.state = None;
@@ -100,10 +106,22 @@ mod tests {
         for (is_under_way, message) in [(false, None), (true, Some(ToExecutor::Proceed))] {
             let mut holding = Holding::default();
             holding.see(false, None, is_under_way);
+            assert_eq!(holding.next_message(true), None);
+            let echo = holding.state.clone();
+            holding.see(false, echo.as_ref(), is_under_way);
             assert_eq!(holding.next_message(true), message);
             holding.reconnect();
             assert_eq!([holding.next_message(true), holding.next_message(true)], [message, None]);
         }
+    }
+
+    #[test]
+    fn a_frame_from_before_the_hold_lets_no_executor_go() {
+        let mut holding = Holding::default();
+        holding.see(false, None, true);
+        assert_eq!(holding.next_message(true), None);
+        holding.see(true, None, true);
+        assert_eq!(holding.next_message(true), Some(ToExecutor::Hold));
     }
 
     #[test]
