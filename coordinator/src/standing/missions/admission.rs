@@ -133,6 +133,10 @@ pub(crate) fn renewing(missions: &Missions) -> Vec<(Key, Option<Reason>)> {
         return Vec::new();
     }
     let mut claims = Claims::of(missions);
+    // A mission whose step in doubt has just been settled may have set the facts, and would set them again.
+    for mission in missions.submitted().filter(|it| matches!(it.phase, Phase::Unsettled { .. })) {
+        claims.enter(mission);
+    }
     let all = in_order(missions).into_iter().map(|mission| (mission, claims.enter(mission)));
     all.filter(|(mission, _)| is_renewing(mission)).map(|(mission, rival)| (mission.key, rival)).collect()
 }
