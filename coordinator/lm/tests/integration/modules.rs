@@ -96,18 +96,13 @@ fn an_instruction_is_divided_and_each_part_becomes_facts() {
     let told = |n: usize| asked[n].1["messages"].as_array().cloned().unwrap_or_default();
     let system = |n: usize| told(n)[0]["content"].as_str().unwrap_or_default().to_owned();
     assert!(
-        system(0).starts_with("In this room there are: Apple, CounterTop, Fridge, LightSwitch."),
+        system(0).contains("\n\nIn this room there are: Apple, CounterTop, Fridge, LightSwitch."),
         "{}",
         system(0)
     );
     assert!(system(0).contains("In or on CounterTop: Apple.") && system(0).contains("Now open: Fridge."));
     assert_eq!(told(0).last().map(|m| &m["content"]), Some(&json!(request.instruction)), "it comes last");
-    let same = system(0).split("\n\n").next().map(str::len).unwrap_or_default();
-    assert_eq!(
-        system(0)[..same],
-        system(1)[..same],
-        "what a server has read of the room it need not read again"
-    );
+    assert!(!system(1).contains("robot1"), "a server can keep the prompt for another team");
     for (n, message) in told(1).iter().enumerate().skip(1) {
         let text = message["content"].to_string();
         assert!(
