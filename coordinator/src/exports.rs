@@ -39,7 +39,8 @@ pub mod bound {
 /// The team's plan, ready to be handed out.
 pub mod combine {
     pub use crate::compat::combine::*;
-    pub use crate::plan::team_plan::*;
+    pub use crate::compat::team_plan::TeamPlan;
+    pub use crate::plan::team_plan::{PackageEnd, TimedStep, ground_act, world_state};
 }
 
 /// From an instruction to sub-goals in PDDL.
@@ -107,7 +108,8 @@ pub mod split {
 /// Plans with durations, numbers or timed literals.
 pub mod timed {
     pub use crate::compat::joint::plan_timed as plan_jointly;
-    pub use crate::plan::timed::*;
+    pub use crate::compat::team_plan::{end_state, schedule};
+    pub use crate::plan::timed::ScheduleError;
 }
 
 /// Sub-goals, and the goal that an outcome is judged by.
@@ -133,4 +135,5 @@ pub mod internal {
     pub use crate::mission::reading::Choice;
     pub use crate::plan::own_methods::{OpenJob, OwnAllocator, OwnMethods};
     pub use crate::plan::stages::{switch_off, who_planned};
+    pub use crate::plan::team_plan::TeamPlan;
 }

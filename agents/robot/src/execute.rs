@@ -1,6 +1,7 @@
 //! Carrying out the robot's part of the team's plan: one step after the other, each behind its gates.
 
-use lamma_protocol::message::{Ack, Act, Gate, Refusal, RefusalKind, Request, Step, Verdict};
+use lamma_protocol::internal::{Ack, Cause, Refusal, Request, Step, Verdict};
+use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::{AgentId, Awaits, Epoch, Frame, StepIndex};
 
 /// The steps of one epoch and how far they are.
@@ -46,8 +47,8 @@ impl Execution {
         let mut new = self.steps.iter().enumerate().skip(self.checked);
         self.rejected = self.rejected.take().or_else(|| {
             new.find_map(|(index, Step { act, .. })| {
-                let (step, reason) = (StepIndex(index as u32), objection(act)?);
-                Some(Box::new(Refusal { step, act: act.clone(), kind: RefusalKind::NotAllowed, reason }))
+                let (step, details) = (StepIndex(index as u32), objection(act)?);
+                Some(Box::new(Refusal { step, act: act.clone(), cause: Cause::NotAllowed, details }))
             })
         });
         self.checked = self.steps.len();
@@ -124,7 +125,7 @@ impl Execution {
     }
 
     fn request(&self, step: &Step) -> Request {
-        Request { epoch: self.epoch, step: self.done, act: step.act.clone(), gates: step.gates.clone() }
+        Request::new(self.epoch, self.done, step.clone())
     }
 
     /// Takes the arbiter's answer. True if something has changed.
@@ -135,7 +136,7 @@ impl Execution {
         match &ack.verdict {
             Verdict::Applied { .. } => self.done = self.done.next(),
             // Both pass by themselves: a frame opens the gate, or a directive brings the new epoch.
-            Verdict::Refused(Refusal { kind: RefusalKind::TooEarly | RefusalKind::StaleEpoch, .. }) => {
+            Verdict::Refused(refusal) if refusal.cause.is_transient() => {
                 (self.asked, self.closed) = (None, None);
                 return false;
             }

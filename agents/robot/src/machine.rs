@@ -6,10 +6,10 @@ use std::sync::Arc;
 use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
 use lamma_pddl::multi_agent::own_name;
-use lamma_protocol::internal::{Input, Output, Payload, released_methods};
-use lamma_protocol::message::{
-    Ack, Act, Directive, Order, Package, PackageReport, PlanResult, Report, Request, Share, Step,
+use lamma_protocol::internal::{
+    Ack, Directive, Input, Order, Output, Payload, Report, Request, Step, released_methods,
 };
+use lamma_protocol::message::{Act, Package, PackageReport, PlanResult, Share};
 use lamma_protocol::record::{Entry, Ordered};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{
@@ -372,7 +372,7 @@ fn objection(domain: &Domain, act: &Act) -> Option<String> {
     let Some(action) = named(&act.action).or_else(|| named(own)) else {
         return Some(format!("the robot's own domain has no action {}", act.action));
     };
-    let (given, expected) = (act.plain().args.len(), action.params.len());
+    let (given, expected) = (act.args.len(), action.params.len());
     (given != expected)
         .then(|| format!("{} has {expected} parameters in the robot's own domain, not {given}", act.action))
 }
@@ -435,7 +435,7 @@ mod tests {
         let text =
             "(define (domain d) (:predicates (lit ?l)) (:action light :parameters (?r ?l) :effect (lit ?l)))";
         let domain = parse_domain(&Source::new("d", text)).unwrap().value;
-        let step = |act| Step { act, gates: Vec::new() };
+        let step = |act| Step::new(act, Vec::new());
         for foreign in [Act::new("weld", ["ada", "lamp"]), Act::new("light", ["ada"])] {
             let mut execution =
                 Execution::new(AgentId(0), Epoch(1), vec![step(Act::new("LIGHT--ada", ["ada", "lamp"]))]);

@@ -34,9 +34,9 @@ use lamma_planner::internal::Snapshot;
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::internal::{
-    Hold, Input, ObjectChanges, Output, Payload, Readiness, Stage, released_methods,
+    Ack, Hold, Input, ObjectChanges, Output, Payload, Readiness, Refusal, Stage, Verdict, released_methods,
 };
-use lamma_protocol::message::{Ack, Grant, Refusal, Verdict};
+use lamma_protocol::message::Grant;
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
@@ -468,7 +468,7 @@ impl Arbiter {
         status.disturbances = self.steps.disturbances;
         status.discoveries = self.steps.discoveries;
         status.not_found = record::texts(self.belief.not_found());
-        status.refused.clone_from(&self.steps.refused);
+        status.refused = self.steps.refused.iter().map(|(agent, it)| (*agent, it.clone().into())).collect();
         status.generation = self.objects.generation;
         status.numbering = self.facts.numbering();
         let new_facts = self.facts.facts().get(self.published_facts..).unwrap_or_default();

@@ -8,8 +8,7 @@ use lamma_pddl::parse_ground_atom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, WorldState};
 use lamma_planner::timed::{Footprint, Target, TimedAction, TimedInterpreter, Use};
-use lamma_protocol::internal::Stage;
-use lamma_protocol::message::Request;
+use lamma_protocol::internal::{Request, Stage};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{Act, AgentId, StepIndex};
@@ -106,11 +105,11 @@ pub(crate) fn footprint(timed: &TimedInterpreter, state: &WorldState, action: &T
 
 /// Whether the plan lets the step end as soon as it has begun, whatever else happens meanwhile.
 pub(crate) fn ends_by_itself(request: &Request) -> bool {
-    request.act.slot().is_none_or(|slot| slot.flexible) && request.act.waits().end.is_empty()
+    request.slot.is_none_or(|slot| slot.flexible) && request.waits.end.is_empty()
 }
 
 pub(crate) fn ground_act(act: &Act) -> GroundAct {
-    GroundAct::new(act.action.as_str(), act.plain().args)
+    GroundAct::new(act.action.as_str(), act.args.iter().map(String::as_str))
 }
 
 /// How to take back the start effects of a step.

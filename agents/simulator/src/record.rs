@@ -7,7 +7,8 @@ use lamma_pddl::multi_agent::own_name;
 use lamma_pddl::{Name, TimedLiteral};
 use lamma_planner::interpreter::{self, WorldState};
 use lamma_protocol::Epoch;
-use lamma_protocol::message::{Act, Refusal, RefusalKind, Request};
+use lamma_protocol::internal::{Cause, Refusal, Request};
+use lamma_protocol::message::Act;
 pub(crate) use lamma_protocol::record::Entry;
 use lamma_protocol::record::{Applied, Change, Happened, Refused, StepEntry, TimedFact};
 
@@ -89,7 +90,7 @@ pub(crate) fn change(change: &interpreter::Change) -> Change {
 /// What was done without the one who did it, in that one's own words.
 fn words(act: &Act, robot: &str) -> (String, Vec<String>) {
     let own = |text: &String| own_name(text, robot).to_string();
-    (own(&act.action), act.plain().args.iter().skip(1).map(own).collect())
+    (own(&act.action), act.args.iter().skip(1).map(own).collect())
 }
 
 /// An epoch was opened.
@@ -128,12 +129,12 @@ pub(crate) fn step(
 pub(crate) fn refused(robot: &Name, epoch: u64, refusal: &Refusal) -> Entry {
     let robot = robot.to_string();
     let (action, args) = words(&refusal.act, &robot);
-    let cause = match refusal.kind {
-        RefusalKind::StaleEpoch => "stale_epoch",
-        RefusalKind::TooEarly => "too_early",
-        RefusalKind::NotAllowed => "not_allowed",
-        RefusalKind::Precondition => "precondition",
+    let cause = match refusal.cause {
+        Cause::StaleEpoch => "stale_epoch",
+        Cause::TooEarly => "too_early",
+        Cause::NotAllowed => "not_allowed",
+        _ => "precondition",
     };
-    let (step, reason) = (refusal.step.0 + 1, refusal.reason.clone());
+    let (step, reason) = (refusal.step.0 + 1, refusal.reason());
     Entry::Refused(Refused { robot, epoch, step, action, args, cause: cause.into(), reason })
 }

@@ -11,7 +11,8 @@ use lamma_lm::{Allotted, Script};
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Interpreter, WorldState};
-use lamma_protocol::message::{Act, Gate, Step};
+use lamma_protocol::internal::Step;
+use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::{AgentId, StepIndex};
 use serde::{Deserialize, Serialize};
 
@@ -163,7 +164,7 @@ impl Written {
             let others = (0..before.len()).filter(|&o| o != member && before[o] > 0);
             let gates =
                 others.map(|o| Gate { agent: AgentId(o as u16), done: StepIndex(before[o]) }).collect();
-            steps[member].push(Step { act: act.clone(), gates });
+            steps[member].push(Step::new(act.clone(), gates));
             let index = StepIndex(index as u32);
             timeline.push(TimedStep { start, duration, member, index, act: act.clone() });
         }

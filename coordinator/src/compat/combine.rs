@@ -6,10 +6,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use lamma_pddl::ast::Condition;
 use lamma_planner::{GroundCondition, Interpreter, WorldState};
 
+use super::team_plan::TeamPlan;
 use crate::baselines::combiner::Plans;
 use crate::baselines::merge::Merger;
 use crate::plan::allocation::PackageSpec;
-use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
 
 /// Deorders the merged plan. `packages` are those that were merged, by the index the merger knows.
@@ -25,7 +25,7 @@ pub fn combine(
     let merger = without_idle_steps(interpreter, merger, &ground, cancel);
     let plans =
         Plans { team: Arc::new(team.clone()), merger, packages: packages.to_vec(), goal: goal.clone() };
-    plans.side_by_side(&plans.model()?)
+    plans.side_by_side(&plans.model()?).map(TeamPlan::of)
 }
 
 /// Steps beyond which idle ones are not looked for: the search is quadratic.

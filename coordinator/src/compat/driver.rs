@@ -87,7 +87,7 @@ fn reply(done: CoordinatorDone) -> Option<Reply> {
         CoordinatorDone::Written(written) => Some(Reply::Written(written)),
         CoordinatorDone::Combined(combined) => Some(Reply::Combined(combined.map(|combined| {
             let Combined { plan, end, note, .. } = *combined;
-            Box::new(Combination { plan, end, note })
+            Box::new(Combination { plan: plan.to_typed(), end, note })
         }))),
         CoordinatorDone::Allocated(_) | CoordinatorDone::PlannedJointly(_) => None,
     }

@@ -10,6 +10,7 @@ use super::allocate::{AllocateInput, allocate};
 use super::combine::combine;
 use super::joint::{JointInput, JointPlan, plan_jointly};
 use super::shorten::{Combined, Shorten, shorten};
+use super::team_plan::TeamPlan;
 use crate::baselines::combiner::{Combination, Plans};
 use crate::baselines::merge::Merger;
 use crate::baselines::written::{NotWritten, WriteInput, WrittenPlan};
@@ -107,7 +108,13 @@ impl CombineInput {
                 plans.as_told(|plans, check| author.order(plans, check, cancel))?;
             let busy = plans.merger.packages.iter().filter(|merged| !merged.steps.is_empty());
             let packages = Some(busy.map(|merged| plans.packages[merged.package].clone()).collect());
-            return Ok(Box::new(Combined { plan, end, packages, bound: how.bound, note }));
+            return Ok(Box::new(Combined {
+                plan: TeamPlan::of(plan),
+                end,
+                packages,
+                bound: how.bound,
+                note,
+            }));
         }
         let interpreter = team.interpreter().map_err(|e| e.to_string())?;
         let plan = combine(&team, &interpreter, &merger, &packages, &goal, cancel)?;

@@ -10,6 +10,7 @@ use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::{Countdown, MakespanLimits};
 use lamma_protocol::StepIndex;
 
+use super::team_plan::TeamPlan;
 use crate::mission::understand::MissionSpec;
 use crate::optimise;
 use crate::plan::allocation::{Allocation, Cut, NoAllocation, PackageSpec};
@@ -17,7 +18,7 @@ use crate::plan::lots::lots;
 use crate::plan::model::Model;
 use crate::plan::request::{Effort, Request};
 use crate::plan::task::DecomposedTask;
-use crate::plan::team_plan::{PackageEnd, TeamPlan};
+use crate::plan::team_plan::PackageEnd;
 use crate::team::Team;
 
 /// What there is to plan.
@@ -75,7 +76,7 @@ pub fn plan_timed(
     let model = Model::new(&request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
     let task = DecomposedTask::new(&request, &model, lots(&model, &request.subgoals, Cut::Whole)?, cancel);
     let plan = optimise::plan_jointly(&task, Countdown::from(Duration::from_millis(input.time_ms)))?;
-    Ok(JointPlan::of(plan.schedule, &input.goal, plan.end.facts, plan.bound))
+    Ok(JointPlan::of(TeamPlan::of(plan.schedule), &input.goal, plan.end.facts, plan.bound))
 }
 
 impl JointPlan {

@@ -11,3 +11,4 @@ pub(crate) mod joint;
 pub(crate) mod problem;
 pub(crate) mod shorten;
 pub(crate) mod split;
+pub(crate) mod team_plan;

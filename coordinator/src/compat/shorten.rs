@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicBool;
 use lamma_pddl::ast::Condition;
 use lamma_planner::{Countdown, Interpreter, MakespanLimits, WorldState};
 
+use super::team_plan::TeamPlan;
 use crate::baselines::merge::Merger;
 use crate::mission::result::Origin;
 use crate::mission::understand::{MissionSpec, Subgoal};
@@ -19,7 +20,6 @@ use crate::plan::lots::lots;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
 use crate::plan::task::DecomposedTask;
-use crate::plan::team_plan::TeamPlan;
 use crate::team::Team;
 
 /// A sub-task as a schedule sees it.
@@ -107,7 +107,7 @@ fn improved(
         DecomposedTask::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
     let draft = Draft::of(&model, merger.steps.iter().map(|step| &step.action.act))?;
     let mut plan = Plan {
-        schedule: given.plan.clone(),
+        schedule: given.plan.to_typed(),
         bound: how.bound,
         ..Plan::new(&task, draft, Origin::Robots).ok()?
     };
@@ -135,5 +135,11 @@ fn improved(
         })
     };
     let packages = BTreeSet::from_iter(served).into_iter().filter_map(package).collect();
-    Some(Combined { plan: plan.schedule, end: plan.end, packages: Some(packages), bound, note: None })
+    Some(Combined {
+        plan: TeamPlan::of(plan.schedule),
+        end: plan.end,
+        packages: Some(packages),
+        bound,
+        note: None,
+    })
 }

@@ -11,9 +11,9 @@ use lamma_planner::internal::{Monitors, Snapshot, UndoLog, clash};
 use lamma_planner::interpreter::{Change, Outcome};
 use lamma_planner::timed::{Footprint, Target, TimedInterpreter};
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
-use lamma_protocol::internal::Waits;
-use lamma_protocol::message::{Act, Gate, Step};
-use lamma_protocol::timing::{Slot, Time};
+use lamma_protocol::internal::Step;
+use lamma_protocol::message::{Act, Gate};
+use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::{Clock, Statics, World};
 
@@ -68,23 +68,14 @@ impl<'a> Semantics<'a> {
 pub(crate) struct Committed {
     pub agent: AgentId,
     pub index: StepIndex,
+    /// It has a slot if it belongs to a plan that relies on its times.
     pub step: Step,
-    /// If it belongs to a plan that relies on its times.
-    pub timing: Option<(Slot, Waits)>,
     /// In logical time since the epoch began.
     pub start: f64,
     pub duration: f64,
     /// The mission that it serves.
     pub mission: Option<u64>,
     pub kind: Kind,
-}
-
-impl Committed {
-    /// As its robot is told it.
-    pub fn order(&self) -> Step {
-        let Some((slot, waits)) = &self.timing else { return self.step.clone() };
-        Step { act: self.step.act.clone().in_slot(*slot).with_waits(waits), gates: self.step.gates.clone() }
-    }
 }
 
 /// How a step serves its mission.
@@ -226,7 +217,7 @@ impl Projection {
         }
         for committed in self.pending.iter().filter(|step| !begun(step)) {
             let action = semantics.interpreter.instantiate(&ground_act(&committed.step.act)).ok()?;
-            if committed.timing.is_some() {
+            if committed.step.slot.is_some() {
                 // It may rely on a step that it overlaps with, so only the arbiter can tell whether it still works.
                 let end = self.end_of_step(committed);
                 let changes = semantics.force(&mut state, &action.act, committed.duration);
@@ -497,8 +488,7 @@ impl Projection {
             committed.push(Committed {
                 agent,
                 index,
-                step: Step { act: Act::new(&act.action, &act.args), gates },
-                timing: None,
+                step: Step::new(Act::new(&act.action, &act.args), gates),
                 start,
                 duration,
                 mission,

@@ -12,8 +12,8 @@ use lamma_pddl::internal::TaskConstraints;
 use lamma_planner::internal::{Invalid, PlanSteps, Validator};
 use lamma_planner::timed::{Footprint, SEPARATION};
 use lamma_planner::{GroundAct, TimedStep};
-use lamma_protocol::internal::{Awaited, UNRANKED, Waits};
-use lamma_protocol::message::{Gate, Step};
+use lamma_protocol::internal::{Awaited, Step, UNRANKED, Waits};
+use lamma_protocol::message::Gate;
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
 
@@ -79,9 +79,9 @@ impl<'a> TimedPlan<'a> {
         // Which conditional effects a step has depends on the steps before it.
         let mut state = projection.state.clone();
         for (member, step) in &plan.steps {
-            let act = ground_act(&step.act.plain());
+            let act = ground_act(&step.act);
             let footprint = projection.free_footprint(semantics, &state, &act).ok_or(Misfit::Outdated)?;
-            let mut slot = step.act.slot().ok_or(Misfit::Outdated)?;
+            let mut slot = step.slot.ok_or(Misfit::Outdated)?;
             // Otherwise one of its robots could take the arbiter's clock past a bound that another has yet to meet.
             slot.flexible &= !projection.rules.has_time_bound || agents.len() == 1;
             semantics.force(&mut state, &act, slot.duration.units());
@@ -263,7 +263,7 @@ impl<'a> TimedPlan<'a> {
             gates.extend(awaited);
             projection.time_bounds.admit(&mut gates, |_| (slot.start + slot.duration).units());
             let gates = latest(gates.into_iter().filter(|gate| gate.agent != *agent));
-            let Waits { begin, end } = if slot.flexible { step.act.waits() } else { Waits::default() };
+            let Waits { begin, end } = if slot.flexible { step.waits.clone() } else { Waits::default() };
             let waits = Waits {
                 begin: begin.into_iter().filter_map(moved_wait).collect(),
                 end: end.into_iter().filter_map(moved_wait).collect(),
@@ -288,8 +288,7 @@ impl<'a> TimedPlan<'a> {
             let step = Committed {
                 agent: *agent,
                 index,
-                step: Step { act: step.act.plain(), gates },
-                timing: Some((slot, waits)),
+                step: Step { act: step.act.clone(), slot: Some(slot), waits, gates },
                 start: slot.start.units() - projection.began,
                 duration: slot.duration.units(),
                 mission: Some(mission),
@@ -307,7 +306,7 @@ impl<'a> TimedPlan<'a> {
 /// Each step waits for the committed steps that it depends on. If steps have to overlap, the first ones wait for all of
 /// those: an oven should not run while its robot is held up.
 fn await_predecessors(steps: &mut [Scheduled<'_>], members: &BTreeSet<AgentId>, projection: &Projection) {
-    let has_overlaps = steps.iter().any(|it| !it.slot.flexible || !it.step.act.waits().end.is_empty());
+    let has_overlaps = steps.iter().any(|it| !it.slot.flexible || !it.step.waits.end.is_empty());
     let footprints = steps.iter().filter(|_| has_overlaps).map(|step| &step.footprint);
     let before_all = projection.predecessors(members, footprints);
     let mut has_begun = BTreeSet::new();

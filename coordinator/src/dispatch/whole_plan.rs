@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, WorldState};
-use lamma_protocol::message::{Act, Step};
+use lamma_protocol::internal::Step;
+use lamma_protocol::message::Act;
 use lamma_structure::Roles;
 
 use super::projection::{Kind, Projection, Semantics, Trial};

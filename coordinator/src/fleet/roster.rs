@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::message::Report;
+use lamma_protocol::internal::Report;
 use lamma_protocol::{AgentId, Revision};
 use serde::{Deserialize, Serialize};
 

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::{Decimal, GroundAtom, Init};
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::WorldState;
-use lamma_protocol::internal::{Awaited, ObjectChanges, UNRANKED};
-use lamma_protocol::message::Step;
+use lamma_protocol::internal::{Awaited, ObjectChanges, Refusal, Step, UNRANKED};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Slot;
 use lamma_protocol::{AgentId, Epoch, Frame, Status, StepIndex};
@@ -147,6 +146,11 @@ impl WorldView {
         self.status.attempts.iter().filter(|attempt| attempt.doubt.is_some()).map(|attempt| attempt.agent)
     }
 
+    /// The steps that were refused for good in the last closed epoch.
+    pub fn refusals(&self) -> Vec<(AgentId, Refusal)> {
+        self.status.refused.iter().map(|(agent, refusal)| (*agent, refusal.clone().into())).collect()
+    }
+
     /// Whether a robot's next step waits for nothing but the robot's request.
     pub fn is_ready(&self, step: &Step) -> bool {
         let Some(frame) = self.frame() else { return false };
@@ -160,10 +164,10 @@ impl WorldView {
             Awaited::Literal(_) => true,
         };
         let is_due = |slot: Slot| match slot.flexible && self.status.has_executors || slot.rank == UNRANKED {
-            true => step.act.waits().begin.iter().all(has_happened),
+            true => step.waits.begin.iter().all(has_happened),
             false => slot.rank == self.status.next_rank,
         };
-        step.gates.iter().all(|gate| frame.open(*gate)) && step.act.slot().is_none_or(is_due)
+        step.gates.iter().all(|gate| frame.open(*gate)) && step.slot.is_none_or(is_due)
     }
 
     /// The open epoch.

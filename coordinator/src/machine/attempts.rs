@@ -68,7 +68,7 @@ impl Coordinator {
         else {
             return false;
         };
-        let mut last_slots = following.plan.steps.iter().filter_map(|steps| steps.last()?.act.slot());
+        let mut last_slots = following.plan.steps.iter().filter_map(|steps| steps.last()?.slot);
         last_slots.any(|slot| (slot.start + slot.duration).units() >= time)
     }
 

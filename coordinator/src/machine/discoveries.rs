@@ -89,8 +89,7 @@ impl Coordinator {
     pub(crate) fn lacks_hidden_fact(&self, state: &WorldState, following: &Following) -> bool {
         let status = self.fleet.view.status();
         let has_begun = |step: &TimedStep| {
-            let slot =
-                following.plan.steps[step.member].get(step.index.index()).and_then(|step| step.act.slot());
+            let slot = following.plan.steps[step.member].get(step.index.index()).and_then(|step| step.slot);
             slot.is_some_and(|slot| slot.rank < status.next_rank)
                 || self.running_attempts().any(|it| (it.agent.index(), it.step) == (step.member, step.index))
         };

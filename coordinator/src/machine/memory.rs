@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::Output;
-use lamma_protocol::message::{Order, Share};
+use lamma_protocol::internal::{Order, Output};
+use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 

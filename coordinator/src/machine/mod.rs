@@ -33,9 +33,9 @@ use lamma_pddl::internal::{Hidden, TaskConstraints};
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::Interpreter;
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::internal::{Input, Output, Packet, Payload};
+use lamma_protocol::internal::{Input, Output, Packet, Payload, Report};
 use lamma_protocol::liveness::Liveness;
-use lamma_protocol::message::{EventKind, Report};
+use lamma_protocol::message::EventKind;
 use lamma_protocol::{AgentId, JobId, Revision, Tick};
 
 use crate::fleet::Fleet;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use lamma_protocol::message::Step;
+use lamma_protocol::internal::Step;
 use lamma_protocol::{AgentId, JobId, PackageId, StepIndex, Tick};
 
 use crate::auction::{Auction, Stage, StageLog};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::{OperatorInput, Output, Payload};
-use lamma_protocol::message::{Directive, Event, EventKind, Grant, Order, Outcome, Refusal};
+use lamma_protocol::internal::{Directive, OperatorInput, Order, Output, Payload, Refusal};
+use lamma_protocol::message::{Event, EventKind, Grant, Outcome};
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, JobId, SaidToEach, Tick};
 

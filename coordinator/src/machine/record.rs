@@ -1,8 +1,7 @@
 //! What the coordinator has to say for the record of the run.
 
 use lamma_pddl::multi_agent::own_name;
-use lamma_protocol::internal::Output;
-use lamma_protocol::message::{Report, Step};
+use lamma_protocol::internal::{Output, Report, Step};
 use lamma_protocol::record::{Entry, Gate, Outcome, Plan, PlannedStep, Subtask, Understood};
 
 use crate::machine::Coordinator;

@@ -8,8 +8,8 @@ use std::sync::Arc;
 
 use lamma_pddl::ast::Condition;
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::Awaited;
-use lamma_protocol::message::{Gate, Step};
+use lamma_protocol::internal::{Awaited, Step};
+use lamma_protocol::message::Gate;
 
 use super::request::{Planned, Request};
 use crate::mission::bans::Ban;
@@ -164,15 +164,12 @@ impl Numbering {
         let restore = |gate: &mut Gate| gate.agent = AgentId(self.members[gate.agent.index()] as u16);
         step.gates.iter_mut().for_each(restore);
         step.gates.sort_unstable();
-        let Some(slot) = step.act.slot() else { return };
-        let mut waits = step.act.waits();
-        for awaited in waits.begin.iter_mut().chain(&mut waits.end) {
+        for awaited in step.waits.begin.iter_mut().chain(&mut step.waits.end) {
             match awaited {
                 Awaited::Begin(gate) | Awaited::End(gate) => restore(gate),
                 Awaited::Literal(_) => {}
             }
         }
-        step.act = step.act.plain().in_slot(slot).with_waits(&waits);
     }
 }
 

@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_planner::partial_order::PartialOrder;
-use lamma_protocol::message::{Act, Gate, Step};
+use lamma_protocol::internal::Step;
+use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::{AgentId, StepIndex};
 use serde::{Deserialize, Serialize};
 
@@ -67,7 +68,7 @@ pub(crate) fn team_plan(team: &Team, order: &PartialOrder, ends: Vec<PackageEnd>
         let index = StepIndex(steps[step.agent].len() as u32);
         let (start, duration) = (starts[i], order.durations[i]);
         timeline.push(TimedStep { start, duration, member: step.agent, index, act: act.clone() });
-        steps[step.agent].push(Step { act, gates: gates.collect() });
+        steps[step.agent].push(Step::new(act, gates.collect()));
     }
     timeline.sort_by(|a, b| a.start.total_cmp(&b.start).then(a.member.cmp(&b.member)));
     TeamPlan { steps, timeline, ends, makespan: order.makespan() }

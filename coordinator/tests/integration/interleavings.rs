@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lamma_coordinator::allocation::NoAllocation;
-use lamma_coordinator::combine::{TeamPlan, ground_act};
+use lamma_coordinator::combine::ground_act;
 use lamma_coordinator::decompose::given;
 use lamma_coordinator::house::team;
-use lamma_coordinator::internal::plan;
+use lamma_coordinator::internal::{TeamPlan, plan};
 use lamma_coordinator::{Member, Team, Understanding};
 use lamma_domains::{generate, tasks::Task};
 use lamma_pddl::ast::{GroundAtom, Init};

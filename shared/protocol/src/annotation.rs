@@ -6,8 +6,8 @@
 //! | a failed step, or one that meets hidden state | a refusal whose reason begins with [`FAILED`], or the like |
 //! | a further kind of record entry | [`Entry::Started`] with the role of no process |
 //!
-//! Trailing JSON follows a `;`, which starts a comment in PDDL and so no name. Journals store acts and refusals in this
-//! form. On the wire and in the record, each of these is a field or a kind of its own.
+//! Trailing JSON follows a `;`, which starts a comment in PDDL and so no name. Journals store steps and refusals in this
+//! form. In the machines, on the wire and in the record, each of these is a field or a kind of its own.
 
 use serde::de::DeserializeOwned;
 use serde::ser::Error;
@@ -15,67 +15,16 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Map, Value};
 
 use crate::attempt::FAILED;
-use crate::cause::Cause;
-use crate::message::{Act, Refusal, RefusalKind, Request};
+use crate::message::{Act, Refusal};
 use crate::record::Entry;
 use crate::timing::Slot;
-use crate::waits::Waits;
 
 /// The role of no process.
 const CARRIER: &str = ";extension";
-/// What the reasons of two causes begin with.
-const ASSUMPTION: &str = "an assumption was wrong";
-const UNSEEN: &str = "nobody has seen this yet";
 
 pub(crate) fn json(value: &impl Serialize) -> String {
     // Names and numbers do encode.
     serde_json::to_string(value).unwrap_or_default()
-}
-
-impl Cause {
-    /// Why the step was refused.
-    pub fn of(refusal: &Refusal) -> Cause {
-        match refusal.kind {
-            RefusalKind::StaleEpoch => Cause::StaleEpoch,
-            RefusalKind::TooEarly => Cause::TooEarly,
-            RefusalKind::NotAllowed => Cause::NotAllowed,
-            RefusalKind::Precondition if refusal.is_failure() => Cause::Failed,
-            RefusalKind::Precondition if refusal.reason.starts_with(ASSUMPTION) => Cause::Assumption,
-            RefusalKind::Precondition if refusal.reason.starts_with(UNSEEN) => Cause::Unseen,
-            RefusalKind::Precondition => Cause::Precondition,
-        }
-    }
-
-    /// The reason in words, given the details.
-    pub fn reason(self, details: &str) -> String {
-        match self {
-            Cause::Failed => format!("{FAILED}: {details}"),
-            Cause::Assumption => format!("{ASSUMPTION}: {details}"),
-            Cause::Unseen => format!("{UNSEEN}: {details}"),
-            _ => details.to_owned(),
-        }
-    }
-
-    /// The refusal of a step for this cause.
-    pub fn refusal(self, request: &Request, details: &str) -> Refusal {
-        Refusal {
-            step: request.step,
-            act: request.act.plain(),
-            kind: self.kind(),
-            reason: self.reason(details),
-        }
-    }
-
-    pub(crate) fn kind(self) -> RefusalKind {
-        match self {
-            Cause::StaleEpoch => RefusalKind::StaleEpoch,
-            Cause::TooEarly => RefusalKind::TooEarly,
-            Cause::NotAllowed => RefusalKind::NotAllowed,
-            Cause::Precondition | Cause::Failed | Cause::Assumption | Cause::Unseen => {
-                RefusalKind::Precondition
-            }
-        }
-    }
 }
 
 impl Act {
@@ -102,21 +51,6 @@ impl Act {
     /// Its place in a temporal plan, if it has one.
     pub fn slot(&self) -> Option<Slot> {
         self.annotation("slot")
-    }
-
-    /// The same action, with what it waits for beyond its gates.
-    #[doc(hidden)]
-    pub fn with_waits(mut self, waits: &Waits) -> Act {
-        if *waits != Waits::default() {
-            self.annotate("waits", waits);
-        }
-        self
-    }
-
-    /// What it waits for beyond its gates.
-    #[doc(hidden)]
-    pub fn waits(&self) -> Waits {
-        self.annotation("waits").unwrap_or_default()
     }
 }
 
@@ -172,20 +106,7 @@ type Derived = Entry;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::{Epoch, StepIndex};
     use crate::record::{Line, StepEntry};
-
-    fn request() -> Request {
-        Request { epoch: Epoch(2), step: StepIndex(1), act: Act::new("go", ["r1", "a"]), gates: Vec::new() }
-    }
-
-    #[test]
-    fn a_refusal_keeps_its_cause() {
-        use Cause::{Assumption, Failed, NotAllowed, Precondition, StaleEpoch, TooEarly, Unseen};
-        for cause in [StaleEpoch, TooEarly, NotAllowed, Precondition, Failed, Assumption, Unseen] {
-            assert_eq!(Cause::of(&cause.refusal(&request(), "why")), cause);
-        }
-    }
 
     #[test]
     fn an_extension_is_written_as_a_line_of_its_own_kind() {

@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::attempt::FAILED;
+
 /// Why a step was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -20,4 +22,26 @@ pub enum Cause {
     Assumption,
     /// It depends on a hidden fact that nobody has seen.
     Unseen,
+}
+
+impl Cause {
+    /// Whether the same request may be granted later in its epoch, or the robot is about to hear of another epoch.
+    pub fn is_transient(self) -> bool {
+        matches!(self, Cause::StaleEpoch | Cause::TooEarly)
+    }
+
+    /// The reason in words, given the details.
+    pub fn reason(self, details: &str) -> String {
+        self.prefix().map_or_else(|| details.to_owned(), |prefix| format!("{prefix}: {details}"))
+    }
+
+    /// What its reason begins with. Stored refusals are told apart by these words.
+    pub(crate) fn prefix(self) -> Option<&'static str> {
+        match self {
+            Cause::Failed => Some(FAILED),
+            Cause::Assumption => Some("an assumption was wrong"),
+            Cause::Unseen => Some("nobody has seen this yet"),
+            Cause::StaleEpoch | Cause::TooEarly | Cause::NotAllowed | Cause::Precondition => None,
+        }
+    }
 }

@@ -4,7 +4,8 @@
 //! several members, its *channels*. A channel is no object of the world and makes no bids. Like every action, one without
 //! a robot has a robot as its first argument: the one that it was planned for, which takes no part in it.
 
-use crate::message::Act;
+use crate::timing::Slot;
+use crate::waits::Waits;
 
 /// The name of its process, of its log, and of the `robot` in its executor's messages.
 pub const EQUIPMENT: &str = "equipment";
@@ -20,9 +21,9 @@ pub fn is_channel(name: &str) -> bool {
     number.is_some_and(|number| number.parse::<u16>().is_ok())
 }
 
-/// Whether the plan may need other steps to end before this one does. A plan that keeps to the clock does not say.
-pub fn encloses_steps(act: &Act) -> bool {
-    act.slot().is_some_and(|slot| !slot.flexible) || !act.waits().end.is_empty()
+/// Whether the plan may need other steps to end before one with this slot and these waits does. A plan that keeps to the clock does not say.
+pub fn encloses_steps(slot: Option<Slot>, waits: &Waits) -> bool {
+    slot.is_some_and(|slot| !slot.flexible) || !waits.end.is_empty()
 }
 
 #[cfg(test)]

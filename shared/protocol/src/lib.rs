@@ -70,4 +70,5 @@ pub mod internal {
     pub use crate::shell::{shell_operand, shell_word};
     pub use crate::typed::{Input, Output};
     pub use crate::waits::{Awaited, UNRANKED, Waits};
+    pub use crate::wire::{Ack, Directive, Order, Refusal, Report, Request, Step, Verdict};
 }

@@ -10,11 +10,11 @@ use crate::attempt::ExecutorReport;
 use crate::id::{AgentId, Revision};
 use crate::liveness::Liveness;
 use crate::look_ahead::Readiness;
-use crate::message::{Ack, Directive, Grant, Message, Outcome, Report, Request, Verdict};
+use crate::message::{Grant, Message, Outcome};
 use crate::prohibition::Prohibition;
 use crate::timing::Time;
 use crate::topic::Topic;
-use crate::wire;
+use crate::wire::{Ack, Directive, Report, Request, Verdict};
 
 /// A message with its place in the sender's sequence.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -48,11 +48,11 @@ pub enum Payload {
         inputs: Vec<(u64, OperatorInput)>,
     },
     /// From the coordinator to a robot.
-    Directive(AgentId, #[serde(with = "wire")] Directive),
+    Directive(AgentId, Directive),
     /// From a robot to the coordinator.
-    Report(AgentId, #[serde(with = "wire")] Report),
+    Report(AgentId, Report),
     /// From a simulated robot to the arbiter.
-    Request(AgentId, #[serde(with = "wire")] Request),
+    Request(AgentId, Request),
     /// From a robot with an executor to the arbiter.
     ExecutorReport {
         /// The robot.
@@ -60,7 +60,6 @@ pub enum Payload {
         /// What it knows of its executor.
         report: ExecutorReport,
         /// The step that it wants to begin.
-        #[serde(with = "wire")]
         step: Option<Request>,
         /// The open attempt that this step is to follow.
         after: Option<String>,
@@ -68,7 +67,7 @@ pub enum Payload {
         readiness: Option<Readiness>,
     },
     /// From the arbiter to a robot.
-    Ack(AgentId, #[serde(with = "wire")] Ack),
+    Ack(AgentId, Ack),
     /// From the arbiter to the coordinator.
     FactTable {
         /// Bit `i` of a frame is `facts[i]`. Within a numbering the list only grows.

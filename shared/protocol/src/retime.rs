@@ -8,9 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::id::{AgentId, StepIndex};
-use crate::message::{Gate, Step};
+use crate::message::Gate;
 use crate::timing::{Slot, Time};
 use crate::waits::{Awaited, Waits};
+use crate::wire::Step;
 
 /// A step by its robot and its index in that robot's plan.
 pub type StepId = (AgentId, StepIndex);
@@ -30,7 +31,7 @@ pub struct ScheduledStep {
 impl ScheduledStep {
     /// That of a step as it is sent.
     pub fn of(step: &Step) -> Self {
-        ScheduledStep { gates: step.gates.clone(), slot: step.act.slot(), waits: step.act.waits() }
+        ScheduledStep { gates: step.gates.clone(), slot: step.slot, waits: step.waits.clone() }
     }
 }
 

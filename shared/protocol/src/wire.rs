@@ -1,192 +1,148 @@
-//! The wire form of steps and refusals, in which a time slot and a cause are fields. For `#[serde(with = "wire")]`.
+//! Steps and refusals as the machines and the wire have them, and the messages that carry them. A time slot and a cause are
+//! fields here. The released types of the same names in [`crate::message`] have no room for those.
 
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use crate::cause::Cause;
 use crate::id::{Epoch, StepIndex};
-use crate::message::{
-    Ack, Act, Directive, Gate, Order, Package, PackageReport, Refusal, Report, Request, Share, Step, Verdict,
-};
+use crate::message::{Act, Gate, Package, PackageReport, Share};
 use crate::timing::Slot;
 use crate::waits::Waits;
 
-/// A released type that has another form on the wire.
-pub(crate) trait HasWireForm: Clone {
-    type Form: Serialize + DeserializeOwned;
-
-    fn into_form(self) -> Self::Form;
-    fn from_form(form: Self::Form) -> Self;
+/// One step of a robot's part of the team's plan.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
+pub struct Step {
+    /// What to do.
+    pub act: Act,
+    /// Its place in a temporal plan.
+    pub slot: Option<Slot>,
+    /// What it waits for beyond its gates.
+    pub waits: Waits,
+    /// When it may be done.
+    pub gates: Vec<Gate>,
 }
 
-pub(crate) fn serialize<T: HasWireForm, S: Serializer>(value: &T, serializer: S) -> Result<S::Ok, S::Error> {
-    value.clone().into_form().serialize(serializer)
-}
-
-pub(crate) fn deserialize<'de, T: HasWireForm, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
-    T::Form::deserialize(deserializer).map(T::from_form)
-}
-
-impl<T: HasWireForm> HasWireForm for Option<T> {
-    type Form = Option<T::Form>;
-
-    fn into_form(self) -> Self::Form {
-        self.map(T::into_form)
-    }
-
-    fn from_form(form: Self::Form) -> Self {
-        form.map(T::from_form)
+impl Step {
+    /// One that only its gates order.
+    pub fn new(act: Act, gates: Vec<Gate>) -> Step {
+        Step { act, slot: None, waits: Waits::default(), gates }
     }
 }
 
-#[derive(Serialize, Deserialize)]
-pub(crate) struct StepForm {
-    act: Act,
-    slot: Option<Slot>,
-    waits: Waits,
-    gates: Vec<Gate>,
+/// What one robot shall do. Whatever an earlier epoch said is void.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Directive {
+    /// The epoch it belongs to.
+    pub epoch: Epoch,
+    /// What to do.
+    pub order: Order,
 }
 
-impl HasWireForm for Step {
-    type Form = StepForm;
-
-    fn into_form(self) -> StepForm {
-        let Step { mut act, gates } = self;
-        let slot = act.slot();
-        let waits = act.waits();
-        if slot.is_some() || waits != Waits::default() {
-            act = act.plain();
-        }
-        StepForm { act, slot, waits, gates }
-    }
-
-    fn from_form(StepForm { mut act, slot, waits, gates }: StepForm) -> Step {
-        if let Some(slot) = slot {
-            act = act.in_slot(slot);
-        }
-        Step { act: act.with_waits(&waits), gates }
-    }
-}
-
-#[derive(Serialize, Deserialize)]
-pub(crate) enum OrderForm {
+/// The kinds of [`Directive`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Order {
+    /// Nothing, for now.
     Stand,
+    /// Plan for each of these. One that is no longer listed is forgotten, and steps that are being carried out go on.
     Plan(Vec<Package>),
-    Execute(Vec<StepForm>),
+    /// Carry these out in order, each when its gates are open. Within an epoch the list only grows.
+    Execute(Vec<Step>),
+    /// The run is over.
     Leave,
 }
 
-impl HasWireForm for Directive {
-    type Form = (Epoch, OrderForm);
+/// A robot asks for a step.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
+pub struct Request {
+    /// The epoch of its plan.
+    pub epoch: Epoch,
+    /// Which of its steps.
+    pub step: StepIndex,
+    /// What it wants to do.
+    pub act: Act,
+    /// The step's place in a temporal plan.
+    pub slot: Option<Slot>,
+    /// What the step waits for beyond its gates.
+    pub waits: Waits,
+    /// The step's gates, which the arbiter checks again.
+    pub gates: Vec<Gate>,
+}
 
-    fn into_form(self) -> Self::Form {
-        let order = match self.order {
-            Order::Stand => OrderForm::Stand,
-            Order::Plan(packages) => OrderForm::Plan(packages),
-            Order::Execute(steps) => OrderForm::Execute(steps.into_iter().map(Step::into_form).collect()),
-            Order::Leave => OrderForm::Leave,
-        };
-        (self.epoch, order)
-    }
-
-    fn from_form((epoch, order): Self::Form) -> Directive {
-        let order = match order {
-            OrderForm::Stand => Order::Stand,
-            OrderForm::Plan(packages) => Order::Plan(packages),
-            OrderForm::Execute(steps) => Order::Execute(steps.into_iter().map(Step::from_form).collect()),
-            OrderForm::Leave => Order::Leave,
-        };
-        Directive { epoch, order }
+impl Request {
+    /// The request for a robot's step with this index.
+    pub fn new(epoch: Epoch, index: StepIndex, Step { act, slot, waits, gates }: Step) -> Request {
+        Request { epoch, step: index, act, slot, waits, gates }
     }
 }
 
-impl HasWireForm for Request {
-    type Form = (Epoch, StepIndex, StepForm);
+/// Why a step was refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
+pub struct Refusal {
+    /// The step.
+    pub step: StepIndex,
+    /// What was asked.
+    pub act: Act,
+    /// The kind of reason.
+    pub cause: Cause,
+    /// The rest of the reason, such as the missing facts.
+    pub details: String,
+}
 
-    fn into_form(self) -> Self::Form {
-        (self.epoch, self.step, Step { act: self.act, gates: self.gates }.into_form())
+impl Refusal {
+    /// The refusal of a request.
+    pub fn new(request: &Request, cause: Cause, details: &str) -> Refusal {
+        Refusal { step: request.step, act: request.act.clone(), cause, details: details.into() }
     }
 
-    fn from_form((epoch, step, form): Self::Form) -> Request {
-        let Step { act, gates } = Step::from_form(form);
-        Request { epoch, step, act, gates }
+    /// The reason in words.
+    pub fn reason(&self) -> String {
+        self.cause.reason(&self.details)
     }
 }
 
-#[derive(Serialize, Deserialize)]
-pub(crate) struct RefusalForm {
-    step: StepIndex,
-    act: Act,
-    cause: Cause,
-    details: String,
+/// The arbiter's answer to a request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ack {
+    /// The epoch of the request.
+    pub epoch: Epoch,
+    /// Its step.
+    pub step: StepIndex,
+    /// What became of it.
+    pub verdict: Verdict,
 }
 
-impl HasWireForm for Refusal {
-    type Form = RefusalForm;
-
-    fn into_form(self) -> RefusalForm {
-        let cause = Cause::of(&self);
-        let (cause, details) = match self.reason.strip_prefix(&cause.reason("")) {
-            Some(details) => (cause, details.to_owned()),
-            None => (Cause::Precondition, self.reason),
-        };
-        RefusalForm { step: self.step, act: self.act, cause, details }
-    }
-
-    fn from_form(RefusalForm { step, act, cause, details }: RefusalForm) -> Refusal {
-        Refusal { step, act, kind: cause.kind(), reason: cause.reason(&details) }
-    }
+/// What became of a request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Verdict {
+    /// The world has changed.
+    Applied {
+        /// The version of the world after it.
+        version: u64,
+    },
+    /// The world has not changed.
+    Refused(Refusal),
 }
 
-#[derive(Serialize, Deserialize)]
-pub(crate) enum VerdictForm {
-    Applied { version: u64 },
-    Refused(RefusalForm),
-}
-
-impl HasWireForm for Ack {
-    type Form = (Epoch, StepIndex, VerdictForm);
-
-    fn into_form(self) -> Self::Form {
-        let verdict = match self.verdict {
-            Verdict::Applied { version } => VerdictForm::Applied { version },
-            Verdict::Refused(refusal) => VerdictForm::Refused(refusal.into_form()),
-        };
-        (self.epoch, self.step, verdict)
-    }
-
-    fn from_form((epoch, step, verdict): Self::Form) -> Ack {
-        let verdict = match verdict {
-            VerdictForm::Applied { version } => Verdict::Applied { version },
-            VerdictForm::Refused(refusal) => Verdict::Refused(Refusal::from_form(refusal)),
-        };
-        Ack { epoch, step, verdict }
-    }
-}
-
-#[derive(Serialize, Deserialize)]
-pub(crate) struct ReportForm {
-    epoch: Epoch,
-    pid: u32,
-    plans: Vec<PackageReport>,
-    done: StepIndex,
-    refused: Option<RefusalForm>,
-    broken: Option<String>,
-    share: Option<Share>,
-}
-
-impl HasWireForm for Report {
-    type Form = ReportForm;
-
-    fn into_form(self) -> ReportForm {
-        let Report { epoch, pid, plans, done, refused, broken, share } = self;
-        ReportForm { epoch, pid, plans, done, refused: refused.into_form(), broken, share }
-    }
-
-    fn from_form(form: ReportForm) -> Report {
-        let ReportForm { epoch, pid, plans, done, refused, broken, share } = form;
-        Report { epoch, pid, plans, done, refused: Option::from_form(refused), broken, share }
-    }
+/// How far a robot is.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Report {
+    /// The epoch of the directive that it follows; 0 while it joins.
+    pub epoch: Epoch,
+    /// Its process, for the record.
+    pub pid: u32,
+    /// What became of each package of this epoch so far, in order of completion.
+    pub plans: Vec<PackageReport>,
+    /// The steps of this epoch that it knows to be applied.
+    pub done: StepIndex,
+    /// Set when a step was refused: the robot stands still until the next epoch.
+    pub refused: Option<Refusal>,
+    /// Set when the robot cannot work at all, such as when its domain does not parse.
+    pub broken: Option<String>,
+    /// What it tells the coordinator of its own task while it joins.
+    pub share: Option<Share>,
 }
 
 #[cfg(test)]
@@ -213,16 +169,17 @@ pub(crate) mod tests {
         let slot =
             Slot { rank: 2, start: time, duration: time, next: None, overlapped: false, flexible: true };
         let waits = Waits { begin: vec![Awaited::Literal(0)], end: Vec::new() };
-        let act = Act::new("go", ["r1", "a"]).in_slot(slot).with_waits(&waits);
-        let request = Request { epoch, step, act: act.clone(), gates: vec![Gate { agent, done: step }] };
-        let refusal = Cause::Failed.refusal(&request, "it slipped");
+        let planned = Step { act: Act::new("go", ["r1", "a"]), slot: Some(slot), waits, gates: Vec::new() };
+        let request =
+            Request::new(epoch, step, Step { gates: vec![Gate { agent, done: step }], ..planned.clone() });
+        let refusal = Refusal::new(&request, Cause::Failed, "it slipped");
         let grant = Grant { epoch, lost: Vec::new() };
         let object = Object { name: "c9".into(), object_type: "crate".into() };
         let objects = ObjectChanges { generation: 4, added: vec![object.clone()], ..Default::default() };
         let report = ExecutorReport { session: Session(7), attempt: None, observations: Vec::new() };
         let add = OperatorInput::Add { object, facts: vec!["(lies c9 a)".into()] };
         let liveness = Liveness { dead: [AgentId(0)].into(), paused: [agent].into() };
-        let order = Order::Execute(vec![Step { act, gates: Vec::new() }]);
+        let order = Order::Execute(vec![planned]);
         let refused = Some(refusal.clone());
         vec![
             Payload::Stop(liveness.clone()),

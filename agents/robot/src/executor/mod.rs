@@ -6,8 +6,7 @@ pub mod wire;
 
 use std::collections::VecDeque;
 
-use lamma_protocol::internal::{Input, Output, Packet, Payload, released_methods};
-use lamma_protocol::message::Verdict;
+use lamma_protocol::internal::{Input, Output, Packet, Payload, Verdict, released_methods};
 use lamma_protocol::status::Session;
 use lamma_protocol::{Awaits, Machine, Repeat, Tick};
 

@@ -4,8 +4,7 @@
 //! an executor sleeps until it is told that a frame has news of its own steps.
 
 use lamma_protocol::frame::write_frame;
-use lamma_protocol::internal::{Output, Payload};
-use lamma_protocol::message::Verdict;
+use lamma_protocol::internal::{Output, Payload, Verdict};
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Epoch, FrameHeader, Status, StepIndex, Tick};
 

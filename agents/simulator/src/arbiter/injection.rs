@@ -1,7 +1,8 @@
 //! Fault injection at a logical time, for experiments that wrap the arbiter.
 
 use lamma_protocol::AgentId;
-use lamma_protocol::message::{Act, Request};
+use lamma_protocol::internal::Request;
+use lamma_protocol::message::Act;
 
 use super::Arbiter;
 use super::inputs::Injection;
@@ -12,7 +13,7 @@ use crate::open_step::ground_act;
 impl Arbiter {
     /// The logical time at which `request`, the agent's next one and with open gates, would begin.
     pub fn time_of(&self, agent: AgentId, request: &Request) -> f64 {
-        request.act.slot().map_or_else(|| self.clock.start(agent, &request.gates), |slot| slot.start.units())
+        request.slot.map_or_else(|| self.clock.start(agent, &request.gates), |slot| slot.start.units())
     }
 
     /// For a step of a temporal plan that keeps to the clock: whether everything before it has happened.

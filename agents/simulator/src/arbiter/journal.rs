@@ -6,8 +6,8 @@
 //! and then a snapshot is written, so that a long run need not be done again from its start.
 
 use lamma_pddl::Name;
-use lamma_protocol::internal::{OperatorInput, Output};
-use lamma_protocol::message::{Grant, Request};
+use lamma_protocol::internal::{OperatorInput, Output, Request};
+use lamma_protocol::message::Grant;
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Tick};
 use lamma_world::internal::removes_robot;

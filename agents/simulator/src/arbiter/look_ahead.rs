@@ -7,8 +7,8 @@
 use lamma_pddl::Name;
 use lamma_pddl::durative::Moment;
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Awaited, Cause, MAX_AHEAD, Stage};
-use lamma_protocol::message::{Gate, Request};
+use lamma_protocol::internal::{Awaited, Cause, MAX_AHEAD, Request, Stage};
+use lamma_protocol::message::Gate;
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::Time;
 
@@ -60,7 +60,7 @@ impl Arbiter {
 
     /// Whether the step needs no clock, and no happening that is still to come.
     fn is_free_of_time(&self, request: &Request) -> bool {
-        let Some(slot) = request.act.slot() else { return true };
+        let Some(slot) = request.slot else { return true };
         // Bringing a literal about now might be too early for the steps before.
         let is_past = |awaited: &Awaited| match *awaited {
             Awaited::Literal(index) => {
@@ -70,7 +70,7 @@ impl Arbiter {
         };
         self.clocked_slot(request).is_none()
             && ends_by_itself(request)
-            && request.act.waits().begin.iter().all(is_past)
+            && request.waits.begin.iter().all(is_past)
             && self.may_begin(request, slot)
     }
 
@@ -116,7 +116,7 @@ impl Arbiter {
         }
         let duration = self.planned_duration(trial.state(), request).ok()?;
         let start = Time::from_units(self.time_of(agent, request));
-        let start = if request.act.slot().is_some() { start } else { start.max(last.begun.end) };
+        let start = if request.slot.is_some() { start } else { start.max(last.begun.end) };
         self.start_effects(trial, &action, duration, duration).ok()?;
         let begun = Begun {
             agent,

@@ -12,8 +12,8 @@ use lamma_planner::interpreter::ActError;
 use lamma_planner::interpreter::{Change, InterpretError, WorldState};
 use lamma_planner::timed::TimedAction;
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{InstanceRecord, MonitorRecord, Prohibition, Stage};
-use lamma_protocol::message::{Act, Request};
+use lamma_protocol::internal::{InstanceRecord, MonitorRecord, Prohibition, Request, Stage};
+use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
 use thiserror::Error;
 
@@ -234,9 +234,8 @@ impl Arbiter {
         let mut by_depth: BTreeMap<usize, Vec<&OpenStep>> = BTreeMap::new();
         for (index, open) in self.open.iter().enumerate() {
             let is_own = own == Some(index) || open.begun.agent == agent && open.begun.attempt.is_some();
-            let is_ordered = self.temporal
-                && open.begun.request.epoch == self.epoch
-                && open.begun.request.act.slot().is_some();
+            let is_ordered =
+                self.temporal && open.begun.request.epoch == self.epoch && open.begun.request.slot.is_some();
             if !is_own && !is_ordered {
                 by_depth.entry(self.steps_before(index).count()).or_default().push(open);
             }
@@ -299,7 +298,7 @@ impl Arbiter {
             end.is_err() || self.is_forbidden(&open.begun.request.act, &prohibitions)
         };
         if let Some(step) =
-            self.open.iter().enumerate().find(breaks_it).map(|(_, open)| open.begun.request.act.plain())
+            self.open.iter().enumerate().find(breaks_it).map(|(_, open)| open.begun.request.act.clone())
         {
             self.watched.monitors.remove(id);
             return Err(RuleError::Running(step));

@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::Pace;
-use lamma_protocol::message::Request;
+use lamma_protocol::internal::{Pace, Request};
 use lamma_protocol::timing::Time;
 use serde::{Deserialize, Serialize};
 

@@ -3,8 +3,8 @@
 mod equipment;
 
 use lamma_protocol::attempt::ExecutorReport;
-use lamma_protocol::internal::{Cause, Payload, Readiness, Stage};
-use lamma_protocol::message::{Ack, Act, Gate, Refusal, Request, Verdict};
+use lamma_protocol::internal::{Ack, Cause, Payload, Readiness, Refusal, Request, Stage, Verdict};
+use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Revision, Tick};
@@ -53,7 +53,7 @@ impl Arbiter {
         }
         let Some(request) = request else { return };
         // An action that a new epoch asks for again keeps the time that it has taken so far.
-        let due = match known.filter(|known| known.request.act.plain() == request.act.plain()) {
+        let due = match known.filter(|known| known.request.act == request.act) {
             Some(known) => known.due,
             None => Some(self.now.after_ms(if session.is_some() { 0 } else { self.step_ms })),
         };
@@ -122,7 +122,7 @@ impl Arbiter {
         if self.open.iter().any(|open| is_same(&open.begun)) {
             return true;
         }
-        let (slot, clocked) = (request.act.slot(), self.clocked_slot(request));
+        let (slot, clocked) = (request.slot, self.clocked_slot(request));
         let is_due =
             |slot| if clocked.is_some() { self.is_turn_of(slot) } else { self.may_begin(request, slot) };
         if self.steps.draining.is_some() || !slot.is_none_or(is_due) {
@@ -187,7 +187,7 @@ impl Arbiter {
         self.events.judged(agent);
         if failed && self.grants_repetition(agent, request) {
             // Without an answer the robot asks again.
-            let refusal = Cause::Failed.refusal(request, "by no fault of the plan; it is repeated");
+            let refusal = Refusal::new(request, Cause::Failed, "by no fault of the plan; it is repeated");
             self.write(record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal));
         } else if failed {
             self.refuse(agent, request, Cause::Failed, "by no fault of the plan");
@@ -211,7 +211,7 @@ impl Arbiter {
         request: &Request,
         session: Option<Session>,
     ) -> Option<String> {
-        let (spec, act, slot) = (&self.agents[agent.index()], ground_act(&request.act), request.act.slot());
+        let (spec, act, slot) = (&self.agents[agent.index()], ground_act(&request.act), request.slot);
         let is_equipment = self.is_channel(agent) && self.needs_no_robot(&act.action);
         if let Some(lost) =
             self.members_in(agent, &request.act).into_iter().find(|robot| self.lost.contains(robot))
@@ -267,7 +267,7 @@ impl Arbiter {
     }
 
     pub(super) fn refuse(&mut self, agent: AgentId, request: &Request, cause: Cause, details: &str) {
-        let refusal = cause.refusal(request, details);
+        let refusal = Refusal::new(request, cause, details);
         let entry = record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal);
         let ack = Ack { epoch: request.epoch, step: request.step, verdict: Verdict::Refused(refusal) };
         if self.acks.last(agent) != Some(&ack) {
@@ -289,6 +289,6 @@ impl Arbiter {
 fn is_final(ack: &Ack) -> bool {
     match &ack.verdict {
         Verdict::Applied { .. } => true,
-        Verdict::Refused(refusal) => !matches!(Cause::of(refusal), Cause::StaleEpoch | Cause::TooEarly),
+        Verdict::Refused(refusal) => !refusal.cause.is_transient(),
     }
 }

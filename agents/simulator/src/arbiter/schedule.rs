@@ -3,8 +3,7 @@
 //! At one time, ends come first, then timed literals, then begins.
 
 use lamma_planner::interpreter::Violation;
-use lamma_protocol::internal::{Cause, UNRANKED};
-use lamma_protocol::message::Request;
+use lamma_protocol::internal::{Cause, Request, UNRANKED};
 use lamma_protocol::timing::{Slot, Time};
 
 use super::Arbiter;
@@ -14,7 +13,7 @@ use crate::record;
 impl Arbiter {
     /// The request's slot, if the step keeps to the clock. Real robots need not in a flexible plan.
     pub(super) fn clocked_slot(&self, request: &Request) -> Option<Slot> {
-        let ranked = request.act.slot().filter(|slot| slot.rank != UNRANKED);
+        let ranked = request.slot.filter(|slot| slot.rank != UNRANKED);
         ranked.filter(|slot| !slot.flexible || self.executors.is_empty() || self.keeps_clock)
     }
 

@@ -6,8 +6,7 @@ use lamma_pddl::internal::{marked, marker};
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
 use lamma_planner::timed::Footprint;
-use lamma_protocol::internal::{MonitorRecord, ObjectChanges};
-use lamma_protocol::message::Ack;
+use lamma_protocol::internal::{Ack, MonitorRecord, ObjectChanges};
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 

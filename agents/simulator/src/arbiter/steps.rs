@@ -6,8 +6,7 @@ use lamma_planner::internal::Breach;
 use lamma_planner::interpreter::{ActError, Change, Violation, WorldState};
 use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Cause, Stage, UNRANKED};
-use lamma_protocol::message::{Ack, Request, Verdict};
+use lamma_protocol::internal::{Ack, Cause, Request, Stage, UNRANKED, Verdict};
 use lamma_protocol::record::{Entry, StepEntry};
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
@@ -43,7 +42,7 @@ impl Arbiter {
         request: &Request,
         session: Option<Session>,
     ) -> Result<(), BeginError> {
-        let slot = request.act.slot();
+        let slot = request.slot;
         if !self.temporal && slot.is_none() && session.is_none() {
             return self.apply_at_once(agent, request);
         }
@@ -51,7 +50,7 @@ impl Arbiter {
         let start = Time::from_units(self.time_of(agent, request));
         match clocked {
             Some(_) => self.run_until(Some(start)),
-            None => self.bring_about(&request.act.waits().begin),
+            None => self.bring_about(&request.waits.begin),
         }
         let action = self.timed.action(&ground_act(&request.act))?;
         if let Some(fact) = self.unseen_fact(&self.state, &action) {
@@ -119,7 +118,7 @@ impl Arbiter {
     }
 
     pub(super) fn planned_duration(&self, state: &WorldState, request: &Request) -> Result<f64, BeginError> {
-        if let Some(slot) = request.act.slot() {
+        if let Some(slot) = request.slot {
             return Ok(slot.duration.units());
         }
         let act = ground_act(&request.act);
@@ -151,7 +150,7 @@ impl Arbiter {
             session,
             epoch: request.epoch,
             step: request.step,
-            act: request.act.plain(),
+            act: request.act.clone(),
             duration,
             doubt: None,
             stop: false,
@@ -167,7 +166,7 @@ impl Arbiter {
 
     /// The last step of a plan that does not keep to the clock tells how many steps it has.
     pub(super) fn note_last_slot(&mut self, request: &Request) {
-        let ranked = request.act.slot().filter(|slot| slot.rank != UNRANKED);
+        let ranked = request.slot.filter(|slot| slot.rank != UNRANKED);
         let last = ranked.filter(|slot| slot.next.is_none() && !self.timed.literals().is_empty());
         self.steps.planned = self.steps.planned.or(last.map(|slot| slot.rank as usize + 1));
     }

@@ -6,8 +6,7 @@
 use std::collections::BTreeSet;
 
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Awaited, Stage};
-use lamma_protocol::message::Request;
+use lamma_protocol::internal::{Awaited, Request, Stage};
 use lamma_protocol::timing::{Slot, Time};
 
 use super::Arbiter;
@@ -17,7 +16,7 @@ use crate::wait_for::{Blocker, is_deadlocked};
 impl Arbiter {
     /// Whether all has happened that the begin of this step waits for beyond its gates.
     pub(super) fn may_begin(&self, request: &Request, slot: Slot) -> bool {
-        let waits = request.act.waits();
+        let waits = &request.waits;
         // Nothing holds a real step once it runs, so one whose end must follow something keeps its planned time.
         waits.begin.iter().all(|&awaited| self.has_happened(awaited))
             && (waits.end.iter().all(|&awaited| self.has_happened(awaited)) || !self.is_early(slot))
@@ -26,7 +25,7 @@ impl Arbiter {
     /// Whether the end of this step waits for a happening that can come about without the step. None can if the robots
     /// wait for each other in a circle, as when two of them change places.
     pub(super) fn end_still_waits(&self, agent: AgentId, request: &Request) -> bool {
-        let own = self.blocker(request.act.waits().end);
+        let own = self.blocker(request.waits.end.iter().copied());
         let blocker_of = |robot| if robot == agent { own.clone() } else { self.blocker_of(robot) };
         match &own {
             Blocker::Nothing => false,
@@ -40,7 +39,7 @@ impl Arbiter {
         if let Some(open) = self.steps_of(agent).next() {
             let is_carried_out = open.begun.attempt.is_none() && open.begun.request.epoch == self.epoch;
             return if is_carried_out {
-                self.blocker(open.begun.request.act.waits().end)
+                self.blocker(open.begun.request.waits.end.iter().copied())
             } else {
                 Blocker::Time
             };
@@ -48,7 +47,7 @@ impl Arbiter {
         let Some(held) = self.held.get(&agent).filter(|held| held.request.epoch == self.epoch) else {
             return Blocker::Nothing;
         };
-        let waits = held.request.act.waits();
+        let waits = held.request.waits.clone();
         let gates = held.request.gates.iter().map(|&gate| Awaited::End(gate));
         self.blocker(gates.chain(waits.begin).chain(waits.end))
     }
@@ -112,11 +111,11 @@ impl Arbiter {
                     && begun.attempt.is_none()
                     && (is_closed
                         || begun.request.epoch != self.epoch
-                        || begun.request.act.waits().end.iter().all(|&awaited| self.has_happened(awaited)))
+                        || begun.request.waits.end.iter().all(|&awaited| self.has_happened(awaited)))
             };
             let finished = self.open.iter().enumerate().filter(|(_, open)| may_end(open));
             let Some((index, open)) = finished.min_by_key(|(_, open)| open.begun.end) else { break };
-            let waits = open.begun.request.act.waits();
+            let waits = open.begun.request.waits.clone();
             self.bring_about(&waits.end);
             self.end(index);
         }

@@ -3,8 +3,8 @@
 use lamma_pddl::ast::{Condition, TypedName};
 use lamma_pddl::internal::{Assumption, Hidden, HiddenPredicate, Prior};
 use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_problem};
-use lamma_protocol::internal::{Input, OperatorInput, Output, Packet, Payload, encode};
-use lamma_protocol::message::{Grant, Request};
+use lamma_protocol::internal::{Input, OperatorInput, Output, Packet, Payload, Request, Step, encode};
+use lamma_protocol::message::Grant;
 use lamma_protocol::{Act, AgentId, Epoch, Machine, Revision, Tick};
 use lamma_simulator::internal::with_hidden;
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
@@ -101,7 +101,7 @@ impl Run {
     fn step(&mut self, action: &str, args: [&str; 3]) -> Vec<Sent> {
         let mut sent = self.control(Vec::new());
         let (epoch, step) = (self.arbiter.epoch(), self.arbiter.progress()[0]);
-        let request = Request { epoch, step, act: Act::new(action, args), gates: Vec::new() };
+        let request = Request::new(epoch, step, Step::new(Act::new(action, args), Vec::new()));
         sent.extend(self.send(Payload::Request(ROBOT, request)));
         sent
     }

@@ -2,8 +2,10 @@
 
 use lamma_pddl::{Name, Source, Timing, parse_problem, parse_timed_domain};
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
-use lamma_protocol::internal::{Awaited, Input, OperatorInput, Output, Packet, Payload, Stage, Waits};
-use lamma_protocol::message::{Gate, Grant, Request};
+use lamma_protocol::internal::{
+    Awaited, Input, OperatorInput, Output, Packet, Payload, Request, Stage, Step, Waits,
+};
+use lamma_protocol::message::{Gate, Grant};
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{Act, AgentId, Epoch, Frame, Machine, Revision, Status, StepIndex, Tick};
@@ -111,9 +113,9 @@ impl Run {
         let slot =
             Slot { rank: agent.0.into(), start, duration, next: None, overlapped: false, flexible: true };
         let end = Vec::from_iter(ends_after.map(|agent| Awaited::Begin(Gate { agent, done: StepIndex(1) })));
-        let act = Act::new("go", [NAMES[agent.index()], from, to]).in_slot(slot);
-        let act = act.with_waits(&Waits { begin: vec![], end });
-        let step = Some(Request { epoch: self.arbiter.epoch(), step: StepIndex(0), act, gates: vec![] });
+        let act = Act::new("go", [NAMES[agent.index()], from, to]);
+        let step = Step { act, slot: Some(slot), waits: Waits { begin: vec![], end }, gates: vec![] };
+        let step = Some(Request::new(self.arbiter.epoch(), StepIndex(0), step));
         let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
         self.send(Payload::ExecutorReport { agent, report, step, after: None, readiness: None });
     }
@@ -131,7 +133,7 @@ impl Run {
         let mut words = words.split(' ');
         let act = Act::new(words.next().unwrap(), [NAMES[agent.index()]].into_iter().chain(words));
         let step =
-            Request { epoch: self.arbiter.epoch(), step: StepIndex(self.granted[agent.index()]), act, gates };
+            Request::new(self.arbiter.epoch(), StepIndex(self.granted[agent.index()]), Step::new(act, gates));
         let open = self.ids(agent);
         let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
         for step in [Some(step), None] {
@@ -183,12 +185,8 @@ fn a_step_that_is_asked_for_ahead_waits_for_its_gates_without_a_refusal() {
     for mut run in Run::both() {
         assert!(run.ask(S, "go z y") && run.ask(R, "go a b"));
         let gates = vec![Gate { agent: S, done: StepIndex(1) }];
-        let step = Some(Request {
-            epoch: Epoch(1),
-            step: StepIndex(1),
-            act: Act::new("go", ["r", "b", "z"]),
-            gates,
-        });
+        let step =
+            Some(Request::new(Epoch(1), StepIndex(1), Step::new(Act::new("go", ["r", "b", "z"]), gates)));
         let id = run.ids(R).remove(0);
         let attempt = Some((id.clone(), AttemptState::Ended(Ending::default())));
         let report = ExecutorReport { session: Session(7), attempt, observations: vec![] };

@@ -147,10 +147,8 @@ fn renumber_literals(plan: &mut TeamPlan, timing: &Timing, hinted: &Hinted) {
         other => Some(other),
     };
     for step in plan.steps.iter_mut().flatten() {
-        let Some(slot) = step.act.slot().filter(|slot| slot.flexible) else { continue };
-        let mut waits = step.act.waits();
-        waits.begin = waits.begin.into_iter().filter_map(renumbered).collect();
-        waits.end = waits.end.into_iter().filter_map(renumbered).collect();
-        step.act = step.act.plain().in_slot(slot).with_waits(&waits);
+        for awaited in [&mut step.waits.begin, &mut step.waits.end] {
+            *awaited = awaited.iter().copied().filter_map(renumbered).collect();
+        }
     }
 }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::message::{Order, Package, PlanResult};
+use lamma_protocol::internal::Order;
+use lamma_protocol::message::{Package, PlanResult};
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 

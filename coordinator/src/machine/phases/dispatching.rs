@@ -3,7 +3,8 @@
 use lamma_pddl::ast::Condition;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::StepIndex;
-use lamma_protocol::message::{EventKind, Order};
+use lamma_protocol::internal::Order;
+use lamma_protocol::message::EventKind;
 
 use crate::machine::Coordinator;
 use crate::machine::phase::{Following, Phase};

@@ -7,8 +7,8 @@
 use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
 use lamma_planner::timed::{TimedAction, TimedInterpreter};
-use lamma_protocol::internal::encloses_steps;
-use lamma_protocol::message::{Act, EventKind, Order, Step};
+use lamma_protocol::internal::{Order, Step, encloses_steps};
+use lamma_protocol::message::{Act, EventKind};
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
 
@@ -43,7 +43,7 @@ impl Coordinator {
     pub(crate) fn has_open_envelope<'a>(&self, next_step: impl Fn(AgentId) -> Option<&'a Step>) -> bool {
         let view = &self.fleet.view;
         self.config.team.channels().map(|member| AgentId(member as u16)).any(|channel| {
-            let Some(step) = next_step(channel).filter(|step| encloses_steps(&step.act)) else {
+            let Some(step) = next_step(channel).filter(|step| encloses_steps(step.slot, &step.waits)) else {
                 return false;
             };
             match view.status().attempts.iter().find(|attempt| attempt.agent == channel) {
@@ -80,17 +80,17 @@ impl Coordinator {
         let lost = self.fleet.roster.lost();
         let mut steps = Vec::new();
         for step in &plan.timeline {
-            let (agent, act) =
-                (AgentId(step.member as u16), &plan.steps[step.member][step.index.index()].act);
+            let (agent, planned) =
+                (AgentId(step.member as u16), &plan.steps[step.member][step.index.index()]);
             let ground = ground_act(&step.act);
             let is_running =
                 step.index.next() == begun[step.member] && view.status().carried_over.contains(&agent);
             let members = team.participants(&ground).iter().filter_map(|name| team.member(name));
             let has_members =
                 members.chain([step.member]).all(|member| !lost.contains(&AgentId(member as u16)));
-            let is_envelope = team.is_channel(step.member) && encloses_steps(act);
+            let is_envelope = team.is_channel(step.member) && encloses_steps(planned.slot, &planned.waits);
             if is_running || step.index >= begun[step.member] && has_members && !is_envelope {
-                let (action, slot) = (timed.action(&ground).ok()?, act.slot()?);
+                let (action, slot) = (timed.action(&ground).ok()?, planned.slot?);
                 steps.push(Unfinished {
                     member: step.member,
                     act: step.act.clone(),
@@ -153,7 +153,7 @@ fn on_the_clock(steps: &[Unfinished], members: usize, now: Time) -> TeamPlan {
             (&mut plan.steps[*member], (slot.start - now).units(), slot.duration.units());
         let index = StepIndex(own.len() as u32);
         plan.timeline.push(TimedStep { start, duration, member: *member, index, act: act.clone() });
-        own.push(Step { act: act.clone().in_slot(slot), gates: Vec::new() });
+        own.push(Step { slot: Some(slot), ..Step::new(act.clone(), Vec::new()) });
     }
     plan
 }

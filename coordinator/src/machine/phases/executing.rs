@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::{GroundCondition, WorldState};
-use lamma_protocol::internal::Cause;
-use lamma_protocol::message::{EventKind, Refusal, Step};
+use lamma_protocol::internal::{Cause, Refusal, Step};
+use lamma_protocol::message::EventKind;
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::requirements;
 
@@ -61,9 +61,8 @@ impl Coordinator {
 
     pub(crate) fn step_refused(&mut self, agent: AgentId, refusal: Refusal) {
         let step = self.config.team.describe(&refusal.act);
-        let text = format!("{}: {step} was refused: {}", self.name_of(agent), refusal.reason);
-        let cause = Cause::of(&refusal);
-        if matches!(cause, Cause::Assumption | Cause::Unseen) {
+        let text = format!("{}: {step} was refused: {}", self.name_of(agent), refusal.reason());
+        if matches!(refusal.cause, Cause::Assumption | Cause::Unseen) {
             return self.replan_on_discovery(&text);
         }
         self.fault(text);
@@ -82,7 +81,7 @@ impl Coordinator {
         if self.can_search_better(following) {
             return true;
         }
-        if following.plan.steps.iter().flatten().any(|step| step.act.slot().is_some()) {
+        if following.plan.steps.iter().flatten().any(|step| step.slot.is_some()) {
             return self.has_hidden_state() && self.lacks_hidden_fact(&state, following)
                 || self.lacks_for_good(&state, following);
         }

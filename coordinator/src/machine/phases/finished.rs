@@ -2,8 +2,7 @@
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, WorldState};
-use lamma_protocol::internal::is_channel;
-use lamma_protocol::message::Order;
+use lamma_protocol::internal::{Order, is_channel};
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::Objective;
 

@@ -59,14 +59,13 @@ impl Coordinator {
             // A simulated step is over before the repair is planned, which then sees what it has reached.
             self.note_reached_on_the_way(&plan, if has_open_envelopes { &ended } else { &done });
             self.add_to_history(&plan, &done);
-            let refused = self.fleet.view.status().refused.clone();
-            for (agent, refusal) in refused.iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed)
-            {
+            let refused = self.fleet.view.refusals();
+            for (agent, refusal) in refused.iter().filter(|(_, refusal)| refusal.cause == Cause::Failed) {
                 let is_it = |step: &&TimedStep| (step.member, step.index) == (agent.index(), refusal.step);
                 plan.timeline
                     .iter()
                     .filter(is_it)
-                    .for_each(|step| self.count_failure(step.act.clone(), &refusal.reason));
+                    .for_each(|step| self.count_failure(step.act.clone(), &refusal.reason()));
             }
             self.mission.kept = self.steps_left(&plan, &done);
             if let Some(written) = &mut self.mission.written {
@@ -74,9 +73,9 @@ impl Coordinator {
             }
             closed = Some((plan, done));
         } else if self.fleet.standing {
-            let refused = self.fleet.view.status().refused.clone();
-            let failed = refused.into_iter().filter(|(_, refusal)| Cause::of(refusal) == Cause::Failed);
-            failed.for_each(|(_, refusal)| self.count_failure(refusal.act, &refusal.reason));
+            let refused = self.fleet.view.refusals();
+            let failed = refused.into_iter().filter(|(_, refusal)| refusal.cause == Cause::Failed);
+            failed.for_each(|(_, refusal)| self.count_failure(refusal.act.clone(), &refusal.reason()));
         }
         self.mission.plan_start = self.fleet.view.time();
         if self.fleet.view.status().has_executors && !self.fleet.carried_over.is_empty() {

@@ -3,7 +3,7 @@
 use lamma_lm::Allotted;
 use lamma_pddl::ast::Condition;
 use lamma_protocol::AgentId;
-use lamma_protocol::message::Refusal;
+use lamma_protocol::internal::Refusal;
 
 use crate::baselines::written::{NotWritten, WriteInput, Written, WrittenPlan};
 use crate::language::question::Question;
@@ -127,7 +127,7 @@ impl Coordinator {
         for (agent, refusal) in refusals {
             let name = self.name_of(agent);
             let step = self.config.team.describe(&refusal.act);
-            self.fault(format!("{name}: {step} was refused and is left out: {}", refusal.reason));
+            self.fault(format!("{name}: {step} was refused and is left out: {}", refusal.reason()));
             if let Some(written) = &mut self.mission.written {
                 written.skip.insert(agent.index());
             }

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::multi_agent::own_name;
-use lamma_protocol::message::{Act, Order, Package, PlanResult};
+use lamma_protocol::internal::Order;
+use lamma_protocol::message::{Act, Package, PlanResult};
 use lamma_protocol::record::{Entry, Gate, Plan, PlannedStep};
 use lamma_protocol::{AgentId, Epoch, PackageId};
 
@@ -82,12 +83,12 @@ impl Service {
     /// Hands out further steps. `subtask` names the part of a mission that a step serves, for the record.
     pub fn extend(&mut self, committed: &[Committed], subtask: impl Fn(&Committed) -> Option<String>) {
         // A robot whose step waits for the wall clock is not stalled meanwhile.
-        let starts = committed.iter().filter_map(|it| Some(it.timing.as_ref()?.0.start.units()));
+        let starts = committed.iter().filter_map(|it| Some(it.step.slot?.start.units()));
         let wait = starts.fold(0.0, f64::max) - self.logical_time();
         let wait_us = self.view().status().time_unit_us.map_or(0.0, |unit| wait.max(0.0) * unit as f64);
         let Phase::Dispatching(handed_out) = &mut self.core.phase else { return };
         handed_out.last_progress = handed_out.last_progress.max(self.core.now.after_us(wait_us as u64));
-        committed.iter().for_each(|it| handed_out.steps[it.agent.index()].push(it.order()));
+        committed.iter().for_each(|it| handed_out.steps[it.agent.index()].push(it.step.clone()));
         let steps = committed.iter().map(|it| self.planned_step(it, subtask(it))).collect();
         let makespan = committed.iter().map(|it| it.start + it.duration).fold(0.0, f64::max);
         self.core.write(Entry::Plan(Plan { epoch: self.epoch().0, makespan, bound: 0.0, steps }));

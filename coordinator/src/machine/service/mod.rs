@@ -10,8 +10,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lamma_pddl::ast::Condition;
-use lamma_protocol::internal::{Input, OperatorInput, Output};
-use lamma_protocol::message::Refusal;
+use lamma_protocol::internal::{Input, OperatorInput, Output, Refusal};
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, Tick};
 

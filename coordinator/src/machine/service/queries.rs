@@ -9,8 +9,8 @@ use lamma_pddl::durative::DurativeAction;
 use lamma_planner::internal::compares;
 use lamma_planner::interpreter::{Interpreter, Outcome};
 use lamma_planner::{GroundCondition, WorldState};
-use lamma_protocol::internal::{OperatorInput, encloses_steps};
-use lamma_protocol::message::{Act, Step};
+use lamma_protocol::internal::{OperatorInput, Step, encloses_steps};
+use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 
@@ -235,7 +235,7 @@ impl Service {
 
     pub fn envelopes(&self) -> Envelopes {
         let mut left = self.team().channels().flat_map(|channel| self.steps_left(AgentId(channel as u16)));
-        if !left.any(|step| encloses_steps(&step.act)) {
+        if !left.any(|step| encloses_steps(step.slot, &step.waits)) {
             Envelopes::None
         } else if self.core.has_open_envelope(|channel| self.next_step(channel)) {
             Envelopes::Running

@@ -2,39 +2,24 @@
 
 use std::collections::BTreeMap;
 
-use lamma_pddl::Timing;
 use lamma_pddl::ast::Condition;
 use lamma_pddl::durative::Moment;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, Event, Happening};
 use lamma_planner::{GroundAct, WorldState};
-use lamma_protocol::internal::{Awaited, Waits};
-use lamma_protocol::message::{Act, Gate, Step};
+use lamma_protocol::internal::{Awaited, Step, Waits};
+use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
 
 use super::task::{ScheduleError, TimedTask};
 use crate::plan::team_plan::{self, TeamPlan};
-use crate::team::Team;
 
-/// Gives the steps of a sequential plan their earliest times from `start` at `now`. Of each pair in `keep`, the first
+/// Gives the steps of a sequential plan their earliest times from the start of a task. Of each pair in `keep`, the first
 /// step ends before the second begins.
 ///
-/// Each robot's steps keep their order. The plan's times count from `now`, and its `ends` are left empty.
-pub fn schedule(
-    team: &Team,
-    timing: &Timing,
-    start: &WorldState,
-    now: f64,
-    steps: &[TeamStep],
-    keep: &[(usize, usize)],
-    goal: &Condition,
-) -> Result<TeamPlan, ScheduleError> {
-    earliest(&TimedTask::new(team, timing, start, now)?, steps, keep, goal)
-}
-
-/// As [`schedule`], at the start of a task.
+/// Each robot's steps keep their order. The plan's times count from that start, and its `ends` are left empty.
 pub(crate) fn earliest(
     task: &TimedTask<'_>,
     steps: &[TeamStep],
@@ -237,15 +222,11 @@ fn team_plan(task: &TimedTask<'_>, placed: &[Placed<'_>]) -> TeamPlan {
         let gates = gates.into_iter().map(|(agent, done)| Gate { agent, done }).collect();
         let next = placed.get(rank + 1).map(|next| next.start);
         let slot = Slot { rank: rank as u32, start, duration: end - start, next, overlapped, flexible };
-        let plain = Act::new(&step.act.action, &step.act.args);
-        let act = match (task.temporal, flexible) {
-            (false, _) => plain.clone(),
-            (true, false) => plain.clone().in_slot(slot),
-            (true, true) => plain.clone().in_slot(slot).with_waits(&waits),
-        };
-        plan.steps[member].push(Step { act, gates });
+        let act = Act::new(&step.act.action, &step.act.args);
+        let waits = if task.temporal && flexible { waits } else { Waits::default() };
+        plan.steps[member].push(Step { act: act.clone(), slot: task.temporal.then_some(slot), waits, gates });
         let (start, duration) = ((start - now).units(), slot.duration.units());
-        plan.timeline.push(team_plan::TimedStep { start, duration, member, index, act: plain });
+        plan.timeline.push(team_plan::TimedStep { start, duration, member, index, act });
     }
     plan
 }

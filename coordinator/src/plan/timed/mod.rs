@@ -3,7 +3,6 @@
 mod dispatch;
 mod task;
 
-pub use dispatch::schedule;
 pub(crate) use dispatch::{dispatch, earliest};
-pub(crate) use task::TimedTask;
-pub use task::{ScheduleError, end_state};
+pub use task::ScheduleError;
+pub(crate) use task::{TimedTask, end_state};

@@ -106,7 +106,7 @@ impl<'a> TimedTask<'a> {
 }
 
 /// The facts and numbers after a plan that begins in `start` at the time `now`.
-pub fn end_state(
+pub(crate) fn end_state(
     team: &Team,
     timing: &Timing,
     start: &WorldState,

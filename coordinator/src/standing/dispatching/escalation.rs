@@ -1,8 +1,7 @@
 //! The planners that a dispatched mission goes through while it does not get on.
 
 use lamma_protocol::Epoch;
-use lamma_protocol::internal::Cause as RefusalCause;
-use lamma_protocol::message::Refusal;
+use lamma_protocol::internal::{Cause as RefusalCause, Refusal};
 
 use super::Dispatching;
 use crate::dispatch::Outage;
@@ -127,9 +126,9 @@ impl Dispatching {
                 && self.plan.as_ref().is_some_and(|it| it.is_work(&refusal.act.action))
         };
         let needs_planner =
-            |refusal: &Refusal| is_failing_work(refusal) || RefusalCause::of(refusal) == RefusalCause::Unseen;
-        let refused = cx.core.view().status().refused.iter().filter(|(_, refusal)| needs_planner(refusal));
-        let owners = refused.flat_map(|(agent, refusal)| cx.progress.owners(closed, *agent, refusal.step));
+            |refusal: &Refusal| is_failing_work(refusal) || refusal.cause == RefusalCause::Unseen;
+        let refused = cx.core.view().refusals().into_iter().filter(|(_, refusal)| needs_planner(refusal));
+        let owners = refused.flat_map(|(agent, refusal)| cx.progress.owners(closed, agent, refusal.step));
         for key in Vec::from_iter(owners) {
             let has_jobs =
                 |it: &Mission| !matches!(it.escalation.approach, Approach::WholePlan | Approach::Round);

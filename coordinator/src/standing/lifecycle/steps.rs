@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
 use lamma_protocol::attempt::is_obstructed;
-use lamma_protocol::internal::Cause as RefusalCause;
-use lamma_protocol::message::{Act, Refusal};
+use lamma_protocol::internal::{Cause as RefusalCause, Refusal};
+use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Epoch};
 
@@ -224,10 +224,9 @@ pub(crate) fn charge_refusal(cx: &mut Context, (epoch, agent, refusal): (Epoch, 
     if !owners.is_empty() {
         cx.core.forget_replans();
     }
-    let is_counted =
-        RefusalCause::of(&refusal) == RefusalCause::Failed && cx.core.view().status().has_executors;
+    let is_counted = refusal.cause == RefusalCause::Failed && cx.core.view().status().has_executors;
     if !is_counted {
-        charge(cx, &owners, &refusal.act, &refusal.reason);
+        charge(cx, &owners, &refusal.act, &refusal.reason());
     }
 }
 

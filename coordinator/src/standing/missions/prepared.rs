@@ -1,8 +1,8 @@
 //! A plan that was made for one mission beside the others.
 
 use lamma_planner::WorldState;
-use lamma_protocol::internal::{Awaited, Waits};
-use lamma_protocol::message::{Gate, Step};
+use lamma_protocol::internal::{Awaited, Step, Waits};
+use lamma_protocol::message::Gate;
 
 use crate::plan::team_plan::{TeamPlan, TimedStep};
 
@@ -32,7 +32,7 @@ impl Prepared {
         }
         let is_needed = |step: &&TimedStep| step.index.index() < counts[step.member];
         // A plan that keeps to the clock does not say what a step waits for, so all that begins meanwhile is needed.
-        if steps.iter().flatten().any(|step| step.act.slot().is_some_and(|slot| !slot.flexible)) {
+        if steps.iter().flatten().any(|step| step.slot.is_some_and(|slot| !slot.flexible)) {
             let end = timeline.iter().filter(is_needed).map(|it| it.start + it.duration).fold(0.0, f64::max);
             return timeline.iter().filter(|step| is_needed(step) || step.start < end).collect();
         }
@@ -42,7 +42,7 @@ impl Prepared {
 
 /// The steps without which one cannot begin or end.
 fn awaited_steps(step: &Step) -> impl Iterator<Item = Gate> {
-    let Waits { begin, end } = step.act.waits();
+    let Waits { begin, end } = step.waits.clone();
     let overlapping = begin.into_iter().chain(end).filter_map(|awaited| match awaited {
         Awaited::Begin(gate) | Awaited::End(gate) => Some(gate),
         Awaited::Literal(_) => None,

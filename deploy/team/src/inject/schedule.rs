@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use lamma_bus::internal::{Arrival, receive_released};
 use lamma_bus::{Bus, PublishError, Received, Stats, WaitError};
-use lamma_protocol::internal::{Payload, ScheduledStep, ScheduledSteps, decode};
-use lamma_protocol::message::{Directive, Gate, Order};
+use lamma_protocol::internal::{Directive, Order, Payload, ScheduledStep, ScheduledSteps, decode};
+use lamma_protocol::message::Gate;
 use lamma_protocol::{Awaits, Epoch, Node, Topic};
 
 /// The gates of each step, by the robot's place in the roster.

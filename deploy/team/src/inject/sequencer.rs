@@ -13,9 +13,10 @@ use lamma_bus::faulty::Board;
 use lamma_planner::timed::SEPARATION;
 use lamma_protocol::attempt::ExecutorReport;
 use lamma_protocol::internal::{
-    Input, Output, Packet, Payload, Readiness, ScheduledSteps, StepId, released_methods, retime,
+    Input, Output, Packet, Payload, Readiness, Request, ScheduledSteps, StepId, Waits, released_methods,
+    retime,
 };
-use lamma_protocol::message::{Gate, Request};
+use lamma_protocol::message::Gate;
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, Epoch, Machine, Revision, StepIndex, Tick, Topic};
 use lamma_simulator::{Arbiter, Event, Happening, WorldConfig};
@@ -145,7 +146,9 @@ impl Round {
     /// Moves a request to the slot in which its step really starts.
     fn retimed(&self, agent: AgentId, mut request: Request) -> Request {
         if let Some(slot) = self.slots.get(&(agent, request.step)) {
-            request.act = request.act.plain().in_slot(*slot);
+            request.slot = Some(*slot);
+            // The new slot allows for what the step waits for.
+            request.waits = Waits::default();
         }
         request
     }

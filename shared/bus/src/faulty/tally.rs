@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_protocol::internal::Payload;
-use lamma_protocol::message::{Ack, RefusalKind, Request, Verdict};
+use lamma_protocol::internal::{Ack, Payload, Request, Verdict};
 use lamma_protocol::{AgentId, Epoch, Frame, Node};
 
 use super::Grip;
@@ -85,9 +84,7 @@ impl Tally {
         }
         match verdict {
             Verdict::Applied { .. } => self.reach(u64::from(step.0) + 1),
-            Verdict::Refused(refusal)
-                if matches!(refusal.kind, RefusalKind::Precondition | RefusalKind::NotAllowed) =>
-            {
+            Verdict::Refused(refusal) if !refusal.cause.is_transient() => {
                 // Said again, it is no second step: a robot that was refused asks no more in this epoch.
                 if self.asked.take().is_some_and(|asked| asked.step == *step) {
                     self.earlier += 1;

@@ -35,7 +35,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_coordinator::Member;
 use lamma_coordinator::result::{FaultResult, OutcomeKind, RunResult};
-use lamma_protocol::message::{Ack, Directive, Order, RefusalKind, Request, Step, Verdict};
+use lamma_protocol::internal::{Ack, Directive, Order, Request, Step, Verdict};
 use lamma_protocol::{AgentId, Epoch, Frame, Node, StepIndex};
 use lamma_simulator::Arbiter;
 
@@ -166,7 +166,7 @@ impl<'a> Checker<'a> {
         let Some(planned) = self.plans.get(&(epoch, agent)).and_then(|steps| steps.get(step.index())) else {
             return say("AS-PLANNED", "nobody has told it to do anything");
         };
-        if planned.act != request.act {
+        if (&planned.act, planned.slot, &planned.waits) != (&request.act, request.slot, &request.waits) {
             return say("AS-PLANNED", &format!("it was to do {}", planned.act));
         }
         if planned.gates.iter().any(|gate| self.world.progress(gate.agent) < gate.done) {
@@ -194,7 +194,7 @@ impl<'a> Checker<'a> {
         let key = (agent, ack.epoch, ack.step);
         let applied = match &ack.verdict {
             Verdict::Applied { .. } => true,
-            Verdict::Refused(r) if matches!(r.kind, RefusalKind::StaleEpoch | RefusalKind::TooEarly) => {
+            Verdict::Refused(r) if r.cause.is_transient() => {
                 return;
             }
             Verdict::Refused(_) => false,

@@ -365,7 +365,7 @@ impl<'a> Testbed<'a> {
                 let mut packet = (*packet).clone();
                 if let (Some(Bug::GateSkipped), Payload::Directive(_, directive)) =
                     (self.bug, &mut packet.payload)
-                    && let lamma_protocol::message::Order::Execute(steps) = &mut directive.order
+                    && let lamma_protocol::internal::Order::Execute(steps) = &mut directive.order
                 {
                     steps.iter_mut().for_each(|step| step.gates.clear());
                 }

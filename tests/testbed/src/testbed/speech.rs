@@ -4,8 +4,7 @@
 use std::rc::Rc;
 
 use lamma_coordinator::Work;
-use lamma_protocol::internal::{Output, Packet, Payload};
-use lamma_protocol::message::{Order, Verdict};
+use lamma_protocol::internal::{Cause, Order, Output, Packet, Payload, Refusal, Verdict};
 use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::RobotJob;
 
@@ -147,9 +146,8 @@ impl Testbed<'_> {
             (Some(Bug::AnswerChanged), Payload::Ack(_, ack)) if again => {
                 if let Verdict::Applied { .. } = ack.verdict {
                     let act = lamma_protocol::Act::new("Go", ["nowhere"]);
-                    let kind = lamma_protocol::message::RefusalKind::Precondition;
                     let refusal =
-                        lamma_protocol::message::Refusal { step: ack.step, act, kind, reason: "-".into() };
+                        Refusal { step: ack.step, act, cause: Cause::Precondition, details: "-".into() };
                     ack.verdict = Verdict::Refused(refusal);
                 }
             }

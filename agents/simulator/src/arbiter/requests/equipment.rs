@@ -2,8 +2,7 @@
 
 use lamma_pddl::Name;
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{encloses_steps, is_channel};
-use lamma_protocol::message::Request;
+use lamma_protocol::internal::{Request, encloses_steps, is_channel};
 use lamma_structure::actions::needs_no_robot;
 
 use crate::arbiter::Arbiter;
@@ -27,7 +26,7 @@ impl Arbiter {
         let is_envelope = |begun: &Begun| {
             begun.request.epoch == self.epoch
                 && self.is_channel(begun.agent)
-                && !begun.request.act.waits().end.is_empty()
+                && !begun.request.waits.end.is_empty()
         };
         self.executors.is_empty()
             && self.declared.is_none()
@@ -43,7 +42,7 @@ impl Arbiter {
             begun.request.epoch == request.epoch
                 && begun.agent != agent
                 && self.is_channel(begun.agent)
-                && encloses_steps(&begun.request.act)
+                && encloses_steps(begun.request.slot, &begun.request.waits)
         };
         let envelopes =
             Vec::from_iter((0..self.open.len()).filter(|&index| is_envelope(&self.open[index].begun)));

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use lamma_coordinator::combine::{TeamPlan, TimedStep};
-use lamma_coordinator::internal::who_planned;
+use lamma_coordinator::combine::TimedStep;
+use lamma_coordinator::internal::{TeamPlan, who_planned};
 use lamma_coordinator::products::{Allocated, Product, bids, product};
 use lamma_coordinator::{Steps, Understanding, Understood, Work, WorkDone};
 use lamma_protocol::message::{Gate, PlanResult};

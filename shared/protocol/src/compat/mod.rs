@@ -5,11 +5,15 @@
 //! | What | Where |
 //! |---|---|
 //! | a paused robot | listed twice in [`Command::lost`] |
+//! | a step's time slot, and what it waits for | JSON in trailing arguments of its [`Act`] |
+//! | the cause of a refusal | a prefix of its reason |
 //! | operator input | JSON in the one package of a directive on [`Topic::Grant`] |
 //! | an executor's report | JSON in a trailing argument of an [`Act`] |
 //! | added and removed objects | JSON in a trailing fact of the [`Vocabulary`] |
 //!
 //! A new kind of message needs no such form: [`Payload::into_message`] may give `None`.
+
+mod steps;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -50,17 +54,20 @@ impl Payload {
                 }
                 None => Payload::Released(message),
             },
-            (Topic::Directive(agent), Message::Directive(directive)) => Payload::Directive(agent, directive),
-            (Topic::Report(agent), Message::Report(report)) => Payload::Report(agent, report),
+            (Topic::Directive(agent), Message::Directive(directive)) => {
+                Payload::Directive(agent, directive.into())
+            }
+            (Topic::Report(agent), Message::Report(report)) => Payload::Report(agent, report.into()),
             (Topic::Request(agent), Message::Request(request)) => {
                 match ExecutorReport::detach(request.clone()) {
                     (Some(report), step) => {
+                        let step = step.map(Into::into);
                         Payload::ExecutorReport { agent, report, step, after: None, readiness: None }
                     }
-                    (None, _) => Payload::Request(agent, request),
+                    (None, _) => Payload::Request(agent, request.into()),
                 }
             }
-            (Topic::Ack(agent), Message::Ack(ack)) => Payload::Ack(agent, ack),
+            (Topic::Ack(agent), Message::Ack(ack)) => Payload::Ack(agent, ack.into()),
             (Topic::Vocabulary, Message::Vocabulary(Vocabulary { mut facts })) => {
                 let last = facts.last().and_then(|last| last.strip_prefix(';'));
                 let trailer: Option<Trailer> = last.and_then(|json| serde_json::from_str(json).ok());
@@ -84,14 +91,14 @@ impl Payload {
             Payload::Control { grant, carry_over, inputs } => {
                 Carried { grant, carry_over, interventions: inputs }.encode()
             }
-            Payload::Directive(_, directive) => Message::Directive(directive),
-            Payload::Report(_, report) => Message::Report(report),
-            Payload::Request(_, request) => Message::Request(request),
+            Payload::Directive(_, directive) => Message::Directive(directive.into()),
+            Payload::Report(_, report) => Message::Report(report.into()),
+            Payload::Request(_, request) => Message::Request(request.into()),
             // The released form has no look-ahead: such a step is asked for again when its turn comes.
             Payload::ExecutorReport { report, step, after, .. } => {
-                Message::Request(report.attach(step.filter(|_| after.is_none())))
+                Message::Request(report.attach(step.filter(|_| after.is_none()).map(Into::into)))
             }
-            Payload::Ack(_, ack) => Message::Ack(ack),
+            Payload::Ack(_, ack) => Message::Ack(ack.into()),
             Payload::Wake(..) => return None,
             Payload::FactTable { mut facts, numbering, objects } => {
                 let trailer = Trailer { objects, numbering };
