@@ -7,7 +7,8 @@
 //! | a further kind of record entry | [`Entry::Started`] with the role of no process |
 //!
 //! Trailing JSON follows a `;`, which starts a comment in PDDL and so no name. Journals store steps and refusals in this
-//! form. In the machines, on the wire and in the record, each of these is a field or a kind of its own.
+//! form, and the acts of a timed bid carry their slots so. The machines and the wire have the steps and refusals of
+//! [`crate::wire`], and the record has a kind for each entry.
 
 use serde::de::DeserializeOwned;
 use serde::ser::Error;

@@ -25,7 +25,7 @@ pub enum Cause {
 }
 
 impl Cause {
-    /// Whether the same request may be granted later in its epoch, or the robot is about to hear of another epoch.
+    /// Whether it passes by itself: a gate opens, or the robot hears of the new epoch.
     pub fn is_transient(self) -> bool {
         matches!(self, Cause::StaleEpoch | Cause::TooEarly)
     }

@@ -21,7 +21,8 @@ pub fn is_channel(name: &str) -> bool {
     number.is_some_and(|number| number.parse::<u16>().is_ok())
 }
 
-/// Whether the plan may need other steps to end before one with this slot and these waits does. A plan that keeps to the clock does not say.
+/// Whether the plan may need other steps to end before the step with this slot and these waits does. A plan that keeps to
+/// the clock does not say.
 pub fn encloses_steps(slot: Option<Slot>, waits: &Waits) -> bool {
     slot.is_some_and(|slot| !slot.flexible) || !waits.end.is_empty()
 }

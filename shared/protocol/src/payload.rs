@@ -28,6 +28,7 @@ pub struct Packet {
 /// A message, with the robot that it is from or for.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
+#[allow(clippy::large_enum_variant, reason = "a box would cost each executor's report an allocation")]
 pub enum Payload {
     /// From a program that uses [`Message`]. Its receiver, which knows the topic, turns it into another variant if it has
     /// a meaning there.

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_protocol::message::{Grant, Request};
+use lamma_protocol::internal::Request;
+use lamma_protocol::message::Grant;
 use lamma_protocol::record::{Applied, Entry, Line, StepEntry};
 use serde::Deserialize;
 
@@ -49,8 +50,7 @@ pub fn fill(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us: u64) 
                 let robot = team.get(usize::from(agent)).map(ToString::to_string).unwrap_or_default();
                 let (epoch, step) = (request.epoch.0, request.step.0 + 1);
                 let key = (robot.clone(), epoch, step);
-                let (action, args) =
-                    (request.act.action.clone(), request.act.plain().args.into_iter().skip(1).collect());
+                let (action, args) = (request.act.action, request.act.args.into_iter().skip(1).collect());
                 let applied = Applied { robot, epoch, step, action, args, ..Applied::default() };
                 (key, time(at), Entry::Applied(applied))
             }

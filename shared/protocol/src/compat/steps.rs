@@ -74,8 +74,9 @@ impl From<Request> for message::Request {
 impl From<message::Refusal> for Refusal {
     fn from(message::Refusal { step, act, kind, reason }: message::Refusal) -> Refusal {
         let by_prefix = |cause: Cause| {
-            let details = reason.strip_prefix(cause.prefix()?)?;
-            Some((cause, details.strip_prefix(": ").unwrap_or(details)))
+            let rest = reason.strip_prefix(cause.prefix()?)?;
+            // Early releases went on after a comma.
+            Some((cause, rest.strip_prefix(": ").or(rest.strip_prefix(", ")).unwrap_or(rest)))
         };
         let (cause, details) = match kind {
             RefusalKind::StaleEpoch => (Cause::StaleEpoch, reason.as_str()),
@@ -184,5 +185,13 @@ mod tests {
             let released: message::Refusal = serde_json::from_str(&stored).unwrap();
             assert_eq!(released.is_failure(), cause == Failed);
         }
+    }
+
+    #[test]
+    fn a_failure_in_the_words_of_early_releases_is_a_failure() {
+        let expected = Refusal::new(&request(), Cause::Failed, "by no fault of the plan");
+        let reason = "the action has failed, by no fault of the plan".into();
+        let released = message::Refusal { reason, ..message::Refusal::from(expected.clone()) };
+        assert_eq!(Refusal::from(released), expected);
     }
 }
