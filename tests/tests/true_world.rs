@@ -49,6 +49,15 @@ fn series_stays_and_holds_are_true_of_the_executors_history() {
     check("LAMMA_ROUTINES", "0..1000", Schedules::run_routine);
 }
 
+/// In 441 and 453 the coordinator dies between handing out the last step before a stay and seeing it begin.
+#[test]
+fn series_stays_and_holds_that_once_went_wrong_are_true() {
+    let mut schedules = Schedules::default();
+    for number in [32, 70, 119, 271, 441, 453] {
+        assert_eq!(schedules.run_routine(number), Ok(()), "LAMMA_ROUTINES={number}..{}", number + 1);
+    }
+}
+
 #[test]
 fn every_seeded_bug_breaks_its_invariant() {
     let mut schedules = Schedules::default();

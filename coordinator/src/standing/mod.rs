@@ -56,7 +56,7 @@ use journal::Journal;
 use lifecycle::circumstances::Circumstances;
 use lifecycle::renewal::Renewals;
 use lifecycle::waiting::Explanations;
-use lifecycle::{endings, loads, outages, series, steps};
+use lifecycle::{endings, loads, outages, series, steps, workers};
 pub use metrics::{Metrics, Shares, Times};
 use missions::Mission;
 pub use missions::{MAX_FINISHED, MAX_OPEN};
@@ -206,6 +206,7 @@ impl Standing {
         let cx = &mut self.cx;
         self.clients.follow_up(cx);
         self.planning.start(cx, &mut self.dispatching);
+        workers::note_grants(cx, self.dispatching.plan());
         self.journal.write(cx, &mut self.clients.dialogue.conversation);
         self.clients.meter.measure(cx);
         for status in cx.missions.take_news() {
@@ -218,6 +219,7 @@ impl Standing {
     fn follow_steps(&mut self) {
         let Standing { cx, planning, .. } = self;
         planning.rounds.adopt_plan(cx);
+        workers::note_grants(cx, None);
         let version = cx.core.view().frame().map(|frame| frame.version());
         if version == cx.progress.version {
             return;

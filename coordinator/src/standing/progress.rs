@@ -23,6 +23,15 @@ pub(super) struct PlannedStep {
     pub end: f64,
 }
 
+/// A robot has been handed a step for a mission.
+#[derive(Debug)]
+pub(super) struct Grant {
+    pub key: Key,
+    pub agent: AgentId,
+    /// It is the mission's first step in this plan.
+    pub is_first: bool,
+}
+
 /// The last plan that was handed out. It is followed until the next one, since steps outlive their epoch.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
@@ -43,6 +52,10 @@ pub(super) struct Progress {
     pub restored: Option<Epoch>,
     /// The steps that were counted for their missions when they began, and have not been seen to end.
     counted: BTreeSet<(AgentId, usize)>,
+    /// The missions that have been handed steps, until the epoch is over.
+    pub granted: BTreeSet<Key>,
+    /// The grants that their missions have not been told.
+    pub new_grants: Vec<Grant>,
 }
 
 impl Progress {
@@ -54,6 +67,7 @@ impl Progress {
         self.is_dispatched = true;
         self.version = None;
         self.counted.clear();
+        self.granted.clear();
         self.lineup = Lineup::default();
     }
 
@@ -61,6 +75,10 @@ impl Progress {
     pub fn begin_round(&mut self, epoch: Epoch, steps: Vec<Vec<PlannedStep>>) {
         self.epoch = epoch;
         self.done = vec![None; steps.len()];
+        self.granted.clear();
+        for (member, own) in steps.iter().enumerate() {
+            own.iter().for_each(|step| self.grant(AgentId(member as u16), step));
+        }
         self.steps = steps;
         self.is_dispatched = false;
         self.version = None;
@@ -95,14 +113,23 @@ impl Progress {
     }
 
     pub fn append(&mut self, committed: &Committed) {
-        self.steps[committed.agent.index()].push(PlannedStep {
+        let step = PlannedStep {
             act: committed.step.act.clone(),
             owners: committed.mission.into_iter().collect(),
             gives_way: committed.kind == Kind::MakingWay,
             is_transient: committed.kind != Kind::Work,
             start: committed.start,
             end: committed.start + committed.duration,
-        });
+        };
+        self.grant(committed.agent, &step);
+        self.steps[committed.agent.index()].push(step);
+    }
+
+    fn grant(&mut self, agent: AgentId, step: &PlannedStep) {
+        for &key in step.owners.iter().filter(|_| !step.gives_way) {
+            let is_first = self.granted.insert(key);
+            self.new_grants.push(Grant { key, agent, is_first });
+        }
     }
 
     /// Whether no plan has been followed since the process started.

@@ -206,6 +206,15 @@ class Staying(WithLog):
                 self.assertEqual(ends, ["first", "second"])
                 team.down()
 
+    def test_a_stay_needs_a_robot(self) -> None:
+        team = self.up(watch())
+        team.observe("(inspected gas)")
+        ended = team.submit(goal="(inspected gas)", stay=0.01).wait(HANG)
+        self.assertEqual(ended.state, "failed")
+        self.assertIn("none is there to stay", ended.reason or "")
+        for goal, again in [("(not (at r1 cellar))", False), ("(inspected gas)", True)]:
+            self.assertEqual(team.submit(goal=goal, again=again, stay=0.01).wait(HANG).state, "done")
+
     def test_a_robot_stays_away_from_a_place(self) -> None:
         team = self.up(watch(IDLE))
         team.submit(goal="(not (at r1 bay1))", stay="forever")

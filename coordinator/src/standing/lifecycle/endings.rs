@@ -7,6 +7,7 @@ use lamma_protocol::internal::OperatorInput;
 use super::loads::return_loads;
 use super::series::open_turn;
 use super::stays::{absent_robot, begin_stay, ended_stays};
+use super::workers::credit_unseen_steps;
 use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 use crate::standing::api::State;
@@ -37,7 +38,10 @@ pub(crate) fn complete_reached(cx: &mut Context, mut keys: BTreeSet<Key>) -> Opt
                 cx.core.forget_replans();
                 // Done stays done.
                 cx.core.retire(cx.progress.lineup.subgoals(key));
-                if !begin_stay(cx, key, &state) {
+                credit_unseen_steps(cx, key);
+                if cx.missions.is(key, Mission::stays) {
+                    begin_stay(cx, key, &state);
+                } else {
                     complete(cx, key);
                 }
             }

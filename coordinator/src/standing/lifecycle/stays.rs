@@ -7,7 +7,8 @@ use lamma_planner::{GroundCondition, WorldState};
 use lamma_protocol::AgentId;
 
 use super::goals::supporting_facts;
-use crate::standing::api::Stay;
+use crate::mission::result::OutcomeKind;
+use crate::standing::api::{State, Stay};
 use crate::standing::context::Context;
 use crate::standing::missions::{Event, Key, Mission, Phase, Staying};
 
@@ -21,14 +22,36 @@ pub(super) fn note_worker(cx: &mut Context, key: Key, agent: AgentId) {
     });
 }
 
-/// A mission has reached its goal in this state. Says whether robots now stay for it.
-pub(super) fn begin_stay(cx: &mut Context, key: Key, state: &WorldState) -> bool {
-    let Some(mission) = cx.missions.get(key) else { return false };
-    let Some(stay) = mission.status.submission.stay_ms else { return false };
+/// The robots that have been handed the last steps for these missions in an earlier epoch, so that their goals hold in the
+/// `projected` state. A restarted dispatcher does not know that, and would send them on before their stay begins.
+pub(crate) fn arriving_robots(
+    cx: &Context,
+    keys: &BTreeSet<Key>,
+    projected: &WorldState,
+) -> Vec<(Key, AgentId)> {
+    let mut arriving = Vec::new();
+    for mission in keys.difference(&cx.progress.granted).filter_map(|key| cx.missions.get(*key)) {
+        let robots =
+            if mission.granted.staying.is_empty() { &mission.arrived } else { &mission.granted.staying };
+        let Some(task) = mission.understanding.as_ref().filter(|_| !robots.is_empty()) else { continue };
+        let reaches_stage = mission.stage().all(|(_, subgoal)| cx.core.reaches(projected, &subgoal.goal));
+        if reaches_stage && cx.core.holds_despite_open_steps(projected, &task.final_goal()) {
+            arriving.extend(robots.iter().map(|agent| (mission.key, *agent)));
+        }
+    }
+    arriving
+}
+
+/// A mission has reached its goal in this state. Its robots now stay for it; without any it fails.
+pub(super) fn begin_stay(cx: &mut Context, key: Key, state: &WorldState) {
+    let Some(mission) = cx.missions.get(key) else { return };
+    let Some(stay) = mission.status.submission.stay_ms else { return };
     let robots = robots_at_goal(cx, mission, state);
     if robots.is_empty() {
-        cx.missions.edit(key, |mission| mission.status.assumptions.push("no robot was there to stay".into()));
-        return false;
+        let why = "its goal holds, but no robot has worked on it, so none is there to stay: name a robot and a place, \
+                   or have the work done again";
+        cx.missions.end(key, State::Failed, OutcomeKind::GaveUp, Some(why.into()));
+        return;
     }
     let names = Vec::from_iter(robots.iter().map(|agent| cx.core.name_of(*agent))).join(" and ");
     let until = match stay {
@@ -38,7 +61,6 @@ pub(super) fn begin_stay(cx: &mut Context, key: Key, state: &WorldState) -> bool
     cx.missions.apply(key, Event::Arrived(Staying { robots, names, stay, until }));
     // The dispatcher may give out further steps in this very turn.
     cx.halt_robots();
-    true
 }
 
 /// The robots that the goal is about, and those that have done the last of its work.
@@ -52,6 +74,10 @@ fn robots_at_goal(cx: &Context, mission: &Mission, state: &WorldState) -> BTreeS
         let denied = goal.literals().into_iter().filter(|literal| !literal.holds);
         let has_worked = |agent: &AgentId| mission.status.robots.contains(&cx.core.name_of(*agent));
         robots.extend(denied.flat_map(|literal| robots_in(cx, &literal.atom.args)).filter(has_worked));
+    }
+    if robots.is_empty() {
+        // Nor has a comparison, and either may have held from the start.
+        robots.extend(robots_in(cx, &Vec::from_iter(mission.objects())));
     }
     robots
 }

@@ -12,6 +12,7 @@ use lamma_protocol::{AgentId, Epoch};
 use super::endings::fail;
 use super::stays::note_worker;
 use super::verdicts::obstruct;
+use super::workers::{add_worker, close_grants};
 use crate::dispatch::{FailingStep, Outage};
 use crate::mission::result::OutcomeKind;
 use crate::plan::team_plan::ground_act;
@@ -30,6 +31,7 @@ pub(crate) fn follow(cx: &mut Context) {
     follow_failures(cx);
     follow_attempts(cx);
     adopt_attempts(cx);
+    close_grants(cx);
 }
 
 fn follow_ended_steps(cx: &mut Context) {
@@ -85,24 +87,11 @@ fn credit(cx: &mut Context, step: &PlannedStep, agent: AgentId) {
     if step.gives_way || cx.core.team().is_channel(agent.index()) {
         return;
     }
-    let name = cx.core.name_of(agent);
-    let now = cx.now();
     for &key in &step.owners {
         if !step.is_transient && cx.missions.is(key, Mission::stays) {
             note_worker(cx, key, agent);
         }
-        if cx.missions.is(key, |mission| !mission.status.robots.contains(&name)) {
-            let members = &cx.core.team().members;
-            let available = cx.core.roster().available().into_iter();
-            let available = Vec::from_iter(available.map(|member| members[member].name.clone()));
-            cx.missions.edit(key, |mission| {
-                let notes = mission.understanding.iter().flat_map(|it| it.notes_on_absent(&name, &available));
-                let new = Vec::from_iter(notes.filter(|note| !mission.status.assumptions.contains(note)));
-                mission.status.assumptions.extend(new);
-                mission.status.robots.push(name.clone());
-                mission.status.first_step_ms = mission.status.first_step_ms.or(Some(mission.age_ms(now)));
-            });
-        }
+        add_worker(cx, key, agent);
     }
 }
 

@@ -8,6 +8,7 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::GroundAct;
 use lamma_protocol::{AgentId, Tick};
+use serde::{Deserialize, Serialize};
 
 use super::escalation::Escalation;
 use super::phase::{Phase, Staying};
@@ -75,6 +76,7 @@ pub(crate) struct Mission {
     pub owes_renewal: bool,
     /// The robots that have done the last of its work, and are to stay.
     pub arrived: BTreeSet<AgentId>,
+    pub granted: Granted,
     /// `None` until its instruction is read.
     pub understanding: Option<MissionSpec>,
     /// What its words show meanwhile, if the model is slow.
@@ -102,6 +104,21 @@ pub(crate) struct Mission {
     pub escalation: Escalation,
     pub ageing: Ageing,
     pub history: History,
+}
+
+/// The robots that were handed steps for a mission in an epoch that has not been followed to its end.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Granted {
+    /// Those that its status does not list yet.
+    pub robots: BTreeSet<AgentId>,
+    /// Those that are to stay once these steps are done.
+    pub staying: BTreeSet<AgentId>,
+}
+
+impl Granted {
+    pub fn is_empty(&self) -> bool {
+        self.robots.is_empty() && self.staying.is_empty()
+    }
 }
 
 /// What lets a mission go before others of its priority.
@@ -163,6 +180,7 @@ impl Mission {
             series: None,
             owes_renewal,
             arrived: BTreeSet::new(),
+            granted: Granted::default(),
             understanding: None,
             preview: None,
             subjects: BTreeSet::new(),

@@ -13,7 +13,7 @@ mod store;
 mod turns;
 mod unread;
 
-pub(super) use mission::{Chore, Key, Mission};
+pub(super) use mission::{Chore, Granted, Key, Mission};
 pub(super) use phase::{Event, Phase, Staying, Verdict};
 pub(super) use reason::Reason;
 pub(super) use store::{Changes, MAX_ID_BYTES, Missions};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
-use super::mission::{Ageing, History, Key, Mission};
+use super::mission::{Ageing, Granted, History, Key, Mission};
 use super::phase::{Phase, Staying};
 use super::reason::Reason;
 use super::turns::Turns;
@@ -31,6 +31,8 @@ pub(crate) struct MissionRecord {
     staying: Option<Staying>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     arrived: BTreeSet<AgentId>,
+    #[serde(default, skip_serializing_if = "Granted::is_empty")]
+    granted: Granted,
     since: Tick,
     understanding: Option<MissionSpec>,
     subjects: BTreeSet<String>,
@@ -105,6 +107,7 @@ impl From<&Mission> for MissionRecord {
             turns: mission.turns.clone(),
             series: mission.series,
             arrived: mission.arrived.clone(),
+            granted: mission.granted.clone(),
             owes_renewal: mission.owes_renewal,
             staying: mission.staying().cloned(),
             since: mission.since,
@@ -138,6 +141,7 @@ impl From<MissionRecord> for Mission {
             turns: Turns { last: record.occurrences, ..record.turns },
             series: record.series,
             arrived: record.arrived,
+            granted: record.granted,
             owes_renewal: record.owes_renewal,
             understanding: record.understanding,
             subjects: record.subjects,

@@ -1,0 +1,99 @@
+//! Which robots have worked on a mission.
+//!
+//! A robot counts once a step of it is seen to begin or to end. A coordinator that is down sees neither, and dispatched steps do
+//! not outlive it. So the journal has the robots from when they are handed their steps. If the goal then comes to hold without
+//! any other step, they have done the work.
+
+use std::collections::BTreeSet;
+
+use lamma_protocol::AgentId;
+
+use crate::dispatch::RollingPlan;
+use crate::standing::context::Context;
+use crate::standing::missions::{Granted, Key};
+use crate::standing::progress::Grant;
+
+/// Lists a robot among those that work on a mission.
+pub(super) fn add_worker(cx: &mut Context, key: Key, agent: AgentId) {
+    let name = cx.core.name_of(agent);
+    if !cx.missions.is(key, |mission| !mission.status.robots.contains(&name)) {
+        return;
+    }
+    let now = cx.now();
+    let members = &cx.core.team().members;
+    let available = cx.core.roster().available().into_iter();
+    let available = Vec::from_iter(available.map(|member| members[member].name.clone()));
+    cx.missions.edit(key, |mission| {
+        let notes = mission.understanding.iter().flat_map(|it| it.notes_on_absent(&name, &available));
+        let new = Vec::from_iter(notes.filter(|note| !mission.status.assumptions.contains(note)));
+        mission.status.assumptions.extend(new);
+        mission.status.robots.push(name.clone());
+        mission.status.first_step_ms = mission.status.first_step_ms.or(Some(mission.age_ms(now)));
+        // Steps that were taken while the coordinator was down are not counted, and none would mean that it needed none.
+        mission.status.steps = mission.status.steps.map(|steps| steps.max(1));
+        mission.granted.robots.remove(&agent);
+    });
+}
+
+/// Tells the journal of the steps that have been handed out. It is written before the robots hear of them.
+pub(crate) fn note_grants(cx: &mut Context, plan: Option<&RollingPlan>) {
+    for Grant { key, agent, is_first } in std::mem::take(&mut cx.progress.new_grants) {
+        // Earlier steps have not reached the goal, if they were taken at all.
+        if is_first {
+            forget_grants(cx, key);
+        }
+        let Some(mission) = cx.missions.get(key) else { continue };
+        if mission.is_chore() || cx.core.team().is_channel(agent.index()) {
+            continue;
+        }
+        if mission.stays() {
+            let staying: BTreeSet<AgentId> = match plan.filter(|_| cx.progress.is_dispatched()) {
+                Some(plan) => plan.arrivals(key).map(|member| AgentId(member as u16)).collect(),
+                // A mission that stays has a round to itself, and all of its robots stay.
+                None => mission.granted.staying.iter().copied().chain([agent]).collect(),
+            };
+            if staying != mission.granted.staying {
+                cx.missions.edit(key, |mission| mission.granted.staying = staying);
+            }
+        }
+        let name = cx.core.name_of(agent);
+        if cx.missions.is(key, |it| !it.granted.robots.contains(&agent) && !it.status.robots.contains(&name))
+        {
+            cx.missions.edit(key, |mission| mission.granted.robots.extend([agent]));
+        }
+    }
+}
+
+fn forget_grants(cx: &mut Context, key: Key) {
+    if cx.missions.is(key, |mission| !mission.granted.is_empty()) {
+        cx.missions.edit(key, |mission| mission.granted = Granted::default());
+    }
+}
+
+/// Once an epoch is over, its steps that have not been seen were taken back.
+pub(super) fn close_grants(cx: &mut Context) {
+    let followed = cx.progress.epoch();
+    let present = cx.core.view().frame().map(|frame| frame.epoch());
+    let Some(present) = present.filter(|epoch| *epoch > followed) else { return };
+    let keys = std::mem::take(&mut cx.progress.granted);
+    // Only the frames of the very next epoch say how far the robots have got.
+    if present == followed.next() {
+        keys.into_iter().for_each(|key| forget_grants(cx, key));
+    }
+}
+
+/// A mission's goal holds. If its last steps could not be followed, their robots have reached it.
+pub(super) fn credit_unseen_steps(cx: &mut Context, key: Key) {
+    let unseen = cx.missions.get(key).filter(|_| !cx.progress.granted.contains(&key));
+    let Some(Granted { robots, staying }) = unseen.map(|mission| mission.granted.clone()) else { return };
+    for &agent in &robots {
+        add_worker(cx, key, agent);
+    }
+    cx.missions.note(key, |mission| {
+        if !staying.is_empty() {
+            mission.arrived = staying;
+        } else if mission.arrived.is_empty() {
+            mission.arrived = robots;
+        }
+    });
+}
