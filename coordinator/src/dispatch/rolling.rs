@@ -749,6 +749,11 @@ impl RollingPlan {
         self.stays.keeps(member) || self.whole.values().any(|plan| plan.staying.contains(&member))
     }
 
+    /// Gives these members no further steps: they are about to stay for a mission.
+    pub fn set_arriving(&mut self, members: BTreeSet<usize>) {
+        self.stays.arriving = members;
+    }
+
     /// The members that have been given their last step for a mission at whose goal they are to stay.
     pub fn arrivals(&self, mission: MissionKey) -> impl Iterator<Item = usize> {
         self.stays.members_of(mission)

@@ -9,6 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct Stays {
     /// The missions whose robots stay.
     pub missions: BTreeSet<u64>,
+    /// The members that have been given their last step for one of them, perhaps by an earlier process.
+    pub arriving: BTreeSet<usize>,
     /// By member: the mission for which it has been given its last step.
     kept: BTreeMap<usize, u64>,
 }
@@ -26,7 +28,7 @@ impl Stays {
     }
 
     pub fn keeps(&self, member: usize) -> bool {
-        self.kept.contains_key(&member)
+        self.kept.contains_key(&member) || self.arriving.contains(&member)
     }
 
     pub fn count(&self) -> usize {

@@ -22,6 +22,7 @@ use lamma_protocol::{Epoch, Tick};
 use super::chores::SetDowns;
 use super::context::Context;
 use super::epochs::Cause;
+use super::lifecycle::stays::arriving_robots;
 use super::missions::admission::independent;
 use super::missions::escalation::Approach;
 use super::missions::{Chore, Event, Key, Mission, Phase};
@@ -312,7 +313,12 @@ impl Dispatching {
 
     fn set_situation(&mut self, cx: &Context) {
         if let (Some(plan), Some(semantics)) = (&mut self.plan, cx.core.semantics()) {
-            plan.set_situation(semantics, situation(cx, plan));
+            let situation = situation(cx, plan);
+            let mut arriving = arriving_robots(cx, &situation.staying, plan.state());
+            // The mission that one of them waits for may need its robot.
+            arriving.retain(|(key, _)| self.eligible.contains(key));
+            plan.set_arriving(arriving.iter().map(|(_, agent)| agent.index()).collect());
+            plan.set_situation(semantics, situation);
         }
     }
 
