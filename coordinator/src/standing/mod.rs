@@ -55,6 +55,7 @@ pub use jobs::{Check, StandingDone, StandingJob};
 use journal::Journal;
 use lifecycle::circumstances::Circumstances;
 use lifecycle::renewal::Renewals;
+use lifecycle::stays::Stays;
 use lifecycle::waiting::Explanations;
 use lifecycle::{endings, loads, outages, series, steps, workers};
 pub use metrics::{Metrics, Shares, Times};
@@ -131,6 +132,7 @@ pub struct Standing {
     circumstances: Circumstances,
     explanations: Explanations,
     renewals: Renewals,
+    stays: Stays,
     journal: Journal,
     /// Why no mission can be stored, so that none recurs.
     storage_fault: Option<String>,
@@ -158,6 +160,7 @@ impl Standing {
             circumstances: Circumstances::default(),
             explanations: Explanations::default(),
             renewals: Renewals::default(),
+            stays: Stays::default(),
             journal,
             storage_fault: None,
             clock_lag_us: latest.since_us(now),
@@ -196,7 +199,7 @@ impl Standing {
     fn take_turn(&mut self) {
         self.clients.follow_arbiter(&mut self.cx, &self.dispatching);
         self.follow_steps();
-        endings::complete_stays(&mut self.cx);
+        endings::complete_stays(&mut self.cx, &mut self.stays);
         series::start_due_missions(&mut self.cx, self.storage_fault.as_deref());
         self.renewals.follow(&mut self.cx);
         if self.cx.core.view().frame().is_some() {

@@ -6,7 +6,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom, Term};
 use lamma_protocol::AgentId;
 use lamma_structure::DomainStructure;
-use lamma_structure::actions::destinations;
+use lamma_structure::actions::{atoms, destinations, own_changes};
 
 use crate::team::Team;
 
@@ -23,6 +23,9 @@ pub(super) struct Vocabulary {
     pub structure: DomainStructure,
     /// The predicates that say where a robot is.
     positions: BTreeSet<Name>,
+    /// The predicates that some action requires and does not change for its actor. Work needs its place in this way, whereas
+    /// a level of charge, which moves change too, is read only to be changed.
+    pub required: BTreeSet<Name>,
     /// The types of the objects that robots move between.
     pub place_types: BTreeSet<Name>,
 }
@@ -41,7 +44,11 @@ impl Vocabulary {
     pub fn of(domain: &Domain) -> Vocabulary {
         let mut positions = BTreeSet::new();
         let mut place_types = BTreeSet::new();
+        let mut required = BTreeSet::new();
         for action in &domain.actions {
+            let (deleted, _) = own_changes(action);
+            let read = atoms(&action.precondition).map(|atom| &atom.predicate);
+            required.extend(read.filter(|name| deleted.iter().all(|it| it.predicate != **name)).cloned());
             for atom in destinations(action) {
                 positions.insert(atom.predicate.clone());
                 let others = action.params.iter().skip(1);
@@ -50,7 +57,7 @@ impl Vocabulary {
                 }
             }
         }
-        Vocabulary { structure: DomainStructure::of(domain), positions, place_types }
+        Vocabulary { structure: DomainStructure::of(domain), positions, required, place_types }
     }
 
     pub fn is_move(&self, action: &str) -> bool {
@@ -70,6 +77,11 @@ impl Vocabulary {
             }
         }
         loads
+    }
+
+    /// The facts about a robot that its moves replace.
+    pub fn positions_of(&self, facts: &BTreeSet<GroundAtom>, robot: &Name) -> Vec<GroundAtom> {
+        facts_of(facts, &self.positions).filter(|fact| fact.args.contains(robot)).cloned().collect()
     }
 
     /// A robot that is at a place.

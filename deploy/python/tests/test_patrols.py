@@ -222,11 +222,15 @@ class Staying(WithLog):
 
     def test_a_stay_fails_if_its_robot_is_observed_elsewhere(self) -> None:
         team = self.up(watch())
-        mission = team.submit(goal="(at r1 hall)", stay=10)
-        eventually(lambda: team.status().robots[0].state == "staying")
-        team.observe("(at r1 ward)")
-        ended = mission.wait(HANG)
-        self.assertEqual((ended.state, ended.reason), ("failed", "r1 has not stayed: it was observed elsewhere"))
+        team.leave("r2")
+        for goal, stay, elsewhere in [("(at r1 hall)", 86_400, "ward"), ("(inspected gas)", "forever", "cellar")]:
+            mission = team.submit(goal=goal, stay=stay)
+            eventually(lambda: team.status().robots[0].state == "staying")
+            if stay == "forever":
+                crash_and_resume(team)
+            team.observe(f"(at r1 {elsewhere})")
+            ended = mission.wait(HANG)
+            self.assertEqual((ended.state, ended.reason), ("failed", "r1 has not stayed: it was observed elsewhere"))
 
     def test_two_simulated_robots_stay_each_from_its_own_arrival(self) -> None:
         team = self.up(watch(IDLE), "--step-ms=20")

@@ -6,7 +6,7 @@ use lamma_protocol::internal::OperatorInput;
 
 use super::loads::return_loads;
 use super::series::open_turn;
-use super::stays::{absent_robot, begin_stay, ended_stays};
+use super::stays::{Stays, begin_stay};
 use super::workers::credit_unseen_steps;
 use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
@@ -50,16 +50,9 @@ pub(crate) fn complete_reached(cx: &mut Context, mut keys: BTreeSet<Key>) -> Opt
     Some(())
 }
 
-pub(crate) fn complete_stays(cx: &mut Context) {
-    for key in ended_stays(cx) {
-        let Some(state) = cx.core.world_state() else { return };
-        match absent_robot(cx, key, &state) {
-            Some(agent) => {
-                let why = format!("{} has not stayed: it was observed elsewhere", cx.core.name_of(agent));
-                cx.missions.end(key, State::Failed, OutcomeKind::GaveUp, Some(why));
-            }
-            None => complete(cx, key),
-        }
+pub(crate) fn complete_stays(cx: &mut Context, stays: &mut Stays) {
+    for key in stays.follow(cx) {
+        complete(cx, key);
     }
 }
 

@@ -3,14 +3,16 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_protocol::AgentId;
 
 use super::goals::supporting_facts;
+use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 use crate::standing::api::{State, Stay};
 use crate::standing::context::Context;
-use crate::standing::missions::{Event, Key, Mission, Phase, Staying};
+use crate::standing::missions::{Event, Key, Mission, Staying};
 
 /// A robot works on a mission whose robots are to stay. The journal has that, since the rolling plan does not outlive a restart.
 pub(super) fn note_worker(cx: &mut Context, key: Key, agent: AgentId) {
@@ -61,6 +63,7 @@ pub(super) fn begin_stay(cx: &mut Context, key: Key, state: &WorldState) {
     cx.missions.apply(key, Event::Arrived(Staying { robots, names, stay, until }));
     // The dispatcher may give out further steps in this very turn.
     cx.halt_robots();
+    note_places(cx, key);
 }
 
 /// The robots that the goal is about, and those that have done the last of its work.
@@ -94,18 +97,86 @@ fn robots_in(cx: &Context, objects: &[Name]) -> Vec<AgentId> {
         .collect()
 }
 
-/// A robot that was to stay for this mission, and is no longer as its goal says: somebody has observed it elsewhere.
-pub(super) fn absent_robot(cx: &Context, key: Key, state: &WorldState) -> Option<AgentId> {
-    let mission = cx.missions.get(key)?;
-    let Phase::Staying(stay) = mission.phase() else { return None };
+/// Whether no step of a halted robot runs, or can still begin.
+fn is_at_rest(cx: &Context, agent: AgentId) -> bool {
+    let has_no_steps = matches!(cx.core.activity(), Activity::Idle | Activity::Planning)
+        || !cx.progress.is_unknown() && cx.progress.rest(agent).is_empty();
+    has_no_steps && cx.core.view().status().attempts.iter().all(|attempt| attempt.agent != agent)
+}
+
+fn positions_of(cx: &Context, agent: AgentId) -> Vec<GroundAtom> {
+    let robot = &cx.core.team().members[agent.index()].name;
+    cx.vocabulary.positions_of(cx.core.view().last_known_facts(), robot)
+}
+
+/// Notes where a mission's robots stay, once they are at rest: a step that was handed out before may yet move one.
+fn note_places(cx: &mut Context, key: Key) {
+    let Some(mission) = cx.missions.get(key).filter(|mission| mission.places.is_none()) else { return };
+    let Some(stay) = mission.staying() else { return };
+    if !stay.robots.iter().all(|agent| is_at_rest(cx, *agent)) {
+        return;
+    }
+    let goal = final_goal(cx, mission);
+    let literals = goal.iter().flat_map(|goal| goal.literals());
+    let asked = BTreeSet::from_iter(literals.map(|literal| literal.atom.predicate.clone()));
+    let mut places = Vec::from_iter(stay.robots.iter().flat_map(|agent| positions_of(cx, *agent)));
+    places.retain(|fact| cx.vocabulary.required.contains(&fact.predicate) || asked.contains(&fact.predicate));
+    cx.missions.edit(key, |mission| mission.places = Some(places));
+}
+
+/// A robot that stays for this mission, and is at another place now. One that is nowhere may only be out of contact, so it has
+/// until the stay is over.
+fn moved_robot(cx: &Context, mission: &Mission, is_over: bool) -> Option<AgentId> {
+    let (stay, places) = mission.staying().zip(mission.places.as_ref())?;
+    let has_left = |agent: AgentId, place: &GroundAtom| {
+        let is_new = |fact: &GroundAtom| fact.predicate == place.predicate && !places.contains(fact);
+        stay.robots.contains(&agent) && (is_over || positions_of(cx, agent).iter().any(is_new))
+    };
+    let mut left = places.iter().filter(|place| !cx.core.view().last_known_facts().contains(*place));
+    left.find_map(|place| robots_in(cx, &place.args).into_iter().find(|agent| has_left(*agent, place)))
+}
+
+/// A robot that was to stay for this mission, and is no longer as its goal says.
+fn absent_robot(cx: &Context, mission: &Mission, state: &WorldState) -> Option<AgentId> {
+    let stay = mission.staying()?;
     let goal = final_goal(cx, mission).filter(|goal| !cx.core.interpreter().holds(state, goal))?;
     let literals = goal.literals();
     let broken = literals.iter().filter(|literal| state.facts.contains(&literal.atom) != literal.holds);
     broken.flat_map(|literal| robots_in(cx, &literal.atom.args)).find(|agent| stay.robots.contains(agent))
 }
 
-/// The missions whose robots have stayed long enough.
-pub(super) fn ended_stays(cx: &Context) -> Vec<Key> {
-    let has_ended = |stay: &Staying| stay.until.is_some_and(|until| until <= cx.now());
-    cx.missions.keys(|mission| matches!(mission.phase(), Phase::Staying(stay) if has_ended(stay)))
+/// How many disturbances the arbiter had counted when the places of the staying robots were last checked.
+#[derive(Debug, Default)]
+pub(crate) struct Stays {
+    disturbances: Option<u64>,
+}
+
+impl Stays {
+    /// Fails the missions whose robots have been observed elsewhere. Gives those whose robots have stayed long enough.
+    pub fn follow(&mut self, cx: &mut Context) -> Vec<Key> {
+        let mut kept = Vec::new();
+        if !cx.core.view().is_readable() {
+            return kept;
+        }
+        let disturbances = cx.core.view().status().disturbances;
+        let is_disturbed = self.disturbances.replace(disturbances) != Some(disturbances);
+        let now = cx.now();
+        let is_over = |it: &Mission| it.staying().and_then(|stay| stay.until).is_some_and(|end| end <= now);
+        let is_due =
+            |it: &Mission| it.staying().is_some() && (is_disturbed || it.places.is_none() || is_over(it));
+        for key in cx.missions.keys(is_due) {
+            note_places(cx, key);
+            let Some(mission) = cx.missions.get(key) else { continue };
+            let end_state = if is_over(mission) { cx.core.world_state() } else { None };
+            let absent = moved_robot(cx, mission, end_state.is_some())
+                .or_else(|| absent_robot(cx, mission, end_state.as_ref()?));
+            if let Some(agent) = absent {
+                let why = format!("{} has not stayed: it was observed elsewhere", cx.core.name_of(agent));
+                cx.missions.end(key, State::Failed, OutcomeKind::GaveUp, Some(why));
+            } else if end_state.is_some() {
+                kept.push(key);
+            }
+        }
+        kept
+    }
 }

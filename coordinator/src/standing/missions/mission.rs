@@ -77,6 +77,8 @@ pub(crate) struct Mission {
     /// The robots that have done the last of its work, and are to stay.
     pub arrived: BTreeSet<AgentId>,
     pub granted: Granted,
+    /// Where the robots that stay for it have come to rest, once all have.
+    pub places: Option<Vec<GroundAtom>>,
     /// `None` until its instruction is read.
     pub understanding: Option<MissionSpec>,
     /// What its words show meanwhile, if the model is slow.
@@ -181,6 +183,7 @@ impl Mission {
             owes_renewal,
             arrived: BTreeSet::new(),
             granted: Granted::default(),
+            places: None,
             understanding: None,
             preview: None,
             subjects: BTreeSet::new(),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::parse_ground_atom;
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
@@ -33,6 +34,8 @@ pub(crate) struct MissionRecord {
     arrived: BTreeSet<AgentId>,
     #[serde(default, skip_serializing_if = "Granted::is_empty")]
     granted: Granted,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    places: Option<Vec<String>>,
     since: Tick,
     understanding: Option<MissionSpec>,
     subjects: BTreeSet<String>,
@@ -108,6 +111,7 @@ impl From<&Mission> for MissionRecord {
             series: mission.series,
             arrived: mission.arrived.clone(),
             granted: mission.granted.clone(),
+            places: mission.places.as_ref().map(|facts| facts.iter().map(ToString::to_string).collect()),
             owes_renewal: mission.owes_renewal,
             staying: mission.staying().cloned(),
             since: mission.since,
@@ -142,6 +146,9 @@ impl From<MissionRecord> for Mission {
             series: record.series,
             arrived: record.arrived,
             granted: record.granted,
+            places: record
+                .places
+                .map(|facts| facts.iter().filter_map(|it| parse_ground_atom(it).ok()).collect()),
             owes_renewal: record.owes_renewal,
             understanding: record.understanding,
             subjects: record.subjects,
