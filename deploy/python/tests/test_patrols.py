@@ -127,6 +127,12 @@ class Recurring(WithLog):
         metrics = team.status().metrics
         self.assertEqual(metrics and metrics.done, 12)
 
+    def test_a_count_is_kept_although_the_work_was_done_before(self) -> None:
+        team = self.start(watch())
+        team.observe("(inspected gas)")
+        series = team.submit(goal="(inspected gas)", times=2).wait(HANG)
+        self.assertEqual((series.state, series.reason, self.inspections("gas")), ("done", None, 2))
+
     def test_the_idle_rule_takes_no_robot_away_between_two_turns(self) -> None:
         # Idle robots are looked at five times a second.
         team = self.start(watch(IDLE), seconds=0.3)

@@ -117,7 +117,8 @@ fn begin_turn(cx: &mut Context, key: Key) {
         after_ms: None,
         every_ms: None,
         times: None,
-        again: whole.again || series.turns.last > 0,
+        // Work that is asked for twice is done twice, whatever was done before.
+        again: whole.again || series.turns.last > 0 || whole.times.is_some_and(|times| times > 1),
         ..whole.clone()
     };
     let turn = match store(cx, submission) {
