@@ -267,6 +267,19 @@ class Holding(WithLog):
         self.assertEqual((held.wait(HANG).state, self.way("r1")), ("done", ["hall", "gate", "cellar"]))
         self.assertEqual([robot.hold for robot in team.status().robots], [None, None])
 
+    def test_a_mission_whose_last_step_is_held_says_so_after_a_restart(self) -> None:
+        team = self.start(watch(), hold=True)
+        self.may_end.clear()
+        mission = team.submit(goal="(at r1 hall)")
+        eventually(lambda: self.begun)
+        team.pause("r1", now=True)
+        crash_and_resume(team)
+        eventually(lambda: "drive r1 bay1 hall is held" in (team.mission(mission.id).reason or ""))
+        self.may_end.set()
+        team.resume()
+        ended = mission.wait(HANG)
+        self.assertEqual((ended.state, ended.reason, ended.robots), ("done", None, ["r1"]))
+
     def test_all_are_held_over_http_and_let_go_one_by_one(self) -> None:
         team = self.start(watch(), "--http=0", hold=True)
         web = Web(team)

@@ -3,8 +3,9 @@
 use lamma_protocol::Tick;
 use lamma_protocol::status::Attempt;
 
+use crate::machine::service::Activity;
 use crate::standing::context::Context;
-use crate::standing::missions::{Event, Mission, Reason};
+use crate::standing::missions::{Event, Mission, Phase, Reason};
 
 /// How often the reasons are renewed. Shorter waits are not worth a line in the record.
 const PAUSE_MS: u64 = 500;
@@ -20,14 +21,42 @@ impl Explanations {
             return;
         }
         self.due_at = cx.now().after_ms(PAUSE_MS);
+        // After a restart nothing else starts a mission whose last step is running: the dispatcher has no other to hand out.
+        if cx.core.activity() == Activity::Dispatching {
+            let is_under_way = |mission: &Mission| {
+                matches!(mission.phase(), Phase::Ready(None))
+                    && !mission.is_chore()
+                    && (mission.has_begun() || !mission.granted.is_empty())
+                    && cx.core.running_attempts().any(|attempt| may_serve(cx, attempt, mission))
+            };
+            for key in cx.missions.keys(is_under_way) {
+                cx.missions.apply(key, Event::Started);
+            }
+        }
+        let held = cx.core.running_attempts().filter(|it| cx.core.view().status().is_holding(it.agent));
+        let held = Vec::from_iter(held.cloned());
         for key in cx.missions.keys(|mission| mission.is_running() && !mission.is_chore()) {
-            let why = cx.missions.get(key).and_then(|mission| awaited_by(cx, mission));
+            let why = cx.missions.get(key).and_then(|mission| awaited_by(cx, mission, &held));
             cx.missions.apply(key, Event::Explained(why));
         }
     }
 }
 
-fn awaited_by(cx: &Context, mission: &Mission) -> Option<Reason> {
+/// Whether a step is the mission's, or may be: the journal does not say which mission a move from before a restart serves.
+fn may_serve(cx: &Context, attempt: &Attempt, mission: &Mission) -> bool {
+    if !mission.attempts.is_empty() {
+        return mission.attempts.contains(&attempt.id);
+    }
+    let robot = cx.core.team().members[attempt.agent.index()].name.as_str();
+    attempt.epoch < cx.core.epoch()
+        && (mission.granted.robots.contains(&attempt.agent)
+            || mission.status.robots.iter().any(|it| it == robot))
+}
+
+fn awaited_by(cx: &Context, mission: &Mission, held: &[Attempt]) -> Option<Reason> {
+    if let Some(step) = held.iter().find(|attempt| may_serve(cx, attempt, mission)) {
+        return Some(Reason::StepHeld(cx.core.team().describe(&step.act)));
+    }
     let is_own = |attempt: &&Attempt| mission.attempts.contains(&attempt.id);
     let mut overdue = cx.core.tempo().overdue(cx.now());
     let describe = |step: &Attempt| cx.core.team().describe(&step.act);

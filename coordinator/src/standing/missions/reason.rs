@@ -57,6 +57,7 @@ pub(crate) enum Reason {
     OwnStep,
     OwnStepOverdue(String),
     OtherStepOverdue(String),
+    StepHeld(String),
     /// With what the table of unavailable things says of them.
     Unavailable(String),
     InDoubt(String),
@@ -121,6 +122,7 @@ impl fmt::Display for Reason {
             Reason::OwnStep => f.write_str("waits for its running step, on which its order depends"),
             Reason::OwnStepOverdue(step) => write!(f, "its step {step} is overdue"),
             Reason::OtherStepOverdue(step) => write!(f, "waits while {step} is overdue"),
+            Reason::StepHeld(step) => write!(f, "waits while {step} is held"),
             Reason::Unavailable(what) => write!(f, "waits for what it needs: {what}"),
             Reason::InDoubt(doubt) => write!(f, "{doubt}; settle it with `lamma resolve`"),
             Reason::TimeLimit => f.write_str("its time limit has passed"),
