@@ -1,5 +1,7 @@
 //! Robots without work. By the idle rule, one whose condition holds gets a chore that any mission preempts.
 
+use std::collections::BTreeSet;
+
 use lamma_planner::WorldState;
 use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::status::Attempt;
@@ -63,6 +65,7 @@ impl IdleRobots {
 fn apply_idle_rule(cx: &mut Context, state: &WorldState) {
     let Some(rule) = cx.settings.idle.clone() else { return };
     let available = cx.core.roster().available();
+    let between_turns = robots_between_turns(cx);
     for agent in cx.agents() {
         let chore = Chore::Idle(agent);
         if !available.contains(&agent.index()) || cx.robots.leaving.contains(&agent) || cx.has_work(agent) {
@@ -74,10 +77,10 @@ fn apply_idle_rule(cx: &mut Context, state: &WorldState) {
             continue;
         }
         let has_chore = [chore, Chore::SetDown(agent)].iter().any(|it| cx.missions.get(it.key()).is_some());
-        if has_chore || cx.has_attempt(agent) || is_between_turns(cx, agent) {
+        let name = cx.core.name_of(agent);
+        if has_chore || cx.has_attempt(agent) || between_turns.contains(&name) {
             continue;
         }
-        let name = cx.core.name_of(agent);
         // The rule may not fit this kind of robot.
         let [Ok(when), Ok(goal)] =
             [&rule.when, &rule.goal].map(|text| parse_goal(cx, &text.replace(IDLE_ROBOT, &name)))
@@ -98,17 +101,22 @@ fn apply_idle_rule(cx: &mut Context, state: &WorldState) {
     }
 }
 
-/// Whether the robot works for a series without a period, whose turn is about to end or to get steps. An idle job would
-/// be a detour.
-fn is_between_turns(cx: &Context, agent: AgentId) -> bool {
-    let name = cx.core.name_of(agent);
-    cx.missions.submitted().any(|turn| {
-        let Some(series) = turn.series.and_then(|key| cx.missions.get(key)) else { return false };
-        matches!(series.phase(), Phase::Recurring { .. })
+/// The robots that work for a series without a period, whose turn is about to end or to get steps. An idle job would be a
+/// detour.
+fn robots_between_turns(cx: &Context) -> BTreeSet<String> {
+    let mut robots = BTreeSet::new();
+    for turn in cx.missions.submitted() {
+        let Some(series) = turn.series.and_then(|key| cx.missions.get(key)) else { continue };
+        let mut own = series.status.robots.iter().chain(&turn.status.robots).peekable();
+        if own.peek().is_some()
+            && matches!(series.phase(), Phase::Recurring { .. })
             && matches!(turn.phase(), Phase::Renewing(None) | Phase::Ready(None) | Phase::Running(None))
-            && (series.status.robots.contains(&name) || turn.status.robots.contains(&name))
             && !cx.progress.has_steps_for(turn.key)
-    })
+        {
+            robots.extend(own.cloned());
+        }
+    }
+    robots
 }
 
 /// Ends the idle job's running recharge early if the robot reports its level, so that what it has gained is not lost.

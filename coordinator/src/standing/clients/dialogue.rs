@@ -75,9 +75,14 @@ impl Dialogue {
     }
 
     /// The job that reads a mission's instruction, or allocates it again; `None` while it waits for its rule.
-    pub fn reading_job(&self, cx: &Context, mission: &Mission) -> Option<StandingJob> {
+    pub fn reading_job(
+        &self,
+        cx: &Context,
+        mission: &Mission,
+        unfree: &BTreeSet<Name>,
+    ) -> Option<StandingJob> {
         if let Phase::Allocating(_) = mission.phase() {
-            return self.turn_job(cx, mission, mission.history.failed_allocations.last().cloned());
+            return self.turn_job(cx, mission, unfree, mission.history.failed_allocations.last().cloned());
         }
         if !cx.settings.has_dialogue {
             return Some(StandingJob::Read(
@@ -88,7 +93,7 @@ impl Dialogue {
         if self.awaits_rule(mission.key) {
             return None;
         }
-        self.turn_job(cx, mission, None)
+        self.turn_job(cx, mission, unfree, None)
     }
 
     /// Whether a mission has been read, and its rule is not in force yet.
@@ -96,14 +101,20 @@ impl Dialogue {
         self.conversation.get(key).is_some_and(|exchange| exchange.pending.is_some())
     }
 
-    fn turn_job(&self, cx: &Context, mission: &Mission, objection: Option<String>) -> Option<StandingJob> {
+    fn turn_job(
+        &self,
+        cx: &Context,
+        mission: &Mission,
+        unfree: &BTreeSet<Name>,
+        objection: Option<String>,
+    ) -> Option<StandingJob> {
         let reading = TurnReading {
             text: full_text(&mission.status),
             assume: mission.status.submission.assume,
             state: cx.core.expected_state()?,
             markers: cx.core.markers(),
             team: cx.core.team().clone(),
-            off_duty: unfree_robots(cx),
+            off_duty: unfree.clone(),
             previous: self.previous(cx, mission.key),
             objection,
         };
@@ -392,7 +403,7 @@ impl Dialogue {
         let Some(key) = self.impossible.pop_first() else { return };
         let job = cx.missions.get(key).filter(|mission| is_blocked(mission)).and_then(|mission| {
             let why = objection(mission.status.read_back.as_deref(), mission.status.reason.as_deref()?);
-            self.turn_job(cx, mission, Some(why))
+            self.turn_job(cx, mission, &unfree_robots(cx), Some(why))
         });
         if let Some(job) = job {
             self.reconsidering = Some(key);

@@ -52,14 +52,17 @@ impl Readings {
             return;
         }
         let mut due = Vec::from_iter(cx.missions.submitted().filter(|mission| self.is_due(mission)));
+        if due.is_empty() {
+            return;
+        }
         due.sort_by_key(|mission| Reverse(mission.status.submission.priority));
+        let unfree = unfree_robots(cx);
         let jobs = due.into_iter().filter_map(|mission| {
-            let running = Running {
-                key: mission.key,
-                is_early: follows_unread(mission.key),
-                unfree: unfree_robots(cx),
-            };
-            Some((running, dialogue.reading_job(cx, mission)?))
+            let job = dialogue.reading_job(cx, mission, &unfree)?;
+            Some((
+                Running { key: mission.key, is_early: follows_unread(mission.key), unfree: unfree.clone() },
+                job,
+            ))
         });
         for (running, job) in Vec::from_iter(jobs.take(free)) {
             let id = JobId(FIRST_READING.0 + self.count);
