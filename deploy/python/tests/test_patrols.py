@@ -177,6 +177,8 @@ class Recurring(WithLog):
         team = self.up(watch())
         for words in (["--times=0"], ["--stay=long"], ["--times=2", "--stay=forever"], ["--every=1", "--wait"]):
             self.assertEqual(lamma("submit", "--goal=(at r1 hall)", *words).returncode, 20, words)
+        with self.assertRaisesRegex(LammaError, 'milliseconds, or "forever"$'):
+            team._call("submit", goal="(at r1 hall)", stay_ms="long")
         self.assertEqual(lamma("pause", "r1", "r9").returncode, 20)
         status = team.status()
         self.assertEqual((status.missions, {robot.state for robot in status.robots}), ([], {"idle"}))

@@ -109,7 +109,8 @@ pub fn request_of(mut fields: Map<String, Value>) -> Result<Request, Rejection> 
         Some("resume") if has("robots") => from_value(fields.into()).map(Request::ResumeRobots),
         _ => from_value(fields.into()),
     };
-    request.map_err(malformed)
+    // Requests over HTTP and MCP come here too, so this gives no advice about lines.
+    request.map_err(|error| Rejection::BadRequest(format!("malformed request: {error}")))
 }
 
 pub fn decode_reply(line: &[u8]) -> serde_json::Result<Reply> {
