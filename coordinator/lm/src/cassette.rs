@@ -295,7 +295,8 @@ impl Transport for Replay {
         answer.map(|answer| answer.result.clone()).or_else(earlier).unwrap_or_else(|| {
             Err(TransportError::Cassette(format!(
                 "{}: none of its {} answers is to this prompt ({key}): the instruction, the scene, the team, the \
-                 model or the prompts (version {}) have changed; record it again with --lm record:FILE",
+                 model, the token limit (--lm-max-tokens) or the prompts (version {}) have changed; record it again \
+                 with --lm record:FILE",
                 self.path.display(),
                 self.lines.len(),
                 self.prompts().unwrap_or("of an earlier release"),
