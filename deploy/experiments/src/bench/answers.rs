@@ -145,3 +145,22 @@ impl fmt::Display for Answers {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_task_whose_order_of_plans_was_unusable_is_not_said_to_have_failed() {
+        let line = |question: &str| {
+            let mut spent = Spent::default();
+            spent.usage.questions = 2;
+            spent.usage.answered = 1;
+            let mut all = Account::default();
+            all.ledger.book(question, spent);
+            Answers { all, answered: 1, asked: 2, fall_back: false }.to_string()
+        };
+        assert!(line("facts").ends_with("the other 1 count as failures"));
+        assert!(line("order").ends_with("then the coordinator has combined the plans"));
+    }
+}

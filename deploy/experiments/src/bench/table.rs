@@ -195,14 +195,14 @@ pub fn text(name: &str, rows: &[Row]) -> String {
 }
 
 /// What RU and Eff were measured against.
-pub fn references(suite: &Suite, n: usize, travel: bool) -> String {
+#[doc(hidden)]
+pub fn references_line(suite: &Suite, travel: bool) -> String {
     if travel {
         return "RU and Eff: against the run's own first plan, if that is proved shortest or was replanned \
                 (--travel: the references in task files are in unit steps)"
             .into();
     }
-    // After an interruption, fewer tasks have a result than the suite has.
-    let n = n.max(suite.entries.len());
+    let n = suite.entries.len();
     let known = || suite.entries.iter().filter_map(|e| e.task.reference);
     let tight = known().filter(|r| r.makespan == r.lower_bound).count();
     format!(
@@ -211,6 +211,11 @@ pub fn references(suite: &Suite, n: usize, travel: bool) -> String {
          replanned",
         known().count()
     )
+}
+
+/// What RU and Eff were measured against. The number is ignored: the line counts all tasks of the suite.
+pub fn references(suite: &Suite, _: usize, travel: bool) -> String {
+    references_line(suite, travel)
 }
 
 /// How long it takes until somebody moves, and how long the plans are that were found by then.
@@ -241,4 +246,23 @@ pub fn compat(finished: &[Finished]) -> String {
         scores.len(),
         finished.len()
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::bench::suite::generated;
+
+    #[test]
+    fn references_are_counted_among_all_tasks_of_the_suite() {
+        let mut suite = generated(1, 1).unwrap();
+        suite.entries.truncate(3);
+        for (entry, lower_bound) in suite.entries.iter_mut().zip([Some(6), Some(5), None]) {
+            let reference = lower_bound.map(|bound| json!({"makespan": 6, "lower_bound": bound, "steps": 9}));
+            entry.task.reference = reference.map(|it| serde_json::from_value(it).unwrap());
+        }
+        let line = references_line(&suite, false);
+        assert!(line.contains("for 2 of 3 tasks the file's (for 1 of them proved"), "{line}");
+        assert!(references_line(&suite, true).contains("--travel"));
+    }
 }

@@ -314,7 +314,7 @@ fn print(args: &BenchArgs, variant: &Configuration, suite: &Suite, finished: &[F
         say(answers.modules().text().trim_end());
     }
     if !args.common.hide {
-        say(table::references(suite, finished.len(), args.common.travel));
+        say(table::references_line(suite, args.common.travel));
     }
     if let Some(line) = table::first_steps(finished) {
         say(line);
