@@ -87,6 +87,7 @@ pub mod internal {
     pub use crate::world::dialogue::reader::{is_prohibition, rank};
     pub use crate::world::dialogue::turn::{Delay, FollowUp, Turn};
     pub use crate::world::dialogue::{Ranked, forbidden};
+    pub use crate::world::effects::is_only_added;
     pub use crate::world::extent::{Extent, Stay, Times};
     pub use crate::world::grammar::{Heard, Question, is_correction, read, read_back, samples};
     pub use crate::world::meaning::{MOST_READINGS, step};

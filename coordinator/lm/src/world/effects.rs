@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, AssignOp, Atom, Comparison, Condition, Domain, Effect, GroundAtom, Term};
+use lamma_pddl::ast::{
+    Action, AssignOp, Atom, Comparison, Condition, Domain, Effect, GroundAtom, Term, TypedName,
+};
 use lamma_pddl::internal::{ground, substitute};
 
 use super::vocabulary::Vocabulary;
@@ -44,6 +46,34 @@ pub fn achievable(domain: &Domain, predicate: &Name, value: bool) -> bool {
     let mut all = domain.actions.iter().flat_map(|action| effects(&action.effect));
     all.any(|(atom, set)| atom.predicate == *predicate && set == value)
         || domain.axioms.iter().any(|axiom| axiom.head.name == *predicate)
+}
+
+/// Whether one of these effects, each with its action's parameters, may add the fact, and none may delete it. `fits` says whether
+/// an object is of a parameter's type. The fact's own variables, and quantified ones, may have any value.
+pub fn is_only_added<'a>(
+    actions: impl IntoIterator<Item = (&'a [TypedName], &'a Effect)>,
+    fact: &Atom,
+    fits: impl Fn(&Name, &TypedName) -> bool,
+) -> bool {
+    let mut is_added = false;
+    for (params, effect) in actions {
+        let may_match = |terms: (&Term, &Term)| match terms {
+            (_, Term::Variable(_)) => true,
+            (Term::Constant(name), Term::Constant(object)) => name == object,
+            (Term::Variable(name), Term::Constant(object)) => {
+                params.iter().find(|param| param.name == *name).is_none_or(|param| fits(object, param))
+            }
+        };
+        for (atom, adds) in effects(effect) {
+            if atom.predicate == fact.predicate && atom.args.iter().zip(&fact.args).all(may_match) {
+                if !adds {
+                    return false;
+                }
+                is_added = true;
+            }
+        }
+    }
+    is_added
 }
 
 /// Whether reaching `later` ends `earlier`. Only the first `arguments` of `earlier` count as shared objects.
@@ -193,4 +223,27 @@ pub fn is_feasible(
             set == value && effect.predicate == atom.predicate && achieves(action, effect)
         })
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::{Source, parse_domain};
+
+    use super::*;
+
+    #[test]
+    fn an_effect_concerns_only_facts_of_its_constants_and_types() {
+        let text =
+            "(define (domain d) (:types bed pot mark) (:constants wet dry - mark) (:predicates (is ?x ?m))
+            (:action water :parameters (?b - bed) :effect (is ?b wet))
+            (:action drain :parameters (?p - pot) :effect (not (is ?p wet))))";
+        let domain = parse_domain(&Source::new("d", text)).unwrap().value;
+        let fits = |object: &Name, param: &TypedName| object.as_str().starts_with(param.types[0].as_str());
+        let is_kept = |args: [&str; 2]| {
+            let args = args.into_iter().map(|arg| Term::Constant(Name::new(arg))).collect();
+            let actions = domain.actions.iter().map(|it| (it.params.as_slice(), &it.effect));
+            is_only_added(actions, &Atom { predicate: Name::new("is"), args }, fits)
+        };
+        assert_eq!([["bed1", "wet"], ["bed1", "dry"], ["pot1", "wet"]].map(is_kept), [true, false, false]);
+    }
 }

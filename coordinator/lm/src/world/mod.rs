@@ -5,7 +5,7 @@
 pub(crate) mod chat;
 pub(crate) mod completeness;
 pub(crate) mod dialogue;
-mod effects;
+pub(crate) mod effects;
 pub(crate) mod extent;
 mod forbidden;
 pub(crate) mod grammar;

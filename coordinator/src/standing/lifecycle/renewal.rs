@@ -4,10 +4,10 @@
 
 use std::collections::BTreeMap;
 
+use lamma_lm::internal::is_only_added;
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Effect, GroundAtom, Term, TypedName};
+use lamma_pddl::ast::{Atom, GroundAtom, Term, TypedName};
 use lamma_protocol::internal::OperatorInput;
-use lamma_structure::actions::effects;
 
 use super::endings::fail;
 use super::goals::supporting_facts;
@@ -56,7 +56,7 @@ impl Renewals {
         let goals = cx.ground_goals(cx.missions.get(key)?).unwrap_or_default();
         let facts = goals.iter().flat_map(|goal| supporting_facts(cx, &state, goal));
         let withdrawn =
-            Vec::from_iter(facts.filter(|fact| is_only_added(cx, fact)).map(|it| format!("(not {it})")));
+            Vec::from_iter(facts.filter(|fact| is_renewable(cx, fact)).map(|it| format!("(not {it})")));
         if withdrawn.is_empty() {
             release(cx, key);
         } else {
@@ -84,60 +84,16 @@ fn release(cx: &mut Context, key: Key) {
 }
 
 /// Whether some action adds the fact, and none deletes it.
-fn is_only_added(cx: &Context, fact: &GroundAtom) -> bool {
-    let is_of_type =
-        |object: &Name, kind: &Name| cx.core.interpreter().objects_of(kind).any(|it| it == object);
-    let simple = cx.core.team().domain.actions.iter().map(|action| (&action.params, &action.effect));
-    // As one step, a durative action that takes a fact at its start and gives it back at its end deletes nothing.
-    let timed =
-        cx.core.durative_actions().flat_map(|it| it.effects.iter().map(|own| (&it.params, &own.effect)));
-    let mut is_added = false;
-    for (params, effect) in simple.chain(timed) {
-        for effect in effects(effect) {
-            match effect {
-                Effect::Delete(atom) if may_be(atom, params, fact, is_of_type) => return false,
-                Effect::Add(atom) => is_added |= may_be(atom, params, fact, is_of_type),
-                _ => {}
-            }
-        }
-    }
-    is_added
-}
-
-/// Whether an effect's atom stands for the fact under some values of its variables. A quantified one may have any value.
-fn may_be(
-    atom: &Atom,
-    params: &[TypedName],
-    fact: &GroundAtom,
-    is_of_type: impl Fn(&Name, &Name) -> bool,
-) -> bool {
-    let fits = |(term, object): (&Term, &Name)| match term {
-        Term::Constant(name) => name == object,
-        Term::Variable(name) => params.iter().find(|param| param.name == *name).is_none_or(|param| {
-            param.types.is_empty() || param.types.iter().any(|kind| is_of_type(object, kind))
-        }),
+fn is_renewable(cx: &Context, fact: &GroundAtom) -> bool {
+    let fits = |object: &Name, param: &TypedName| {
+        let is_of_type = |kind: &Name| cx.core.interpreter().objects_of(kind).any(|it| it == object);
+        param.types.is_empty() || param.types.iter().any(is_of_type)
     };
-    atom.predicate == fact.predicate && atom.args.iter().zip(&fact.args).all(fits)
-}
-
-#[cfg(test)]
-mod tests {
-    use lamma_pddl::{Source, parse_domain};
-
-    use super::*;
-
-    #[test]
-    fn an_effect_concerns_only_facts_of_its_constants_and_types() {
-        let text =
-            "(define (domain d) (:types bed pot mark) (:constants wet dry - mark) (:predicates (is ?x ?m))
-            (:action water :parameters (?b - bed) :effect (is ?b wet)))";
-        let action = parse_domain(&Source::new("d", text)).unwrap().value.actions.remove(0);
-        let atom = effects(&action.effect).into_iter().find_map(|effect| match effect {
-            Effect::Add(atom) => Some(atom),
-            _ => None,
-        });
-        let is_of_type = |object: &Name, kind: &Name| object.as_str().starts_with(kind.as_str());
-        let concerns = |args| may_be(atom.unwrap(), &action.params, &GroundAtom::new("is", args), is_of_type);
-        assert_eq!([["bed1", "wet"], ["bed1", "dry"], ["pot1", "wet"]].map(concerns), [true, false, false]);
-    }
+    let simple =
+        cx.core.team().domain.actions.iter().map(|action| (action.params.as_slice(), &action.effect));
+    // As one step, a durative action that takes a fact at its start and gives it back at its end deletes nothing.
+    let timed = cx.core.durative_actions();
+    let timed = timed.flat_map(|it| it.effects.iter().map(|own| (it.params.as_slice(), &own.effect)));
+    let args = fact.args.iter().cloned().map(Term::Constant).collect();
+    is_only_added(simple.chain(timed), &Atom { predicate: fact.predicate.clone(), args }, fits)
 }

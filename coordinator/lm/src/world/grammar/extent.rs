@@ -4,13 +4,13 @@
 //! An extent is about the whole mission, so words about one of several clauses make none.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, Term};
+use lamma_pddl::ast::{Atom, Condition, Term};
 use lamma_pddl::internal::substitute;
 
 use super::choices::taken_note;
 use super::modifiers::{Modifier, Reach, Said, modifiers};
 use super::sentence::tokens;
-use crate::world::effects::{achievable, is_feasible, is_position, literals};
+use crate::world::effects::{is_feasible, is_only_added, is_position, literals};
 use crate::world::extent::{Extent, Stay, Times};
 use crate::world::forbidden::{Forbidden, against_effects};
 use crate::world::meaning::{Meaning, Step, WorldRequest};
@@ -377,10 +377,12 @@ impl Reading<'_> {
 
     /// Whether an earlier mission of a standing team may yet reach a part of this goal, which no action takes back.
     fn may_be_done_first(&self, at: usize) -> bool {
-        let domain = &self.request.vocabulary.domain;
-        let is_only_added = |name: &Name| achievable(domain, name, true) && !achievable(domain, name, false);
+        let vocabulary = &self.request.vocabulary;
+        let actions = || vocabulary.domain.actions.iter().map(|it| (it.params.as_slice(), &it.effect));
+        let is_kept =
+            |atom: &Atom| is_only_added(actions(), atom, |object, param| vocabulary.fits(object, param));
         let parts = literals(&self.meaning.steps[at].goal);
-        self.is_standing() && parts.into_iter().any(|(atom, holds)| holds && is_only_added(&atom.predicate))
+        self.is_standing() && parts.into_iter().any(|(atom, holds)| holds && is_kept(atom))
     }
 
     /// Whether a goal may be open when its turn comes: "open the gate, then close it again".
