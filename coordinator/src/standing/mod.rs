@@ -55,8 +55,9 @@ pub use jobs::{Check, StandingDone, StandingJob};
 use journal::Journal;
 use lifecycle::circumstances::Circumstances;
 use lifecycle::renewal::Renewals;
+use lifecycle::stays::Stays;
 use lifecycle::waiting::Explanations;
-use lifecycle::{endings, loads, outages, series, steps};
+use lifecycle::{endings, loads, outages, series, steps, workers};
 pub use metrics::{Metrics, Shares, Times};
 use missions::Mission;
 pub use missions::{MAX_FINISHED, MAX_OPEN};
@@ -131,6 +132,7 @@ pub struct Standing {
     circumstances: Circumstances,
     explanations: Explanations,
     renewals: Renewals,
+    stays: Stays,
     journal: Journal,
     /// Why no mission can be stored, so that none recurs.
     storage_fault: Option<String>,
@@ -158,6 +160,7 @@ impl Standing {
             circumstances: Circumstances::default(),
             explanations: Explanations::default(),
             renewals: Renewals::default(),
+            stays: Stays::default(),
             journal,
             storage_fault: None,
             clock_lag_us: latest.since_us(now),
@@ -196,7 +199,7 @@ impl Standing {
     fn take_turn(&mut self) {
         self.clients.follow_arbiter(&mut self.cx, &self.dispatching);
         self.follow_steps();
-        endings::complete_stays(&mut self.cx);
+        endings::complete_stays(&mut self.cx, &mut self.stays);
         series::start_due_missions(&mut self.cx, self.storage_fault.as_deref());
         self.renewals.follow(&mut self.cx);
         if self.cx.core.view().frame().is_some() {
@@ -206,6 +209,7 @@ impl Standing {
         let cx = &mut self.cx;
         self.clients.follow_up(cx);
         self.planning.start(cx, &mut self.dispatching);
+        workers::note_grants(cx, self.dispatching.plan());
         self.journal.write(cx, &mut self.clients.dialogue.conversation);
         self.clients.meter.measure(cx);
         for status in cx.missions.take_news() {
@@ -218,6 +222,7 @@ impl Standing {
     fn follow_steps(&mut self) {
         let Standing { cx, planning, .. } = self;
         planning.rounds.adopt_plan(cx);
+        workers::note_grants(cx, None);
         let version = cx.core.view().frame().map(|frame| frame.version());
         if version == cx.progress.version {
             return;

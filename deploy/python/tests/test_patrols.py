@@ -127,6 +127,12 @@ class Recurring(WithLog):
         metrics = team.status().metrics
         self.assertEqual(metrics and metrics.done, 12)
 
+    def test_a_count_is_kept_although_the_work_was_done_before(self) -> None:
+        team = self.start(watch())
+        team.observe("(inspected gas)")
+        series = team.submit(goal="(inspected gas)", times=2).wait(HANG)
+        self.assertEqual((series.state, series.reason, self.inspections("gas")), ("done", None, 2))
+
     def test_the_idle_rule_takes_no_robot_away_between_two_turns(self) -> None:
         # Idle robots are looked at five times a second.
         team = self.start(watch(IDLE), seconds=0.3)
@@ -171,6 +177,8 @@ class Recurring(WithLog):
         team = self.up(watch())
         for words in (["--times=0"], ["--stay=long"], ["--times=2", "--stay=forever"], ["--every=1", "--wait"]):
             self.assertEqual(lamma("submit", "--goal=(at r1 hall)", *words).returncode, 20, words)
+        with self.assertRaisesRegex(LammaError, 'milliseconds, or "forever"$'):
+            team._call("submit", goal="(at r1 hall)", stay_ms="long")
         self.assertEqual(lamma("pause", "r1", "r9").returncode, 20)
         status = team.status()
         self.assertEqual((status.missions, {robot.state for robot in status.robots}), ([], {"idle"}))
@@ -206,6 +214,15 @@ class Staying(WithLog):
                 self.assertEqual(ends, ["first", "second"])
                 team.down()
 
+    def test_a_stay_needs_a_robot(self) -> None:
+        team = self.up(watch())
+        team.observe("(inspected gas)")
+        ended = team.submit(goal="(inspected gas)", stay=0.01).wait(HANG)
+        self.assertEqual(ended.state, "failed")
+        self.assertIn("none is there to stay", ended.reason or "")
+        for goal, again in [("(not (at r1 cellar))", False), ("(inspected gas)", True)]:
+            self.assertEqual(team.submit(goal=goal, again=again, stay=0.01).wait(HANG).state, "done")
+
     def test_a_robot_stays_away_from_a_place(self) -> None:
         team = self.up(watch(IDLE))
         team.submit(goal="(not (at r1 bay1))", stay="forever")
@@ -213,11 +230,15 @@ class Staying(WithLog):
 
     def test_a_stay_fails_if_its_robot_is_observed_elsewhere(self) -> None:
         team = self.up(watch())
-        mission = team.submit(goal="(at r1 hall)", stay=10)
-        eventually(lambda: team.status().robots[0].state == "staying")
-        team.observe("(at r1 ward)")
-        ended = mission.wait(HANG)
-        self.assertEqual((ended.state, ended.reason), ("failed", "r1 has not stayed: it was observed elsewhere"))
+        team.leave("r2")
+        for goal, stay, elsewhere in [("(at r1 hall)", 86_400, "ward"), ("(inspected gas)", "forever", "cellar")]:
+            mission = team.submit(goal=goal, stay=stay)
+            eventually(lambda: team.status().robots[0].state == "staying")
+            if stay == "forever":
+                crash_and_resume(team)
+            team.observe(f"(at r1 {elsewhere})")
+            ended = mission.wait(HANG)
+            self.assertEqual((ended.state, ended.reason), ("failed", "r1 has not stayed: it was observed elsewhere"))
 
     def test_two_simulated_robots_stay_each_from_its_own_arrival(self) -> None:
         team = self.up(watch(IDLE), "--step-ms=20")
@@ -247,6 +268,19 @@ class Holding(WithLog):
         team.resume("r1")
         self.assertEqual((held.wait(HANG).state, self.way("r1")), ("done", ["hall", "gate", "cellar"]))
         self.assertEqual([robot.hold for robot in team.status().robots], [None, None])
+
+    def test_a_mission_whose_last_step_is_held_says_so_after_a_restart(self) -> None:
+        team = self.start(watch(), hold=True)
+        self.may_end.clear()
+        mission = team.submit(goal="(at r1 hall)")
+        eventually(lambda: self.begun)
+        team.pause("r1", now=True)
+        crash_and_resume(team)
+        eventually(lambda: "drive r1 bay1 hall is held" in (team.mission(mission.id).reason or ""))
+        self.may_end.set()
+        team.resume()
+        ended = mission.wait(HANG)
+        self.assertEqual((ended.state, ended.reason, ended.robots), ("done", None, ["r1"]))
 
     def test_all_are_held_over_http_and_let_go_one_by_one(self) -> None:
         team = self.start(watch(), "--http=0", hold=True)

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::parse_ground_atom;
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
-use super::mission::{Ageing, History, Key, Mission};
+use super::mission::{Ageing, Granted, History, Key, Mission};
 use super::phase::{Phase, Staying};
 use super::reason::Reason;
 use super::turns::Turns;
@@ -31,6 +32,10 @@ pub(crate) struct MissionRecord {
     staying: Option<Staying>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     arrived: BTreeSet<AgentId>,
+    #[serde(default, skip_serializing_if = "Granted::is_empty")]
+    granted: Granted,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    places: Option<Vec<String>>,
     since: Tick,
     understanding: Option<MissionSpec>,
     subjects: BTreeSet<String>,
@@ -105,6 +110,8 @@ impl From<&Mission> for MissionRecord {
             turns: mission.turns.clone(),
             series: mission.series,
             arrived: mission.arrived.clone(),
+            granted: mission.granted.clone(),
+            places: mission.places.as_ref().map(|facts| facts.iter().map(ToString::to_string).collect()),
             owes_renewal: mission.owes_renewal,
             staying: mission.staying().cloned(),
             since: mission.since,
@@ -138,6 +145,10 @@ impl From<MissionRecord> for Mission {
             turns: Turns { last: record.occurrences, ..record.turns },
             series: record.series,
             arrived: record.arrived,
+            granted: record.granted,
+            places: record
+                .places
+                .map(|facts| facts.iter().filter_map(|it| parse_ground_atom(it).ok()).collect()),
             owes_renewal: record.owes_renewal,
             understanding: record.understanding,
             subjects: record.subjects,
