@@ -33,10 +33,12 @@ pub(crate) enum PlanningStage {
     ForwardSearch,
     /// The scheduler's way with tasks that need several robots at once.
     Crews,
+    /// Without it, a standing team opens a round for a mission whose plan it would commit whole.
+    WholePlans,
 }
 
 /// Each stage with its name in results, in the event log and for the switch.
-const NAMES: [(PlanningStage, &str); 19] = [
+const NAMES: [(PlanningStage, &str); 20] = [
     (PlanningStage::Scheduler, "scheduler"),
     (PlanningStage::Insertion, "insertion"),
     (PlanningStage::Sequential, "sequential"),
@@ -56,6 +58,7 @@ const NAMES: [(PlanningStage, &str); 19] = [
     (PlanningStage::GoalAuction, "goal-auction"),
     (PlanningStage::ForwardSearch, "forward-search"),
     (PlanningStage::Crews, "crews"),
+    (PlanningStage::WholePlans, "whole-plans"),
 ];
 
 /// It belongs to the process and not to a run's options, so that no stored run or team depends on it.

@@ -13,6 +13,7 @@ use super::phase::{Event, Phase};
 use super::record::MissionRecord;
 use crate::mission::result::OutcomeKind;
 use crate::mission::understand::MissionSpec;
+use crate::plan::stages::PlanningStage;
 use crate::standing::api::{EventKind, MissionStatus, State, Submission};
 
 /// Missions that may be open at once.
@@ -175,6 +176,8 @@ impl Missions {
 
     /// Gives a mission to another planner. A search for the last one is ended.
     pub fn set_approach(&mut self, key: Key, approach: Approach) {
+        let needs_round = approach.is_whole() && PlanningStage::WholePlans.is_off();
+        let approach = if needs_round { Approach::Round } else { approach };
         self.note(key, |mission| mission.escalation = Escalation::to(approach));
         if self.is(key, Mission::is_being_planned) {
             self.apply(key, Event::Released);
