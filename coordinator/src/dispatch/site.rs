@@ -11,6 +11,7 @@ use lamma_structure::{Battery, Edge, Graph, Map, Place, Time};
 
 use super::restrictions::Restrictions;
 use crate::operations::{Errand, Stage, Survey};
+use crate::plan::stages::PlanningStage;
 
 pub(super) struct Site {
     pub survey: Arc<Survey>,
@@ -86,7 +87,9 @@ impl Site {
         for zone in zones {
             roadmap.add_zone(&zone);
         }
-        Dispatcher::new(roadmap, &map.graph_of)
+        let mut dispatcher = Dispatcher::new(roadmap, &map.graph_of);
+        dispatcher.uses_pebble_motion = !PlanningStage::PebbleMotion.is_off();
+        dispatcher
     }
 
     /// The dispatcher's graph of the moves that a robot may make in a state, if some of them depend on it.

@@ -35,10 +35,12 @@ pub(crate) enum PlanningStage {
     Crews,
     /// Without it, a standing team opens a round for a mission whose plan it would commit whole.
     WholePlans,
+    /// The dispatcher's last resort for a robot without a route.
+    PebbleMotion,
 }
 
 /// Each stage with its name in results, in the event log and for the switch.
-const NAMES: [(PlanningStage, &str); 20] = [
+const NAMES: [(PlanningStage, &str); 21] = [
     (PlanningStage::Scheduler, "scheduler"),
     (PlanningStage::Insertion, "insertion"),
     (PlanningStage::Sequential, "sequential"),
@@ -59,6 +61,7 @@ const NAMES: [(PlanningStage, &str); 20] = [
     (PlanningStage::ForwardSearch, "forward-search"),
     (PlanningStage::Crews, "crews"),
     (PlanningStage::WholePlans, "whole-plans"),
+    (PlanningStage::PebbleMotion, "pebble-motion"),
 ];
 
 /// It belongs to the process and not to a run's options, so that no stored run or team depends on it.

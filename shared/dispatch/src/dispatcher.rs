@@ -47,6 +47,8 @@ pub struct Dispatcher {
     pub(crate) admitted: Option<(f64, Time)>,
     /// Whether robots can be in each other's way.
     pub(crate) has_traffic: bool,
+    /// Whether robots are pushed aside for one that has no route. Benchmarks switch it off.
+    pub uses_pebble_motion: bool,
     pub(crate) random: Random,
     /// All steps so far.
     pub(crate) steps: u64,
@@ -62,6 +64,7 @@ impl Dispatcher {
     pub fn new(roadmap: Roadmap, graphs: &[usize]) -> Dispatcher {
         Dispatcher {
             has_traffic: roadmap.has_traffic(graphs.len()),
+            uses_pebble_motion: true,
             traffic: Traffic::new(&roadmap),
             admitted: None,
             roadmap,

@@ -51,6 +51,7 @@ struct Search<'a> {
 impl Dispatcher {
     /// Moves that take a robot to a target, from where all routes end.
     pub(super) fn pebble_motion(&self, marked: RobotId, target: Place) -> Option<Vec<(RobotId, Link)>> {
+        self.uses_pebble_motion.then_some(())?;
         Search { dispatcher: self, marked, effort: 0 }.run(self.final_configuration(marked), target)
     }
 
@@ -60,6 +61,7 @@ impl Dispatcher {
         marked: RobotId,
         target: Place,
     ) -> Option<Vec<(RobotId, Link)>> {
+        self.uses_pebble_motion.then_some(())?;
         let mut start = self.final_configuration(marked);
         start.charges.iter().any(|charge| charge.is_finite()).then_some(())?;
         start.charges.fill(f64::INFINITY);
