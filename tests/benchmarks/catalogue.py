@@ -10,6 +10,8 @@ class Benchmark:
     command: str
     # What the caller must add behind `--`.
     needs: str = ""
+    # Whether its tables say what was measured, so that a result may be stored with any arguments.
+    states_arguments: bool = False
     # How many cells at its beginning name a row.
     keys: int = 1
     # Columns of plan quality, by what is better, and columns of time.
@@ -66,7 +68,7 @@ BENCHMARKS = {
         times=("CPU, s",),
         is_strict=True,
     ),
-    "stages": Benchmark("the same tasks without each stage in turn", "tests/benchmarks/stages.py"),
+    "stages": Benchmark("drawn tasks without each stage in turn", "tests/benchmarks/stages.py", states_arguments=True),
     "fleets": fleets,
     "fleets-second": variant(fleets, "the same in another encoding", "--encoding=second"),
     "twists": twists,

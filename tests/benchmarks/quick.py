@@ -95,29 +95,32 @@ class Run:
     # The event log's entries of the kind `stage`.
     stages: list[dict[str, Any]]
     failure: str
+    is_cut_short: bool
 
     def planners(self) -> list[str]:
         """The stages that have made the plan or a better one."""
         return [entry["stage"] for entry in self.stages if "who" in entry]
 
 
-def run(lamma: program.Lamma, task: Task) -> Run:
+def run(lamma: program.Lamma, task: Task, time_limit: int = 600) -> Run:
+    """The usual limits are far away, so that the host's load decides nothing."""
     with tempfile.TemporaryDirectory(prefix="lamma-quick-") as scratch:
         folder = Path(scratch)
-        # The limits are far away, so that the host's load decides nothing.
-        options = ["--bus=inproc", "--run-dir=run", "--time-limit=600", "--stall-limit=120"]
+        options = ["--bus=inproc", "--run-dir=run", f"--time-limit={time_limit}", "--stall-limit=120"]
         done = lamma.measure("run", *task(lamma, folder), *options, folder=folder)
         log = folder / "run/record.jsonl"
         entries = [json.loads(line) for line in log.read_text().splitlines()] if log.exists() else []
     stages, result = [entry for entry in entries if entry["kind"] == "stage"], done.result
+    plan = result.get("plan") or {}
+    is_cut_short = bool(plan.get("cut_short"))
     if result["outcome"] != "success":
-        return Run(None, 0, done.cpu_s, stages, " ".join(f"{result['outcome']}: {result['reason']}".split())[:120])
-    plan = result["plan"]
-    return Run(plan.get("cost", plan["makespan"]), plan["makespan_lower_bound"], done.cpu_s, stages, "")
+        failure = " ".join(f"{result['outcome']}: {result['reason']}".split())[:120]
+        return Run(None, 0, done.cpu_s, stages, failure, is_cut_short)
+    return Run(plan.get("cost", plan["makespan"]), plan["makespan_lower_bound"], done.cpu_s, stages, "", is_cut_short)
 
 
-def arguments(description: str) -> tuple[program.Lamma, list[str]]:
-    parser = argparse.ArgumentParser(description=description)
+def arguments() -> tuple[program.Lamma, list[str]]:
+    parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("tasks", nargs="*", help=f"of {', '.join(TASKS)}; all by default")
     program.add_option(parser)
     args = parser.parse_args()
@@ -127,7 +130,7 @@ def arguments(description: str) -> tuple[program.Lamma, list[str]]:
 
 
 def main() -> int:
-    lamma, names = arguments(__doc__)
+    lamma, names = arguments()
     tables.head("task", "value", "lower bound", "CPU, s", "planned by")
     has_failed = False
     for name in names:

@@ -18,9 +18,8 @@ import stored
 from catalogue import BENCHMARKS, Benchmark
 from comparison import compare
 from markdown import tables_in
-from stored import ROOT, Result
+from stored import DATA, ROOT, Result
 
-DATA = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")).resolve()
 MODULES = [ROOT / "tests/benchmarks", ROOT / "tests/benchmarks/fleets", ROOT / "deploy/python"]
 
 
@@ -106,7 +105,7 @@ def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
         needs = BENCHMARKS[name].needs
         if needs and not arguments:
             parser.error(f"{name} needs arguments: {name} -- {needs}")
-        if args.store and arguments and not needs:
+        if args.store and arguments and not needs and not BENCHMARKS[name].states_arguments:
             parser.error(f"only the whole of {name} is stored; leave out the arguments behind --")
     return args, arguments
 

@@ -8,6 +8,7 @@ from pathlib import Path
 from markdown import Table, tables_in
 
 ROOT = Path(__file__).resolve().parents[2]
+DATA = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")).resolve()
 RESULTS = Path(__file__).resolve().with_name("results")
 PAGES = [ROOT / "docs/benchmarks.md", ROOT / "DECISIONS.md"]
 # On a page, the tables of a benchmark stand between these two comments.
