@@ -11,7 +11,6 @@ import shlex
 import subprocess
 import sys
 from dataclasses import dataclass
-from pathlib import Path
 
 import program
 import stored
@@ -48,6 +47,30 @@ def measure(benchmark: Benchmark, lamma: program.Lamma, arguments: list[str], wi
     return Measurement(Result(stored.setting(lamma.path), tables_in(output)), process.returncode != 0)
 
 
+def joined(first: Measurement | None, second: Measurement) -> Measurement:
+    if first is None:
+        return second
+    result = Result(second.result.setting, first.result.tables + second.result.tables)
+    return Measurement(result, first.has_failed or second.has_failed)
+
+
+def has_figures(result: Result) -> bool:
+    return any(table.rows for table in result.tables)
+
+
+def report(benchmark: Benchmark, old: Result | None, new: Result, against: str | None) -> bool:
+    """Prints the comparison, and says whether plan quality has become worse."""
+    if not old or not (benchmark.lower or benchmark.higher or benchmark.times):
+        return False
+    print(f"\nCompared with {against or 'the stored result'}:")
+    with_times = bool(against) or old.setting == new.setting
+    comparison = compare(benchmark, old.tables, new.tables, with_times)
+    print("\n".join(comparison.lines))
+    if not with_times:
+        print("Times are not compared, since the stored ones are from another build or host; use --against.")
+    return comparison.is_worse
+
+
 def run(name: str, args: argparse.Namespace, arguments: list[str]) -> bool:
     """Says whether all is well."""
     benchmark = BENCHMARKS[name]
@@ -55,26 +78,20 @@ def run(name: str, args: argparse.Namespace, arguments: list[str]) -> bool:
     if "{data}" in benchmark.command and not DATA.is_dir():
         print("skipped: there is no third-party data; CONTRIBUTING.md says how to lay out $LAMMA_SHARED\n")
         return True
-    new = measure(benchmark, program.find(args.lamma), arguments, args.without)
-    old: Result | None
-    if args.against:
-        print(f"\nThe same with {args.against}:\n", flush=True)
-        old = measure(benchmark, program.find(args.against), arguments).result
-        if any(table.rows for table in new.result.tables) and not any(table.rows for table in old.tables):
-            print(f"{name} has no figures with {args.against}, so nothing is compared", file=sys.stderr)
-            return False
-    else:
-        old = stored.load(name)
+    new: Measurement | None = None
+    earlier: Measurement | None = None
     is_worse = False
-    if old and (benchmark.lower or benchmark.higher or benchmark.times):
-        print(f"\nCompared with {args.against or 'the stored result'}:")
-        with_times = bool(args.against) or old.setting == new.result.setting
-        comparison = compare(benchmark, old.tables, new.result.tables, with_times)
-        print("\n".join(comparison.lines))
-        if not with_times:
-            print("Times are not compared, since the stored ones are from another build or host; use --against.")
-        is_worse = comparison.is_worse
-    print(flush=True)
+    for part in [[word, *arguments] for word in args.each.split(",")] if args.each else [arguments]:
+        new = joined(new, measure(benchmark, program.find(args.lamma), part, args.without))
+        if args.against:
+            print(f"\nThe same with {args.against}:\n", flush=True)
+            earlier = joined(earlier, measure(benchmark, program.find(args.against), part))
+            if has_figures(new.result) and not has_figures(earlier.result):
+                print(f"{name} has no figures with {args.against}, so nothing is compared", file=sys.stderr)
+                return False
+        is_worse = report(benchmark, earlier.result if earlier else stored.load(name), new.result, args.against)
+        print(flush=True)
+    assert new is not None
     if new.has_failed:
         print(f"{name} has failed{', so nothing is stored' if args.store else ''}", file=sys.stderr)
         return False
@@ -93,12 +110,17 @@ def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
     parser.add_argument("names", nargs="*", metavar="BENCHMARK")
     program.add_option(parser)
     parser.add_argument("--against", metavar="PATH", help="compare with this binary, measured in the same run")
+    parser.add_argument(
+        "--each", metavar="ROW,...", help="give the script one of these at a time, and compare all so far after each"
+    )
     parser.add_argument("--without", metavar="STAGE,...", default="", help="switch off these stages of planning")
     parser.add_argument("--store", action="store_true", help="store the results, and write the manual's tables")
     split = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     args, arguments = parser.parse_intermixed_args(sys.argv[1:split]), sys.argv[split + 1 :]
     if args.store and args.without:
         parser.error("a result with a stage switched off is not stored")
+    if args.store and args.each:
+        parser.error("a result is stored only from one run of its script; leave out --each")
     for name in args.names:
         if name not in BENCHMARKS:
             parser.error(f"there is no benchmark {name}; without a name they are listed")
