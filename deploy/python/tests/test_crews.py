@@ -1,9 +1,10 @@
 """Tasks that need several robots at once are scheduled, whether a crew acts in one step or its robots join and leave."""
 
 import json
+import random
 
 from support import lamma
-from test_plans import Planned, write_world
+from test_plans import Planned, shuffle_problem, write_world
 
 FRAME = """(define (domain site) (:requirements :adl :durative-actions :numeric-fluents)
   (:types robot task skill place)
@@ -81,6 +82,13 @@ class Crews(Planned):
         plan = self.plan("solve", "--no-improve")
         self.assertEqual(plan["allocator"], "crews")
         self.assertAlmostEqual(plan["makespan"], 6, delta=0.1)
+
+    def test_a_shuffled_problem_gives_the_same_plan(self) -> None:
+        for seed, actions in enumerate((JOINT, ROSTER)):
+            write(actions)
+            expected = self.plan("solve", "--effort=quick")
+            shuffle_problem(random.Random(seed))
+            self.assertEqual(self.plan("solve", "--effort=quick"), expected)
 
     def test_a_failed_step_is_repaired(self) -> None:
         for actions in (JOINT, ROSTER):

@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 import subprocess
 import sys
 from dataclasses import dataclass
@@ -44,6 +45,28 @@ def write_world(domain: str, agent: str, objects: list[str], facts: list[str], g
         f"""(define (problem day) (:domain {name}) (:objects {" ".join(objects)})
           (:init {" ".join(facts)}) (:goal (and {" ".join(goal)})))"""
     )
+
+
+def shuffle_problem(rng: random.Random) -> None:
+    """Reorders the objects, the facts and the goal's literals of `problem.pddl`, whose objects all have a type."""
+    stack: list[list[Any]] = [[]]
+    for token in re.findall(r"[()]|[^\s()]+", re.sub(r";.*", "", Path("problem.pddl").read_text())):
+        if token == "(":
+            stack.append([])
+        else:
+            item = stack.pop() if token == ")" else token
+            stack[-1].append(item)
+
+    def text(item: Any) -> str:
+        return item if isinstance(item, str) else f"({' '.join(map(text, item))})"
+
+    problem = stack[0][0]
+    objects, facts, goal = (next(it for it in problem[1:] if it[0] == key) for key in (":objects", ":init", ":goal"))
+    groups = re.findall(r"(.+?) - (\S+)", " ".join(objects[1:]))
+    objects[1:] = [f"{name} - {kind}" for names, kind in groups for name in names.split()]
+    for part in (objects, facts, goal[1]):
+        part[1:] = rng.sample(part[1:], len(part) - 1)
+    Path("problem.pddl").write_text(text(problem))
 
 
 class Planned(InFolder):
@@ -133,6 +156,14 @@ class Order(Planned):
                 rng.shuffle(part)
                 project.write()
                 self.assertEqual(self.plan("solve", "--effort=quick"), expected, f"seed {seed}")
+
+    def test_so_does_a_shuffled_map_with_traffic(self) -> None:
+        lamma("new", "--world=.", "--example=traffic", "--robots=4", "--goals=6")
+        expected = self.plan("solve", "--effort=quick")
+        self.assertEqual(expected["allocator"], "scheduler")
+        for seed in range(2):
+            shuffle_problem(random.Random(seed))
+            self.assertEqual(self.plan("solve", "--effort=quick"), expected, f"seed {seed}")
 
     def test_a_run_beside_two_busy_processes_gives_the_same_plan(self) -> None:
         Project.drawn(random.Random(0), robots=3, tasks=8).write()
