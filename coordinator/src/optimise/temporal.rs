@@ -10,6 +10,7 @@ use lamma_planner::{Countdown, GroundAct, Limits};
 
 use super::time_limit::{self, part_of};
 use crate::mission::result::Origin;
+use crate::operations::crews;
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::draft::Draft;
@@ -86,7 +87,11 @@ pub(super) fn steps(
         TemporalOutcome::Found(plan) => Ok(plan.steps),
         TemporalOutcome::Unsolvable(why) => {
             let obstacles = Obstacles { team, available };
-            let reason = Failed { obstacles, timing: &timing, facts, goal: &goal }.with_causes(&why);
+            let failed = Failed { obstacles, timing: &timing, facts, goal: &goal };
+            let reason = match failed.missing_crew(&crews::needs_at_places(task)) {
+                Some(cause) => format!("{why}; {cause}"),
+                None => failed.with_causes(&why),
+            };
             Err(NoAllocation::Infeasible(format!("the team cannot reach the goal: {reason}")))
         }
         TemporalOutcome::GaveUp(limit) => Err(gave_up(limit)),

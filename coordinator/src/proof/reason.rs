@@ -117,6 +117,23 @@ impl Failed<'_> {
         explain_failure(&domain, &problem, self.timing).map(|cause| without_skill_facts(&cause))
     }
 
+    /// Why some need of a crew is never met. A need is that so many of its facts hold, each of which puts a robot at the task.
+    ///
+    /// Where robots join a task by a count, the other causes would only say that this count runs out.
+    pub fn missing_crew(&self, needs: &[(usize, Vec<GroundAtom>)]) -> Option<String> {
+        let (domain, problem) = self.joint_task();
+        let mut explainer = Explainer::new(&domain, &problem, self.timing);
+        needs.iter().find_map(|(count, facts)| {
+            let never = facts.iter().filter_map(|fact| Some((fact, explainer.why_never(fact)?)));
+            let never = Vec::from_iter(never);
+            let (fact, cause) = never.first()?;
+            (facts.len() - never.len() < *count).then(|| {
+                let cause = without_skill_facts(cause);
+                format!("too few robots for a crew can get to its task: {fact} never holds: {cause}")
+            })
+        })
+    }
+
     /// The causes that are found for these unreachable parts of the goal.
     pub fn causes(&self, parts: &[String]) -> Vec<String> {
         let (domain, problem) = self.joint_task();

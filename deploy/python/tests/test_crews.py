@@ -2,6 +2,7 @@
 
 import json
 import random
+from pathlib import Path
 
 from support import lamma
 from test_plans import Planned, shuffle_problem, write_world
@@ -94,6 +95,18 @@ class Crews(Planned):
         for actions in (JOINT, ROSTER):
             write(actions)
             self.assertGreater(self.plan("run", "--effort=quick", "--fault=fail r1 at 1")["makespan"], 0)
+
+    def test_a_missing_lane_is_named_as_the_cause(self) -> None:
+        for actions in (JOINT, ROSTER):
+            write(actions)
+            domain, problem = Path("domain.pddl"), Path("problem.pddl")
+            declared = domain.read_text().replace("(:predicates", "(:predicates (lane ?a ?b - place)")
+            origin = "(at start (at ?r ?from))"
+            domain.write_text(declared.replace(origin, f"{origin} (at start (lane ?from ?to))"))
+            problem.write_text(problem.read_text().replace("(lit)", "(lit) (lane hall yard)"))
+            result = json.loads(lamma("solve", "--world=.", "--bus=inproc", "--format=json").stdout)
+            self.assertEqual(result["outcome"], "infeasible")
+            self.assertIn("`drive` needs (lane ?from hall)", result["reason"])
 
     def test_show_names_the_crews(self) -> None:
         write(ROSTER)

@@ -9,9 +9,10 @@ mod templates;
 mod travel;
 
 use lamma_bidding::schema::own_changes;
+use lamma_pddl::ast::GroundAtom;
 use lamma_schedule::Effort;
 use lamma_schedule::crews::{self, Project};
-use lamma_structure::{Finding, JobId, count};
+use lamma_structure::{Finding, JobId, count, personal};
 use lamma_timeline::PlannedStep;
 
 use super::expand::Budget;
@@ -59,6 +60,21 @@ pub(crate) fn finding(task: &DecomposedTask<'_>) -> Option<Finding> {
         count(precedences, "precedence")
     );
     Some(Finding { kind: "crews", text })
+}
+
+/// For each need of a task at a place: how many robots it takes, and for each robot that can fill it the fact of its being there.
+pub(crate) fn needs_at_places(task: &DecomposedTask<'_>) -> Vec<(usize, Vec<GroundAtom>)> {
+    let Some(templates) = templates(task) else { return Vec::new() };
+    let Some(tasks) = tasks(task, &templates) else { return Vec::new() };
+    let mut needs = Vec::new();
+    for one in &tasks.all {
+        let Some(place) = &one.place else { continue };
+        for need in &one.needs {
+            let facts = need.robots.iter().map(|&robot| personal(place, templates.name(robot)));
+            needs.push((need.count, Vec::from_iter(facts)));
+        }
+    }
+    needs
 }
 
 /// `None` unless a first plan of least makespan is wanted, in a world whose actions could make up a crew.
