@@ -250,6 +250,19 @@ fn a_place_whose_room_is_taken_only_if_it_is_narrow_may_start_free_with_a_robot(
 }
 
 #[test]
+fn a_robot_type_that_only_helps_others_is_named() {
+    let domain = "(define (domain d) (:types robot beam - object welder lifter - robot)
+      (:predicates (ready ?r - robot) (fitted ?b - beam))
+      (:action wake :parameters (?r - robot) :effect (ready ?r))
+      (:action fit :parameters (?w - welder ?l - lifter ?b - beam) :precondition (and (ready ?w) (ready ?l))
+        :effect (fitted ?b)))";
+    let problem = "(define (problem p) (:domain d) (:objects w1 - welder l1 l2 - lifter b1 - beam)
+      (:init (ready l1)) (:goal (fitted b1)))";
+    let mistakes = [("(?r - robot)", "(?r - welder)", "no-action problem.pddl:1: l1 (and 1 more) has")];
+    assert_found(domain, problem, &mistakes);
+}
+
+#[test]
 fn shipped_worlds_get_no_warning() {
     for shipped in [Shipped::Warehouse, Shipped::Hospital, Shipped::Assembly, Shipped::Traffic] {
         for (robots, seed) in [(4, 0), (7, 1), (40, 2)] {

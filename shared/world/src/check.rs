@@ -36,11 +36,13 @@ pub enum Check {
     DeadEnd,
     /// Nothing reads a fact or number of the problem.
     UnusedFact,
+    /// An object of an agent type has no action.
+    NoAction,
 }
 
 impl Check {
     /// Every check.
-    pub const ALL: [Check; 12] = [
+    pub const ALL: [Check; 13] = [
         Check::TwoPlaces,
         Check::NoPlace,
         Check::OriginNotRequired,
@@ -53,6 +55,7 @@ impl Check {
         Check::MissingNumber,
         Check::DeadEnd,
         Check::UnusedFact,
+        Check::NoAction,
     ];
 
     /// The check with this code, with or without `world::` in front.
@@ -77,6 +80,7 @@ impl Check {
             Check::MissingNumber => "world::missing-number",
             Check::DeadEnd => "world::dead-end",
             Check::UnusedFact => "world::unused-fact",
+            Check::NoAction => "world::no-action",
         }
     }
 
@@ -145,6 +149,12 @@ impl Check {
                  and may be misspelt. Facts about the lanes, a door, a place or a robot's abilities, and numbers \
                  such as a weight, suggest that an action lacks a condition. It is no mistake for a fact that only \
                  instructions use."
+            }
+            Check::NoAction => {
+                "An object has an agent type and is the actor of no action, so it is no robot. It gets no process and \
+                 no executor, and a step that names it does not keep it busy. An action's actor is its `:agent`, or \
+                 else its first parameter of an agent type. Give the object an action of its own, such as a move. It \
+                 is no mistake for what only others move, such as a trailer."
             }
         }
     }

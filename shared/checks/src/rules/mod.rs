@@ -1,5 +1,6 @@
 //! The checks.
 
+mod actors;
 mod contradictions;
 mod lanes;
 mod levels;
@@ -21,6 +22,7 @@ const MOST_FACTS: usize = 20_000;
 
 pub(crate) fn check(site: &Site<'_>, found: &mut Warnings<'_>) {
     let positions = &Positions::of(site);
+    actors::check(site, found);
     contradictions::check(site, found);
     moves::check(site, positions, found);
     lifts::check(site, positions, found);
