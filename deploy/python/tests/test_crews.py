@@ -1,9 +1,11 @@
 """Tasks that need several robots at once are scheduled, whether a crew acts in one step or its robots join and leave."""
 
 import json
+import random
+from pathlib import Path
 
 from support import lamma
-from test_plans import Planned, write_world
+from test_plans import Planned, shuffle_problem, write_world
 
 FRAME = """(define (domain site) (:requirements :adl :durative-actions :numeric-fluents)
   (:types robot task skill place)
@@ -82,10 +84,29 @@ class Crews(Planned):
         self.assertEqual(plan["allocator"], "crews")
         self.assertAlmostEqual(plan["makespan"], 6, delta=0.1)
 
+    def test_a_shuffled_problem_gives_the_same_plan(self) -> None:
+        for seed, actions in enumerate((JOINT, ROSTER)):
+            write(actions)
+            expected = self.plan("solve", "--effort=quick")
+            shuffle_problem(random.Random(seed))
+            self.assertEqual(self.plan("solve", "--effort=quick"), expected)
+
     def test_a_failed_step_is_repaired(self) -> None:
         for actions in (JOINT, ROSTER):
             write(actions)
             self.assertGreater(self.plan("run", "--effort=quick", "--fault=fail r1 at 1")["makespan"], 0)
+
+    def test_a_missing_lane_is_named_as_the_cause(self) -> None:
+        for actions in (JOINT, ROSTER):
+            write(actions)
+            domain, problem = Path("domain.pddl"), Path("problem.pddl")
+            declared = domain.read_text().replace("(:predicates", "(:predicates (lane ?a ?b - place)")
+            origin = "(at start (at ?r ?from))"
+            domain.write_text(declared.replace(origin, f"{origin} (at start (lane ?from ?to))"))
+            problem.write_text(problem.read_text().replace("(lit)", "(lit) (lane hall yard)"))
+            result = json.loads(lamma("solve", "--world=.", "--bus=inproc", "--format=json").stdout)
+            self.assertEqual(result["outcome"], "infeasible")
+            self.assertIn("`drive` needs (lane ?from hall)", result["reason"])
 
     def test_show_names_the_crews(self) -> None:
         write(ROSTER)
