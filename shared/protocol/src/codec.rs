@@ -12,6 +12,7 @@ use crate::look_ahead::Readiness;
 use crate::message::Envelope;
 use crate::payload::{Packet, Payload};
 use crate::status::{Attempt, Session, Status};
+use crate::topic::Topic;
 
 const MAGIC: [u8; 4] = *b"LAMM";
 const HEAD: usize = 10;
@@ -19,8 +20,19 @@ const HEAD: usize = 10;
 /// The version of the wire format. Both ends must agree.
 pub const WIRE_VERSION: u16 = 7;
 
-/// The largest message, in bytes; larger ones are refused on both sides.
+/// The largest message, in bytes; larger ones are refused on both sides. Only the simulator's list of facts may be larger.
 pub const MAX_MESSAGE_BYTES: usize = 8 << 20;
+
+/// The largest list of facts, in bytes: twice what the largest grid map needs. It has a limit of its own because shared
+/// memory takes address space for the largest message of each topic, and most topics exist for each robot.
+#[doc(hidden)]
+pub const MAX_FACT_TABLE_BYTES: usize = 32 << 20;
+
+/// The largest message on a topic, in bytes.
+#[doc(hidden)]
+pub fn max_bytes(topic: Topic) -> usize {
+    if topic == Topic::Vocabulary { MAX_FACT_TABLE_BYTES } else { MAX_MESSAGE_BYTES }
+}
 
 /// Bytes that are not a message, or a message that is too large.
 #[derive(Debug, Error, PartialEq, Eq)]
@@ -42,14 +54,16 @@ pub enum CodecError {
     /// The content does not decode.
     #[error("malformed message: {0}")]
     Malformed(String),
-    /// Larger than [`MAX_MESSAGE_BYTES`].
-    #[error("message of {0} bytes exceeds the limit of {MAX_MESSAGE_BYTES}")]
+    /// Larger than [`MAX_MESSAGE_BYTES`], or than the limit of the list of facts.
+    #[error(
+        "message of {0} bytes exceeds the limit of {MAX_MESSAGE_BYTES} ({MAX_FACT_TABLE_BYTES} for the list of facts)"
+    )]
     TooLarge(usize),
 }
 
 /// What a message of the largest size may claim while it is read: the library counts each number as wide as it is in
 /// memory, at most eight bytes, though most take one on the wire. It bounds what a hostile length can allocate.
-const MAX_CLAIM: usize = 8 * MAX_MESSAGE_BYTES;
+const MAX_CLAIM: usize = 8 * MAX_FACT_TABLE_BYTES;
 
 fn config() -> impl bincode::config::Config {
     bincode::config::standard().with_limit::<MAX_CLAIM>()
@@ -57,22 +71,23 @@ fn config() -> impl bincode::config::Config {
 
 /// An envelope as bytes.
 pub fn encode(envelope: &Envelope) -> Result<Vec<u8>, CodecError> {
-    write(&Packet { revision: envelope.revision, payload: Payload::Released(envelope.message.clone()) })
+    let payload = Payload::Released(envelope.message.clone());
+    write(&Packet { revision: envelope.revision, payload }, MAX_MESSAGE_BYTES)
 }
 
 /// The codec of typed messages.
 pub(crate) mod packets {
-    use super::{CodecError, Packet, Payload};
+    use super::{CodecError, Packet, Payload, max_bytes};
     use crate::topic::Topic;
 
     /// A packet as bytes.
     pub fn encode(packet: &Packet) -> Result<Vec<u8>, CodecError> {
-        super::write(packet)
+        super::write(packet, max_bytes(packet.payload.topic()))
     }
 
     /// The packet that has arrived on `topic`. Access rules apply to topics, so it must belong there.
     pub fn decode(topic: Topic, bytes: &[u8]) -> Result<Packet, CodecError> {
-        let Packet { revision, payload } = super::read(bytes)?;
+        let Packet { revision, payload } = super::read(bytes, max_bytes(topic))?;
         let payload = match payload {
             Payload::Released(message) => Payload::from_message(topic, message),
             typed if typed.topic() == topic => typed,
@@ -82,10 +97,10 @@ pub(crate) mod packets {
     }
 }
 
-fn write(packet: &Packet) -> Result<Vec<u8>, CodecError> {
+fn write(packet: &Packet, limit: usize) -> Result<Vec<u8>, CodecError> {
     let body =
         bincode::serde::encode_to_vec(packet, config()).map_err(|e| CodecError::Malformed(e.to_string()))?;
-    if body.len() + HEAD > MAX_MESSAGE_BYTES {
+    if body.len() + HEAD > limit {
         return Err(CodecError::TooLarge(body.len() + HEAD));
     }
     let mut bytes = Vec::with_capacity(HEAD + body.len());
@@ -197,11 +212,13 @@ fn from_words<T: serde::de::DeserializeOwned>(words: &[u64]) -> Option<T> {
 
 /// The envelope in `bytes`.
 pub fn decode(bytes: &[u8]) -> Result<Envelope, CodecError> {
-    read(bytes)?.into_envelope().ok_or_else(|| CodecError::Malformed("no envelope holds this kind".into()))
+    read(bytes, MAX_MESSAGE_BYTES)?
+        .into_envelope()
+        .ok_or_else(|| CodecError::Malformed("no envelope holds this kind".into()))
 }
 
-fn read(bytes: &[u8]) -> Result<Packet, CodecError> {
-    if bytes.len() > MAX_MESSAGE_BYTES {
+fn read(bytes: &[u8], limit: usize) -> Result<Packet, CodecError> {
+    if bytes.len() > limit {
         return Err(CodecError::TooLarge(bytes.len()));
     }
     if bytes.len() < HEAD || bytes[..4] != MAGIC {
@@ -272,6 +289,23 @@ mod tests {
         assert!(bytes.len() > MAX_MESSAGE_BYTES - 200 && bytes.len() <= MAX_MESSAGE_BYTES);
         assert_eq!(decode(&bytes).unwrap(), words(most));
         assert!(matches!(encode(&words(most + 200)), Err(CodecError::TooLarge(_))));
+    }
+
+    #[test]
+    fn only_the_list_of_facts_may_be_larger_than_other_messages() {
+        let table = |bytes: usize| Packet {
+            revision: Revision { incarnation: 0, number: 1 },
+            payload: Payload::FactTable {
+                facts: vec!["x".repeat(bytes)],
+                numbering: 0,
+                objects: Default::default(),
+            },
+        };
+        let large = table(MAX_FACT_TABLE_BYTES - 100);
+        let bytes = packets::encode(&large).unwrap();
+        assert!(packets::decode(Topic::Vocabulary, &bytes).is_ok_and(|read| read == large));
+        assert!(matches!(packets::decode(Topic::Grant, &bytes), Err(CodecError::TooLarge(_))));
+        assert!(matches!(packets::encode(&table(MAX_FACT_TABLE_BYTES)), Err(CodecError::TooLarge(_))));
     }
 
     #[test]
