@@ -7,13 +7,15 @@ use lamma_pddl::{Name, parse_condition};
 use lamma_planner::interpreter::{
     Change, GroundCondition, GroundExpr, InterpretError, Interpreter, WorldState,
 };
-use lamma_protocol::codec::MAX_MESSAGE_BYTES;
+use lamma_protocol::codec::{MAX_FACT_TABLE_BYTES, MAX_MESSAGE_BYTES};
 use thiserror::Error;
 
 use crate::complements::{is_complement, negation};
 
-/// The facts, and the numbers, are each one message. The rest of it is for stale facts and for what steps add.
-const MAX_STATE_BYTES: usize = MAX_MESSAGE_BYTES / 8 * 5;
+/// The facts are one message. The rest of it is for stale facts and for what steps add.
+const MAX_FACT_BYTES: usize = MAX_FACT_TABLE_BYTES / 8 * 5;
+/// The numbers are part of a frame.
+const MAX_NUMBER_BYTES: usize = MAX_MESSAGE_BYTES / 8 * 5;
 
 /// Facts and numbers with the values that they are to have.
 #[derive(Clone, Debug, Default)]
@@ -139,12 +141,9 @@ impl Observation {
         mut fact_bytes: usize,
         mut number_bytes: usize,
     ) -> Result<(), ObservationError> {
-        let full = |atom: &GroundAtom| ObservationError {
+        let full = |atom: &GroundAtom, limit: usize| ObservationError {
             text: atom.to_string(),
-            why: format!(
-                "the world state would exceed {} MiB: retract facts or remove objects",
-                MAX_STATE_BYTES >> 20
-            ),
+            why: format!("the world state would exceed {} MiB: retract facts or remove objects", limit >> 20),
         };
         let changed = self.facts.iter().filter(|(fact, holds)| state.facts.contains(fact) != **holds);
         for (fact, _) in changed.clone().filter(|(_, holds)| !**holds) {
@@ -152,14 +151,14 @@ impl Observation {
         }
         for (fact, _) in changed.filter(|(_, holds)| **holds) {
             fact_bytes += fact.to_string().len();
-            if fact_bytes > MAX_STATE_BYTES {
-                return Err(full(fact));
+            if fact_bytes > MAX_FACT_BYTES {
+                return Err(full(fact, MAX_FACT_BYTES));
             }
         }
         for term in self.values.keys().filter(|term| !state.values.contains_key(term)) {
             number_bytes += term.to_string().len() + size_of::<f64>();
-            if number_bytes > MAX_STATE_BYTES {
-                return Err(full(term));
+            if number_bytes > MAX_NUMBER_BYTES {
+                return Err(full(term, MAX_NUMBER_BYTES));
             }
         }
         Ok(())
@@ -195,7 +194,7 @@ mod tests {
         let fits = |facts: &[(&str, bool)], number: &str| {
             let facts = facts.iter().map(|(place, holds)| (at(place), *holds)).collect();
             let observation = Observation { facts, values: [(at(number), 2.0)].into() };
-            observation.check_room(&state, MAX_STATE_BYTES, MAX_STATE_BYTES).is_ok()
+            observation.check_room(&state, MAX_FACT_BYTES, MAX_NUMBER_BYTES).is_ok()
         };
         assert!(fits(&[("a", true)], "a") && fits(&[("a", false), ("b", true)], "a"));
         assert!(!fits(&[("b", true)], "a") && !fits(&[], "b"));

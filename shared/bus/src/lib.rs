@@ -217,7 +217,7 @@ fn check_bytes(node: Node, topic: Topic, agents: u16, bytes: &[u8]) -> Result<()
     if topic == Topic::Frame {
         return Err(PublishError::BytesOnFrame);
     }
-    if bytes.len() > codec::MAX_MESSAGE_BYTES {
+    if bytes.len() > codec::max_bytes(topic) {
         let source = codec::CodecError::TooLarge(bytes.len());
         return Err(PublishError::Encode { topic, source });
     }

@@ -7,7 +7,7 @@ use lamma_pddl::suggest::did_you_mean;
 use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::{Change, InterpretError, Interpreter};
 use lamma_planner::timed::TimedInterpreter;
-use lamma_protocol::codec::MAX_MESSAGE_BYTES;
+use lamma_protocol::codec::MAX_FACT_TABLE_BYTES;
 use lamma_protocol::internal::{AddedRobot, EQUIPMENT, Object, ObjectChanges, is_channel};
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::{AgentId, StepIndex};
@@ -21,7 +21,7 @@ use crate::record;
 
 const MAX_NAME_BYTES: usize = 128;
 /// The fact table is one message, and needs room for the facts that steps add.
-const MAX_TABLE_BYTES: usize = MAX_MESSAGE_BYTES / 2;
+const MAX_TABLE_BYTES: usize = MAX_FACT_TABLE_BYTES / 2;
 
 #[derive(Debug, Error)]
 pub(super) enum ObjectError {

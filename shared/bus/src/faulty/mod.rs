@@ -19,7 +19,7 @@ use std::fmt;
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
-use lamma_protocol::codec::MAX_MESSAGE_BYTES;
+use lamma_protocol::codec::max_bytes;
 use lamma_protocol::{Awaits, Node, Topic};
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
@@ -250,7 +250,7 @@ impl<B: Bus> Bus for FaultyBus<B> {
     }
 
     fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
-        if topic.publisher() != self.node() || topic == Topic::Frame || bytes.len() > MAX_MESSAGE_BYTES {
+        if topic.publisher() != self.node() || topic == Topic::Frame || bytes.len() > max_bytes(topic) {
             // A refusal, which nothing may hold back.
             return self.inner.publish_bytes(topic, bytes);
         }

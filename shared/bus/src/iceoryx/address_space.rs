@@ -3,7 +3,7 @@
 //! A publisher reserves room for the largest message in each sample that its readers may hold, and each reader maps all
 //! of it. Pages that nobody writes to cost no memory, but they count against `RLIMIT_AS`.
 
-use lamma_protocol::codec::MAX_MESSAGE_BYTES;
+use lamma_protocol::codec::max_bytes;
 use rustix::process::{Resource, getrlimit};
 
 use super::layout::{Layout, Line, Party};
@@ -21,7 +21,7 @@ pub fn address_space_limit() -> Option<u64> {
 fn mapped(layout: Layout, party: Party) -> u64 {
     // Services with many topics begin small.
     let segment = |line: Line| match layout.topics_per_publisher(line) {
-        0 | 1 => (samples(layout, line) * MAX_MESSAGE_BYTES) as u64,
+        0 | 1 => (samples(layout, line) * max_bytes(line.any_topic())) as u64,
         _ => 0,
     };
     let read = layout.read_by(party).into_iter().map(|line| segment(line) * layout.publishers(line) as u64);

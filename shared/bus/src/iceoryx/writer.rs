@@ -112,7 +112,7 @@ where
     sent.map(|_| ()).map_err(|e| PublishError::Transport { topic, reason: e.to_string() })
 }
 
-/// A statement has room for the largest message there is: what nobody writes to costs no memory, and a publisher whose
+/// A statement has room for the largest message of its topic: what nobody writes to costs no memory, and a publisher whose
 /// memory never grows needs a page to speak with a reader where another needs a table for each time it may grow.
 /// Where many statements wait at once they lie closer together, and their memory grows with the largest.
 fn port<T>(handle: &Handle, line: Line, many: bool) -> Result<Port<T>, OpenError>
@@ -121,7 +121,7 @@ where
 {
     let (room, strategy) = match many {
         true => (ROOM_OF_MANY, AllocationStrategy::PowerOfTwo),
-        false => (codec::MAX_MESSAGE_BYTES / size_of::<T>(), AllocationStrategy::Static),
+        false => (codec::max_bytes(line.any_topic()) / size_of::<T>(), AllocationStrategy::Static),
     };
     let service: LineService<T> = handle.line(line, false)?;
     let builder = service.publisher_builder().initial_max_slice_len(room).max_loaned_samples(1);

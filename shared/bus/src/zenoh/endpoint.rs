@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::task::Waker;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use lamma_protocol::{Awaits, Node, Topic};
+use lamma_protocol::{Awaits, Node, Topic, codec};
 use zenoh::bytes::ZBytes;
 use zenoh::liveliness::LivelinessToken;
 use zenoh::pubsub::{Publisher, Subscriber};
@@ -141,7 +141,10 @@ impl Endpoint {
         let number = self.inbox.stats.published + 1;
         let large = payload.len() >= config::LARGE;
         // A TLS router has one thread and cannot send while it routes, so it drops what exceeds a link's queue.
-        let in_parts = (large && self.join.identity.is_some()).then_some(0);
+        let may_be_dropped = large && self.join.identity.is_some();
+        // No router takes more at once.
+        let is_beyond_router = payload.len() > codec::MAX_MESSAGE_BYTES;
+        let in_parts = (may_be_dropped || is_beyond_router).then_some(0);
         let same = |said: &Said| said.large == large;
         let on = match self.said.get(&topic).is_some_and(same).then(|| self.said.remove(&topic)).flatten() {
             Some(said) => said.on,

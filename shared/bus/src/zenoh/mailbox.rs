@@ -102,7 +102,7 @@ impl Mailbox {
         }
         slot.content = match stamp {
             None => Content::Refused("the sample has no lamma attachment".into()),
-            Some(_) if len > codec::MAX_MESSAGE_BYTES => {
+            Some(_) if len > codec::max_bytes(topic) => {
                 Content::Refused(codec::CodecError::TooLarge(len).to_string())
             }
             Some(_) => {

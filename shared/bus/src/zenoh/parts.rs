@@ -31,7 +31,7 @@ impl Label {
         let (rest, count) = bytes.split_last_chunk()?;
         let (stamp, index) = rest.split_last_chunk()?;
         let (index, count) = (u16::from_le_bytes(*index), u16::from_le_bytes(*count));
-        let fits = index < count && usize::from(count) <= codec::MAX_MESSAGE_BYTES.div_ceil(PART_BYTES);
+        let fits = index < count && usize::from(count) <= codec::MAX_FACT_TABLE_BYTES.div_ceil(PART_BYTES);
         Stamp::from_bytes(stamp).filter(|_| fits).map(|stamp| Label { stamp, index, count })
     }
 }
