@@ -213,13 +213,13 @@ fn maps_become_worlds_with_lanes_travel_times_and_positions() {
 
 #[test]
 fn a_broken_map_is_refused_by_the_place_that_is_wrong() {
-    let huge = format!("height 150\nwidth 150\nmap\n{}", format!("{}\n", ".".repeat(150)).repeat(150));
+    let huge = format!("height 360\nwidth 360\nmap\n{}", format!("{}\n", ".".repeat(360)).repeat(360));
     for (text, expected) in [
         (GRID.replace("..@\n...", ".@.\n@.."), "to c0-0 (column 0 of row 0"),
         (GRID.replace("..@", ".x@"), "line 5, column 2"),
         (GRID.replace("..@", ".."), "line 5 has 2 cells"),
         (GRID.replace("height 2", "height 3"), "has 2 rows"),
-        (huge, "the limit is 20000"),
+        (huge, "the limit is 125000"),
         ("image: depot.pgm".into(), "a map is a Nav2 route graph"),
         (ROUTES.replace("\"endid\": 9", "\"endid\": 1"), "to n9 (node 9)"),
         (ROUTES.replace("\"endid\": 1", "\"endid\": 5"), "edge 22: its `endid` is 5"),

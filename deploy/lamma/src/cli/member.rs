@@ -160,7 +160,7 @@ pub struct NewArgs {
     #[arg(long, value_name = "NAME", default_value = "warehouse", requires = "world")]
     pub example: lamma_world::Shipped,
     /// Write a delivery world on this map instead: LIF (.json), an openTCS model (.xml), an Open-RMF building or nav
-    /// graph (.yaml), a Nav2 route graph (.geojson) or a Moving AI grid (.map), of at most 20,000 places.
+    /// graph (.yaml), a Nav2 route graph (.geojson) or a Moving AI grid (.map), of at most 125,000 places.
     #[arg(long, value_name = "FILE", requires = "world", conflicts_with = "example")]
     pub map: Option<PathBuf>,
     /// Keep only the largest connected part of a disconnected map.

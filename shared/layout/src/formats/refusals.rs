@@ -3,7 +3,7 @@
 use super::field::Field;
 use crate::error::{LayoutError, Result};
 
-/// Bounds the memory of a parsed file to about 1 GiB. A LIF grid of the largest size has about a million.
+/// Bounds the memory of a parsed file to about 1 GiB. A LIF grid of 20,000 places has about a million.
 const MOST_VALUES: usize = 5_000_000;
 
 const DRAW_LANES: &str =

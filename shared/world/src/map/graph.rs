@@ -1,8 +1,9 @@
 //! A directed graph of places with positions.
 
-const MAX_PLACES: usize = 20_000;
-/// The most directed lanes of a map.
-pub const MAX_LANES: usize = 200_000;
+/// The facts of a grid of this size take at most half of the message that lists them.
+const MAX_PLACES: usize = 125_000;
+/// The most directed lanes of a map. With a travel time for each, the problem stays within the parser's limit of tokens.
+pub const MAX_LANES: usize = 500_000;
 
 /// What to do with a map on which some place cannot be reached from another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
