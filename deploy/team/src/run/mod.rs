@@ -8,6 +8,7 @@ pub mod equipment;
 pub mod events;
 pub mod faults;
 pub mod folder;
+mod last_world;
 pub mod members;
 pub mod plan_file;
 pub(crate) mod reading;

@@ -1,14 +1,16 @@
 //! A user's own world as the source of a run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use lamma_lm::world::Vocabulary;
+use lamma_pddl::Name;
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_world::internal::Sight;
 use lamma_world::{World, WorldError};
 use serde::{Deserialize, Serialize};
 
+use super::last_world;
 use crate::error::{Failure, diagnostics};
 use crate::pddl_task::{domain_of_robots, warn_of_repairs};
 
@@ -77,7 +79,7 @@ impl UserWorld {
     pub fn load(&self) -> Result<World, Failure> {
         let sight = if self.reveal { Sight::Revealed } else { Sight::AsDeclared };
         let world = match &self.location {
-            Location::Folder(folder) => World::load_seeing(folder, &self.agent_types, sight)?,
+            Location::Folder(folder) => last_world::load(folder, &self.agent_types, sight)?,
             Location::Task(domain, problem) => {
                 World::of_task_seeing(domain, problem, &self.agent_types, sight)?
             }
@@ -117,7 +119,8 @@ pub fn vocabulary(world: &World) -> Result<Vocabulary, Failure> {
 
 /// The ids of the layout's nodes whose letters PDDL cannot spell. People know those places by no other name.
 fn node_names(world: &World) -> BTreeMap<String, Vec<String>> {
-    let is_object = |place: &str| world.task.objects.iter().any(|object| object.name == place);
+    let objects = BTreeSet::from_iter(world.task.objects.iter().map(|object| &object.name));
+    let is_object = |place: &str| objects.contains(&Name::new(place));
     let nodes = lamma_world::internal::layout(&world.settings).places.iter();
     let foreign = nodes.filter(|(place, node)| !node.id.is_ascii() && is_object(place));
     foreign.map(|(place, node)| (place.clone(), vec![node.id.clone()])).collect()
