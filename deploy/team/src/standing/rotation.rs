@@ -66,20 +66,23 @@ fn apply(facts: &mut BTreeSet<String>, deleted: &[String], added: Vec<String>) {
 }
 
 /// If the record is longer than `limit`, makes it `record.1.jsonl` and begins a new one. Writers follow by themselves.
-pub(super) fn rotate(folder: &Path, limit: u64) -> io::Result<()> {
+/// Gives the size of the new one, if there is one.
+pub(super) fn rotate(folder: &Path, limit: u64) -> io::Result<Option<u64>> {
     let record = folder.join(FILE);
     if record.metadata()?.len() <= limit {
-        return Ok(());
+        return Ok(None);
     }
     let (new, numbered) =
         (record.with_extension("new"), |n: u32| record.with_extension(format!("{n}.jsonl")));
-    fs::write(&new, opening(File::open(&record)?)?)?;
+    let lines = opening(File::open(&record)?)?;
+    fs::write(&new, &lines)?;
     for n in (1..KEPT).rev().filter(|n| numbered(*n).exists()) {
         fs::rename(numbered(n), numbered(n + 1))?;
     }
     // The record's name never goes missing, or a process that starts would begin another.
     fs::hard_link(&record, numbered(1))?;
-    fs::rename(new, record)
+    fs::rename(new, record)?;
+    Ok(Some(lines.len() as u64))
 }
 
 /// The lines that still hold at the end of a record, and the facts there.
@@ -136,7 +139,7 @@ mod tests {
         ] {
             pen.write("test", &Entry::extension(&line));
         }
-        (0..2).for_each(|_| rotate(folder.path(), 0).unwrap());
+        (0..2).for_each(|_| assert!(rotate(folder.path(), 0).unwrap().is_some()));
         let text = fs::read_to_string(folder.path().join(FILE)).unwrap();
         let lines = Vec::from_iter(text.lines().map(|line| serde_json::from_str::<Line>(line).unwrap()));
         let [_, truth, belief, world] = &lines[..] else { panic!("{text}") };
@@ -161,7 +164,7 @@ mod tests {
         ] {
             pen.write("test", &Entry::extension(&line));
         }
-        (0..KEPT + 2).for_each(|_| rotate(folder.path(), 0).unwrap());
+        (0..KEPT + 2).for_each(|_| assert!(rotate(folder.path(), 0).unwrap().is_some()));
         pen.write("test", &Entry::Note { text: "afterwards".into() });
         let text = fs::read_to_string(folder.path().join(FILE)).unwrap();
         let expected = ["begin", "open", r#"["(new)"]"#, "afterwards"];

@@ -24,7 +24,7 @@ use crate::team::processes::{ProcessHost, verbosity};
 use crate::team::{join::Member, journals::Kept, remote::RemoteHost};
 use crate::watch::Silent;
 
-/// The size at which the record is rotated.
+/// The least size at which the record is rotated.
 const RECORD_BYTES: u64 = 8 << 20;
 /// The least that a launcher gets to open its socket, however short `--join-limit` is.
 const LEAST_START_LIMIT: Duration = Duration::from_secs(30);
@@ -105,9 +105,13 @@ fn watch(team: &TeamDir, host: Box<dyn Host>, chronicle: &Chronicle) -> Result<(
     std::thread::scope(|scope| {
         let (_running, ended) = channel::<()>();
         scope.spawn(move || {
+            let mut limit = RECORD_BYTES;
             while ended.recv_timeout(Duration::from_secs(1)) == Err(RecvTimeoutError::Timeout) {
-                if let Err(error) = rotate(folder, RECORD_BYTES) {
-                    tracing::debug!("the record is not rotated: {error}");
+                match rotate(folder, limit) {
+                    // A large map or many open missions alone may fill a file, which would be rotated every second.
+                    Ok(Some(opening)) => limit = RECORD_BYTES.max(2 * opening),
+                    Ok(None) => {}
+                    Err(error) => tracing::debug!("the record is not rotated: {error}"),
                 }
             }
         });
