@@ -150,13 +150,10 @@ class Commands(Warehouse):
             self.done(team.submit(goal="(tote-at tote1 bay1)"))
             self.assertIn(b'"limit"', [connect() for _ in range(257)][-1].recv(1000))
 
-    def test_the_queue_has_a_limit(self) -> None:
+    def test_a_long_queue_is_listed_whole(self) -> None:
         team = self.up("w", "--step-ms=60000")
-        missions = [team.submit(goal="(tote-at tote1 bay1)") for _ in range(1000)]
-        with self.assertRaisesRegex(LammaError, "1000 missions are open"):
-            team.submit(goal="(tote-at tote1 bay1)")
-        team.cancel(missions[-1].id)
-        team.submit(goal="(tote-at tote1 bay1)")
+        missions = [team.submit(goal="(tote-at tote1 bay1)") for _ in range(1001)]
+        self.assertEqual({it.id for it in team.status().missions}, {it.id for it in missions})
 
     def test_a_crashed_executor_recovers_from_its_ledger(self) -> None:
         Path("robot.py").write_text(

@@ -1,6 +1,6 @@
 //! Where each member of a team is, from the record of its run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use lamma_coordinator::standing::MissionStatus;
@@ -123,7 +123,7 @@ impl Team {
 
     /// Takes in what has happened.
     pub fn learn(&mut self, events: &[Event]) {
-        events.iter().filter_map(Event::mission).for_each(|mission| self.update(mission));
+        self.update(events.iter().filter_map(Event::mission).collect());
         for Event { line, json } in events {
             self.elapsed_ms = self.elapsed_ms.max(line.t as f64 / 1e3);
             self.hear(line);
@@ -148,9 +148,14 @@ impl Team {
         }
     }
 
-    fn update(&mut self, mission: MissionStatus) {
-        self.missions.retain(|known| known.submission.id != mission.submission.id);
-        self.missions.insert(0, mission);
+    /// Puts the mission that has changed last first. All changes are taken at once, since thousands may be open.
+    fn update(&mut self, changed: Vec<MissionStatus>) {
+        if changed.is_empty() {
+            return;
+        }
+        let mut seen = BTreeSet::new();
+        let newest_first = changed.into_iter().rev().chain(std::mem::take(&mut self.missions));
+        self.missions = newest_first.filter(|mission| seen.insert(mission.submission.id.clone())).collect();
         self.missions.sort_by_key(|mission| mission.state.is_final());
         let open = self.missions.partition_point(|mission| !mission.state.is_final());
         self.missions.truncate(open + FINISHED_MISSIONS);
