@@ -90,6 +90,12 @@ BENCHMARKS = {
         lower=("4 robots", "8 robots", "16 robots", "32 robots"),
         times=("CPU, s",),
     ),
+    "turning": Benchmark(
+        "100 robots with a heading or another state of their own, in many encodings",
+        f"{FLEETS}/turning.py",
+        lower=("makespan",),
+        times=("CPU, s",),
+    ),
     "competition": Benchmark(
         "temporal competition instances as teams, beside `lamma plan`",
         f"{FLEETS}/competition.py",
@@ -170,6 +176,14 @@ BENCHMARKS = {
         tolerance=VARYING,
     ),
     "lifelong-run": Benchmark("one such run", f"{STANDING}/lifelong.py {{lamma}}", needs="MAP ROBOTS ORDERS"),
+    "lockstep": Benchmark(
+        "a standing team of 60 to 1,000 robots, with and without turns; `-- MAP ROBOTS ORDERS` runs one row",
+        f"{TEAMS}/lockstep.py {{data}}",
+        keys=4,
+        higher=("delivered", "rate"),
+        times=("CPU s a tick", "CPU ms a step", "slowest request, s"),
+        tolerance=VARYING,
+    ),
     "latency": Benchmark(
         "a standing team's missions a second, and the time to a mission's first step",
         f"{STANDING}/benchmark.py --missions=1000",
