@@ -57,6 +57,17 @@ fn thousands_of_faulty_schedules_keep_every_invariant() {
     }
 }
 
+#[test]
+fn schedules_of_robots_that_turn_keep_every_invariant() {
+    let scenarios = [0, 1].map(Scenario::with_headings);
+    let result = undisturbed(&scenarios[0]);
+    assert_eq!(result.outcome, OutcomeKind::Success, "{result:#?}");
+    assert!(result.plan.actions.iter().any(|step| step.action == "turn"), "{:#?}", result.plan.actions);
+    let (done, stop) = (AtomicU64::new(0), AtomicBool::new(false));
+    let summary = run_all(&scenarios, 0..64, 1, &done, &stop);
+    assert!(summary.violations.is_empty() && summary.restarts > 0, "{summary:#?}");
+}
+
 /// Only the scenarios with hidden state. `LAMMA_SCHEDULES` sets how many.
 #[test]
 #[ignore = "on demand: it takes minutes"]

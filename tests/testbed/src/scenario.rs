@@ -1,6 +1,7 @@
 //! Small worlds for the testbed.
 
 mod hidden;
+mod turning;
 
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use lamma_coordinator::{
     AllocationRule, Coordinator, CoordinatorConfig, GoalGroup, GoalItem, Member, Method, Mission, Options,
     Patience, ScoreGoal, Subgoal, Team, Understanding,
 };
-use lamma_pddl::ast::{Condition, Domain, Effect, Init, TypedName};
+use lamma_pddl::ast::{Condition, Domain, Effect, Init, Problem, TypedName};
 use lamma_pddl::internal::Hidden;
 use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_ground_atom, parse_problem};
 use lamma_planner::interpreter::{GroundCondition, Interpreter, WorldState};
@@ -56,6 +57,12 @@ fn own_facts(robots: &[(&str, &[&str])], places: &[&str]) -> Vec<String> {
         .collect()
 }
 
+/// The domain's text and the problem of [`Scenario::traffic`].
+fn traffic_problem() -> (&'static str, Problem) {
+    let (domain, problem) = traffic_texts(5, 2, 0);
+    (domain, parse_problem(&Source::new("traffic", problem)).expect("the problem parses").value)
+}
+
 impl Scenario {
     /// All of them: three worlds, with two to eight robots, and two of the worlds with hidden state too. A seed draws one.
     pub fn all() -> Vec<Scenario> {
@@ -70,11 +77,15 @@ impl Scenario {
 
     /// The shipped world with exclusive cells: five robots and two totes between shelves.
     fn traffic() -> Self {
-        let (domain, problem) = traffic_texts(5, 2, 0);
-        let problem = parse_problem(&Source::new("traffic", problem)).expect("the problem parses").value;
+        let (domain, problem) = traffic_problem();
+        Scenario::on_map(domain, &problem, &["drive", "load", "unload"])
+    }
+
+    /// Every robot of the problem has all these skills, and each part of its goal is a subgoal.
+    fn on_map(domain: &str, problem: &Problem, skills: &[&str]) -> Self {
         let typed = problem.objects.iter().map(|object| (object.name.as_str(), object.types[0].as_str()));
         let (robots, objects): (Vec<_>, Vec<_>) = typed.partition(|(_, kind)| *kind == "robot");
-        let robots = Vec::from_iter(robots.iter().map(|(name, _)| (*name, &["drive", "load", "unload"][..])));
+        let robots = Vec::from_iter(robots.iter().map(|(name, _)| (*name, skills)));
         let goals = Vec::from_iter(problem.goal.conjuncts().iter().map(ToString::to_string));
         let subgoals = Vec::from_iter(goals.iter().map(|goal| (goal.as_str(), goal.as_str(), Vec::new())));
         Scenario {

@@ -61,10 +61,11 @@ impl Action<'_> {
 
 impl Site {
     pub(super) fn domain(&self) -> String {
-        let actions = self.moves().into_iter().chain(self.work());
+        let actions = self.moves().into_iter().chain(self.turn()).chain(self.work());
+        let heading = if self.headings.is_some() { " heading" } else { "" };
         format!(
             "(define (domain site)\n  (:requirements :typing :durative-actions :numeric-fluents :negative-preconditions)\n  \
-             (:types robot tote place door lift zone - object carrier arm - robot)\n  (:predicates\n    {})\n  \
+             (:types robot tote place door lift zone{heading} - object carrier arm - robot)\n  (:predicates\n    {})\n  \
              (:functions (length ?from ?to - place) (pace ?r - robot) (charge ?r - robot))\n{}  \
              (:action be-lost :parameters (?r - robot) :effect (and)))\n",
             self.encoding.declarations(),
@@ -78,12 +79,26 @@ impl Site {
     }
 
     fn movement(&self, name: &str, equipment: &str, way: &str) -> Action<'_> {
-        let parameters = format!("?r - carrier {equipment} ?from ?to - place");
+        // A lift takes a robot whichever way it faces.
+        let needs_heading = self.headings.is_some() && name != "ride";
+        let heading = if needs_heading { " ?h - heading" } else { "" };
+        let parameters = format!("?r - carrier {equipment} ?from ?to - place{heading}");
         let action = self.action(name, &parameters, "(* (pace ?r) (length ?from ?to))").needs(way);
         let action =
             action.takes("robot-at ?r ?from").takes("free ?to").gives("robot-at ?r ?to").gives("free ?from");
         let action = action.uses_charge(u32::from(self.features.recharge.is_some()));
+        let action =
+            if needs_heading { action.needs("bearing ?from ?to ?h").keeps("faces ?r ?h") } else { action };
         if self.features.kinds { action.needs("may-use ?r ?to") } else { action }
+    }
+
+    fn turn(&self) -> Option<Action<'_>> {
+        let headings = self.headings.as_ref()?;
+        let place = if headings.turn_names_place { " ?p - place" } else { "" };
+        let parameters = format!("?r - carrier ?g ?h - heading{place}");
+        let turn = self.action("turn", &parameters, &headings.turn_time.to_string());
+        let turn = turn.needs("beside ?g ?h").takes("faces ?r ?g").gives("faces ?r ?h");
+        Some(if headings.turn_names_place { turn.keeps("robot-at ?r ?p") } else { turn })
     }
 
     fn moves(&self) -> Vec<Action<'_>> {

@@ -28,6 +28,12 @@ const PREDICATES: [(&str, &[&str]); 20] = [
     ("on-shelf", &["tote", "place"]),
     ("mounted", &["robot", "place"]),
 ];
+/// Only a site whose robots turn has these.
+const OF_HEADINGS: [(&str, &[&str]); 3] = [
+    ("faces", &["robot", "heading"]),
+    ("beside", &["heading", "heading"]),
+    ("bearing", &["place", "place", "heading"]),
+];
 /// Those whose opposite is as natural to state.
 const NEGATABLE: [&str; 4] = ["empty", "free", "open", "clear"];
 
@@ -55,6 +61,14 @@ impl Encoding {
             (name, Predicate { name: own, is_reversed: rng.chance(0.4), is_negated })
         });
         Encoding(predicates.collect())
+    }
+
+    pub fn add_headings(&mut self, rng: &mut Rng) {
+        let has_names = rng.chance(0.5);
+        for (number, (name, _)) in (PREDICATES.len()..).zip(OF_HEADINGS) {
+            let own = if has_names { name.to_owned() } else { format!("fact{number}") };
+            self.0.insert(name, Predicate { name: own, is_reversed: rng.chance(0.4), is_negated: false });
+        }
     }
 
     fn atom(&self, predicate: &str, args: &[impl AsRef<str>]) -> String {
@@ -90,6 +104,7 @@ impl Encoding {
             let params = types.iter().enumerate().map(|(number, kind)| format!("?x{number} - {kind}"));
             self.atom(predicate, &Vec::from_iter(params))
         };
-        Vec::from_iter(PREDICATES.iter().map(declaration)).join("\n    ")
+        let used = PREDICATES.iter().chain(&OF_HEADINGS).filter(|(name, _)| self.0.contains_key(name));
+        Vec::from_iter(used.map(declaration)).join("\n    ")
     }
 }

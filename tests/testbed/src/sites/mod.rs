@@ -4,6 +4,7 @@ mod annex;
 mod domain;
 mod encoding;
 mod fault;
+mod headings;
 mod map;
 mod problem;
 
@@ -13,6 +14,7 @@ use crate::rng::Rng;
 pub(crate) use annex::Annex;
 use encoding::Encoding;
 pub(crate) use fault::Fault;
+use headings::Headings;
 use map::Map;
 
 const MOST_ROBOTS: u64 = 20;
@@ -55,6 +57,8 @@ pub(crate) struct Site {
     map: Map,
     features: Features,
     encoding: Encoding,
+    /// If its robots have to turn.
+    headings: Option<Headings>,
     /// The place of each robot.
     starts: Vec<usize>,
     /// The dead ends that wide robots cannot enter.
@@ -117,6 +121,7 @@ impl Site {
             wrapper: station(rng),
             counts_places: rng.chance(0.5),
             encoding: Encoding::draw(rng),
+            headings: None,
             map,
             features,
             starts,
@@ -185,6 +190,18 @@ pub(crate) fn load_world(files: impl IntoIterator<Item = (&'static str, String)>
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_site_with_headings_is_a_world_with_the_same_orders() {
+        for seed in 0..10 {
+            let mut site = Site::draw(&mut Rng::new(seed));
+            let goals = site.goals();
+            site.draw_headings(&mut Rng::new(!seed));
+            let world = site.world().unwrap_or_else(|why| panic!("seed {seed}: {why}"));
+            assert!(world.task.objects.iter().any(|object| object.name == "h3"), "seed {seed}");
+            assert_eq!(site.goals(), goals, "seed {seed}");
+        }
+    }
 
     #[test]
     fn every_site_is_a_world_whose_places_are_connected() {

@@ -1,6 +1,7 @@
 //! The problem of a drawn site: its objects, and all that holds at the start.
 
 use super::Site;
+use super::headings::HEADINGS;
 use super::map::{Passage, Way};
 
 fn place(number: usize) -> String {
@@ -17,11 +18,12 @@ impl Site {
             ("d", self.map.doors, "door"),
             ("l", self.map.lifts.len(), "lift"),
             ("z", self.map.zones.len(), "zone"),
+            ("h", if self.headings.is_some() { HEADINGS } else { 0 }, "heading"),
         ];
         let objects = objects.into_iter().flat_map(|(prefix, count, kind)| {
             (0..count).map(move |number| format!("{prefix}{number} - {kind}"))
         });
-        let facts = [self.map_facts(), self.robot_facts(), self.tote_facts()].concat();
+        let facts = [self.map_facts(), self.robot_facts(), self.tote_facts(), self.heading_facts()].concat();
         format!(
             "(define (problem day) (:domain site)\n  (:objects {})\n  (:init {})\n  (:goal (and)))\n",
             Vec::from_iter(objects).join(" "),

@@ -44,6 +44,8 @@ const DURATIVE_DRIVE: &str = include_str!("../../domains/traffic-durative.pddl")
 const GRID_SHARE: u64 = 4;
 /// One in so many seeds draws a site, which takes as long as dozens of the others.
 const SITE_SHARE: u64 = 16;
+/// On one in so many sites, robots have to turn.
+const TURNING_SHARE: u64 = 5;
 /// One in so many seeds off the grid has instructions, and a slow model that may fail.
 const MODEL_SHARE: u64 = 7;
 /// One in so many seeds draws a series, a stay and a hold.
@@ -163,7 +165,10 @@ impl Schedules {
     #[doc(hidden)]
     pub fn run_site(&mut self, number: u64) -> Result<(), Violation> {
         let mut rng = Rng::new(number);
-        let site = crate::sites::Site::draw(&mut rng);
+        let mut site = crate::sites::Site::draw(&mut rng);
+        if number % TURNING_SHARE == TURNING_SHARE - 2 {
+            site.draw_headings(&mut Rng::new(number.rotate_left(16)));
+        }
         for (name, text) in site.files().iter().filter(|_| self.verbose) {
             println!(";;; {name}\n{text}");
         }
