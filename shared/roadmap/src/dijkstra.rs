@@ -9,12 +9,17 @@ pub struct Dijkstra {
     pub distances: Vec<f64>,
     /// By the bits of the distance: those of floats that are not negative are ordered as their values.
     open: BinaryHeap<Reverse<(u64, usize)>>,
+    /// Nodes of one distance, with the least number last, and those of a greater one. On a map whose edges are all equally
+    /// long, these lists make the heap unnecessary.
+    level: (u64, Vec<usize>),
+    next_level: (u64, Vec<usize>),
 }
 
 impl Dijkstra {
     /// Among `count` nodes.
     pub fn new(count: usize, roots: impl IntoIterator<Item = usize>) -> Self {
-        let mut search = Dijkstra { distances: vec![f64::INFINITY; count], open: BinaryHeap::new() };
+        let (open, level, next_level) = Default::default();
+        let mut search = Dijkstra { distances: vec![f64::INFINITY; count], open, level, next_level };
         for root in roots {
             search.relax(root, 0.0);
         }
@@ -25,7 +30,7 @@ impl Dijkstra {
     #[inline]
     pub fn settle(&mut self) -> Option<(usize, f64)> {
         loop {
-            let Reverse((bits, node)) = self.open.pop()?;
+            let (bits, node) = self.pop()?;
             // An entry stays in the heap when a shorter way is found, which is cheaper than removing it.
             if bits == self.distances[node].to_bits() {
                 return Some((node, self.distances[node]));
@@ -40,9 +45,36 @@ impl Dijkstra {
         if is_shorter {
             debug_assert!(distance.is_sign_positive(), "the heap cannot order {distance}");
             self.distances[node] = distance;
-            self.open.push(Reverse((distance.to_bits(), node)));
+            self.push(distance.to_bits(), node);
         }
         is_shorter
+    }
+
+    #[inline]
+    fn push(&mut self, bits: u64, node: usize) {
+        let (next_bits, next) = &mut self.next_level;
+        if bits > self.level.0 && (next.is_empty() || bits == *next_bits) {
+            *next_bits = bits;
+            next.push(node);
+        } else {
+            self.open.push(Reverse((bits, node)));
+        }
+    }
+
+    #[inline]
+    fn pop(&mut self) -> Option<(u64, usize)> {
+        let in_heap = self.open.peek().map(|entry| entry.0);
+        let is_next =
+            !self.next_level.1.is_empty() && in_heap.is_none_or(|(bits, _)| self.next_level.0 <= bits);
+        if self.level.1.is_empty() && is_next {
+            std::mem::swap(&mut self.level, &mut self.next_level);
+            self.level.1.sort_unstable_by_key(|&node| Reverse(node));
+        }
+        let (bits, level) = &mut self.level;
+        match level.pop_if(|node| in_heap.is_none_or(|other| (*bits, *node) < other)) {
+            Some(node) => Some((*bits, node)),
+            None => self.open.pop().map(|entry| entry.0),
+        }
     }
 }
 
@@ -69,4 +101,22 @@ fn the_nearest_root_counts_and_a_detour_may_be_shorter() {
         distances(6, [0, 4], |node| edges[node].iter().copied()),
         [0.0, 1.0, 1.0, 2.0, 0.0, f64::INFINITY]
     );
+}
+
+#[test]
+fn nodes_are_settled_by_distance_and_then_by_number() {
+    for seed in 0..50 {
+        let mut random = crate::Random::new(seed);
+        let longest = 1 + random.below(3);
+        let mut search = Dijkstra::new(60, [0]);
+        let mut settled = Vec::new();
+        while let Some((node, distance)) = search.settle() {
+            settled.push((distance as usize, node));
+            for _ in 0..4 {
+                search.relax(random.below(60), distance + (1 + random.below(longest)) as f64);
+            }
+        }
+        let reached = search.distances.iter().filter(|distance| distance.is_finite()).count();
+        assert!(settled.is_sorted() && settled.len() == reached, "seed {seed}: {settled:?}");
+    }
 }

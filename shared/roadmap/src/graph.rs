@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use crate::turn::{Turn, Turns};
+
 /// A spot that all robots share, counted from 0.
 pub type Place = usize;
 /// The capacity of a place that holds any number of robots.
@@ -42,6 +44,8 @@ pub struct Edge<T> {
 pub struct Graph<T> {
     /// By origin. Searches break ties by their order.
     pub edges: Vec<Vec<Edge<T>>>,
+    /// By the id of a move. Empty if no move needs a pose.
+    pub turns: Vec<Turns<T>>,
 }
 
 impl<T: Copy> Graph<T> {
@@ -51,12 +55,11 @@ impl<T: Copy> Graph<T> {
         for edge in moves {
             edges[edge.from].push(edge);
         }
-        Graph { edges }
+        Graph { edges, turns: Vec::new() }
     }
 
-    /// The graph with every move turned round, for searches from a target.
-    pub fn reversed(&self) -> Self {
-        let turned = |edge: &Edge<T>| Edge { from: edge.to, to: edge.from, ..*edge };
-        Graph::new(self.edges.len(), self.edges.iter().flatten().map(turned))
+    /// The turns before one of its moves.
+    pub fn turns_before(&self, edge: &Edge<T>) -> &[Option<Turn<T>>] {
+        self.turns.get(edge.id).map_or(&[], |turns| turns)
     }
 }

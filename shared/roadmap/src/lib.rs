@@ -4,7 +4,9 @@
 mod dijkstra;
 mod graph;
 mod random;
+mod turn;
 
 pub use dijkstra::{Dijkstra, distances};
 pub use graph::{Edge, Graph, Place, UNLIMITED, Zone};
 pub use random::Random;
+pub use turn::{ANY_POSE, Pose, Turn, Turns, turn_from};
