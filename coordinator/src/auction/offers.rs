@@ -128,8 +128,10 @@ fn jobs_of(
     {
         return Some(offers);
     }
-    // A robot's final place or charge would not outlast its other work, or making way.
-    let is_of_robot = |lot| analysis.ends(lot).next().is_some() || analysis.goal(lot, &[]).is_none();
+    // A robot's final place, posture or charge would not outlast its other work, or making way.
+    let is_of_robot = |lot| {
+        analysis.ends(lot).next().is_some() || analysis.asks_posture(lot) || analysis.goal(lot, &[]).is_none()
+    };
     if lots.is_empty() || lots.iter().copied().any(is_of_robot) {
         return None;
     }

@@ -145,7 +145,10 @@ pub(super) async fn preview(market: &Market<'_>, lots: &[usize]) -> Preview {
     let mut tender = Tender::new(market, &analysis, &goals);
     let unscheduled =
         tender.collect(&[]).await.err().or_else(|| tender.unscheduled(&tender.without_recipe()));
-    let actions = analysis.map.roles.unfit.iter().cloned().map(Unfit::Action);
+    let is_scheduled = |unfit: &&lamma_structure::Unfit| {
+        matches!(unfit, lamma_structure::Unfit::SecondState { .. }) && analysis.map.has_traffic()
+    };
+    let actions = analysis.map.roles.unfit.iter().filter(|it| !is_scheduled(it)).cloned().map(Unfit::Action);
     Preview {
         findings: [analysis.findings(&analysis.world), tender.catalogue.findings()].concat(),
         unfit: actions.chain(tender.unfit.into_values()).collect(),

@@ -41,6 +41,8 @@ pub(crate) struct Analysis<'a> {
     pub doubtful_edges: BTreeSet<(usize, usize)>,
     /// Discoveries move jobs, so those that are kept may change their robots.
     pub has_hidden_state: bool,
+    /// What the lots ask of the robots' postures in the end.
+    pub final_postures: Vec<Literal>,
 }
 
 pub(crate) fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
@@ -53,7 +55,7 @@ pub(crate) fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
 /// Robots, ascending.
 pub(crate) type Eligible = Arc<[RobotId]>;
 
-/// A lot without the final places of robots.
+/// A lot without the final places and postures of robots.
 #[derive(Clone)]
 pub(crate) struct Goal {
     pub lot: Lot,
@@ -186,6 +188,10 @@ impl<'a> Analysis<'a> {
             finds: super::searching::expected_finds(request, model, map),
             doubtful_edges: super::searching::doubtful_edges(request, model, map),
             has_hidden_state: request.uncertainty.is_some(),
+            final_postures: (lots.iter().flat_map(|lot| requirements(&lot.ground)))
+                .filter(|literal| map.roles.postures.has(&literal.atom.predicate))
+                .cloned()
+                .collect(),
             model,
             world,
             structure,
@@ -211,9 +217,17 @@ impl<'a> Analysis<'a> {
         let (work, others): (Vec<_>, Vec<_>) = actions.iter().partition(|action| roles.is_work(&action.name));
         for action in work.into_iter().chain(others) {
             // Opening a door is work too where a goal or other work needs it open.
-            let serves = |effect: &&Effect| matches!(effect, Effect::Add(atom) | Effect::Delete(atom) if self.relevant.contains(&atom.predicate));
+            let serves = |effect: &&Effect| match effect {
+                Effect::Add(atom) | Effect::Delete(atom) => self.relevant.contains(&atom.predicate),
+                Effect::Assign(_, term, _) => {
+                    roles.postures.has(&term.function) && self.relevant.contains(&term.function)
+                }
+                _ => false,
+            };
+            let may_serve =
+                roles.enablers.contains(&action.name) || roles.postures.turns.contains(&action.name);
             if roles.is_work(&action.name) && !is_quantified(action)
-                || roles.enablers.contains(&action.name) && action.effect.leaves().iter().any(serves)
+                || may_serve && action.effect.leaves().iter().any(serves)
             {
                 let conditions =
                     action.effect.conditions().into_iter().flat_map(atoms).map(|atom| &atom.predicate);
@@ -245,6 +259,16 @@ impl<'a> Analysis<'a> {
     pub fn unfit_among<'n>(&self, mut actions: impl Iterator<Item = &'n Name>) -> Option<Unfit> {
         let unfit = |action: &Name| self.map.roles.unfit.iter().find(|unfit| unfit.action() == action);
         actions.find_map(unfit).cloned().map(Unfit::Action)
+    }
+
+    /// Whether a step is left to whoever finds the routes, although a bid may need it to do its work.
+    pub fn is_turn(&self, act: &GroundAct) -> bool {
+        self.map.roles.postures.turns.contains(&act.action)
+    }
+
+    /// Whether a lot asks for a robot's posture, which no job brings about.
+    pub fn asks_posture(&self, lot: &Lot) -> bool {
+        requirements(&lot.ground).iter().any(|literal| self.map.roles.postures.has(&literal.atom.predicate))
     }
 
     /// All robots, ascending.
@@ -362,7 +386,10 @@ impl<'a> Analysis<'a> {
 
     /// As [`Analysis::goal`], for these robots.
     pub fn goal_for(&self, lot: &Lot, eligible: Eligible) -> Option<Goal> {
-        let is_end = |part: &&GroundCondition| matches!(part, GroundCondition::Literal(literal) if literal.holds && self.traveller(&literal.atom).is_some());
+        let is_end = |part: &&GroundCondition| {
+            let GroundCondition::Literal(literal) = part else { return false };
+            literal.holds && self.traveller(&literal.atom).is_some() || self.final_postures.contains(literal)
+        };
         let rest = conjuncts(&lot.ground).into_iter().filter(|part| !is_end(part) && !self.is_released(part));
         let rest = rest.cloned().collect();
         let lot = Lot::new(self.model, lot.subgoal, GroundCondition::And(rest));
@@ -398,11 +425,9 @@ impl<'a> Analysis<'a> {
         let numbers =
             numbers.chain(&self.model.objective.prices).map(|(function, value)| (function, value.to_bits()));
         let mut traits = vec![Vec::new(); self.members.len()];
-        for (atom, value) in facts
-            .map(|fact| (fact, 0))
-            .chain(numbers)
-            .filter(|(atom, _)| self.relevant.contains(&atom.predicate))
-        {
+        for (atom, value) in facts.map(|fact| (fact, 0)).chain(numbers).filter(|(atom, _)| {
+            self.relevant.contains(&atom.predicate) && !roles.postures.has(&atom.predicate)
+        }) {
             for robot in atom.args.iter().filter_map(|arg| self.robot(arg)) {
                 traits[robot].push((anonymous(atom, self.name(robot)), value));
             }

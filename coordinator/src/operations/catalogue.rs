@@ -235,7 +235,7 @@ impl<'a> Catalogue<'a> {
             if analysis.map.roles.moves.contains(&act.action) {
                 last_moves.insert(step.member, act);
                 continue;
-            } else if analysis.omitted.contains(&act.action) {
+            } else if analysis.omitted.contains(&act.action) || analysis.is_turn(&act) {
                 continue;
             }
             let mut scores: BTreeMap<JobId, f64> = BTreeMap::new();

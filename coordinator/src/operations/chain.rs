@@ -77,6 +77,8 @@ impl Chain {
                     chain.steps.push((robot, Work::Visit(place)));
                 }
                 continue;
+            } else if analysis.is_turn(act) {
+                continue;
             }
             let robot = analysis.robot(act.args.first()?)?;
             let action = analysis.action(act, robot)?;
@@ -187,7 +189,7 @@ pub(super) fn holds(analysis: &Analysis<'_>, steps: &[&Replayed]) -> Vec<Hold> {
 /// Cuts a chain where its robot is as free as before, and either waits for another robot or has no way to go.
 ///
 /// It fails if a robot is left changed, with another tool for example: then jobs depend on their order in a way that the
-/// scheduler does not know. The `carrier` holds the job's object at the start.
+/// scheduler does not know. In traffic the router is worth more than that, and the set-ups are mended afterwards. The `carrier` holds the job's object at the start.
 pub(super) fn parts(
     analysis: &Analysis<'_>,
     goal: &Goal,
@@ -238,7 +240,7 @@ pub(super) fn parts(
     let is_named = |robot: RobotId| goal.lot.objects.contains(analysis.name(robot));
     let left =
         open.iter().filter(|(robot, _)| !is_named(**robot)).find_map(|(_, (_, changed))| changed.first());
-    let Some(&atom) = left else { return Ok(parts) };
+    let Some(&atom) = left.filter(|_| !analysis.map.has_traffic()) else { return Ok(parts) };
     let cause = steps.iter().rfind(|step| step.deltas.iter().any(|delta| delta.atom == *atom));
     Err(Unfit::RobotLeftChanged { action: action_of(cause), predicate: atom.predicate.clone() })
 }

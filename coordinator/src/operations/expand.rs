@@ -5,15 +5,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::{Countdown, GroundAct, WorldState};
+use lamma_planner::{Countdown, GroundAct, GroundCondition, Literal, WorldState};
 use lamma_schedule::{Effort, OperationId, Schedule};
-use lamma_structure::{JobId, Paths, Place, RobotId, Time, compared, requirements};
+use lamma_structure::{JobId, Paths, Place, RobotId, Time, compared, personal, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::catalogue::Catalogue;
 use super::problem::{Frame, Settings, Translation, translate};
 use super::sandbox::instances;
 use super::searching::send_searchers;
+use super::setups::with_setups;
 use super::stops::{Doing, Start, Stop, on_best_ways, stops};
 use super::traffic::Traffic;
 use super::trips::trips;
@@ -169,11 +170,11 @@ fn attempt(
     let translation = &translate(analysis, recipes, paths, frame, settings);
     let schedule =
         &lamma_schedule::solve(&translation.problem, Effort { factor: budget.factor, seed, stop: &stop })?;
-    let stops = stops(analysis, recipes, translation, schedule);
+    let stops = with_setups(analysis, goals, paths, stops(analysis, recipes, translation, schedule));
     let left_out = schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect();
     let frame = &with_searchers(frame, analysis, paths, &stops);
     let scheduled = Scheduled { analysis, goals, frame, translation, schedule, left_out };
-    if !analysis.map.has_traffic() || PlanningStage::Router.is_off() {
+    if !analysis.map.has_traffic() && !analysis.map.has_poses() || PlanningStage::Router.is_off() {
         return scheduled.solution(&stops, on_best_ways(analysis, paths, &stops, frame));
     }
     let effort = if budget.is_online { ONLINE_ROUTING } else { ROUTING * budget.factor };
@@ -246,6 +247,9 @@ impl Scheduled<'_> {
         starts.sort_by_key(|start| start.time);
         let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), acts: Vec::new() };
         starts.iter().try_for_each(|start| replay.start(start))?;
+        for robot in analysis.all_robots().filter(|_| analysis.map.has_poses()) {
+            replay.take_final_pose(robot, frame.ends[robot]);
+        }
         if let Some(robot) = frame.reserves.stranded(analysis, &replay.state) {
             return Err(Unfit::Stranded { robot: analysis.name(robot).clone() });
         }
@@ -296,7 +300,7 @@ impl Scheduled<'_> {
     }
 }
 
-/// Does the steps on the real state, and mends what the schedule does not know: doors, lifts, and which slot is free.
+/// Does the steps on the real state, and mends what the schedule does not know: turns, doors, lifts, and which slot is free.
 struct Replay<'a> {
     analysis: &'a Analysis<'a>,
     goals: &'a [Goal],
@@ -332,7 +336,7 @@ impl Replay<'_> {
         }
     }
 
-    /// Why a step fails: for a number without a value, for a robot's heading or the like, or else for another job.
+    /// Why a step fails: for a number without a value, for a robot's tool or the like, or else for another job.
     fn failure(&self, act: &GroundAct, robot: RobotId) -> Unfit {
         let action = act.action.clone();
         let Some(step) = self.analysis.action(act, robot) else { return Unfit::StepFails { action } };
@@ -361,6 +365,11 @@ impl Replay<'_> {
         let analysis = self.analysis;
         self.apply(act, robot).or_else(|| {
             let step = analysis.model.step(&analysis.by(act, robot))?;
+            let as_it_stands = analysis.map.without_turn(&step.action, &self.state);
+            if as_it_stands.is_some_and(|act| self.apply(&act, robot).is_some()) {
+                return Some(());
+            }
+            self.turn_for(robot, &step.action.precondition);
             let required = requirements(&step.action.precondition);
             // The step says where the robot is, which may be a cabin that it has just boarded.
             let mut positions = required.into_iter().filter(|literal| literal.holds);
@@ -370,6 +379,24 @@ impl Replay<'_> {
             let enabling = analysis.map.graph(robot).enablers.for_action(place, &step.action, &self.state)?;
             enabling.iter().chain([act]).try_for_each(|act| self.apply(act, robot))
         })
+    }
+
+    /// Turns a robot as a condition needs it to, if it can.
+    fn turn_for(&mut self, robot: RobotId, condition: &GroundCondition) -> Option<()> {
+        let (map, name) = (&self.analysis.map, self.analysis.name(robot));
+        let turns = map.turns_for(map.graph(robot), name, condition, &self.state)?;
+        turns.into_iter().try_for_each(|turn| self.apply(turn, robot))
+    }
+
+    /// A pose that a robot cannot turn to is left to the other allocators.
+    fn take_final_pose(&mut self, robot: RobotId, end: Option<Place>) {
+        let (analysis, name) = (self.analysis, self.analysis.name(robot));
+        let place = end.map(|end| Literal { atom: personal(&analysis.map.places[end], name), holds: true });
+        let posture = analysis.final_postures.iter().filter(|it| it.atom.args.contains(name)).cloned();
+        self.turn_for(
+            robot,
+            &GroundCondition::And(posture.chain(place).map(GroundCondition::Literal).collect()),
+        );
     }
 
     /// Does the step with another slot or item, or leaves it out if it is not needed any more.

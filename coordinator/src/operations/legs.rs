@@ -161,7 +161,7 @@ impl Analysis<'_> {
     /// The jobs that do the work of a plan for a lot. Its travel is left to the dispatcher, since the other robots have
     /// driven on. `None` if that is not enough, or if the plan no longer works.
     pub fn offers_of_plan(&self, acts: &[GroundAct], lot: &Lot, eligible: &[usize]) -> Option<Vec<Offer>> {
-        let goal = self.goal(lot, eligible)?;
+        let goal = self.goal(lot, eligible).filter(|_| !self.asks_posture(lot))?;
         let mut steps = Vec::new();
         for act in acts {
             let robot = self.robot(act.args.first()?)?;
@@ -170,7 +170,9 @@ impl Analysis<'_> {
                 let place = self.place_in(action.literal_effects().map(|(_, literal)| literal), robot);
                 let is_marked = |place: &_| !self.marks(robot, *place).is_empty();
                 steps.extend(place.filter(is_marked).map(|place| (robot, Work::Visit(place))));
-            } else if self.map.roles.is_work(&act.action) || !self.omitted.contains(&act.action) {
+            } else if self.map.roles.is_work(&act.action)
+                || !self.omitted.contains(&act.action) && !self.is_turn(act)
+            {
                 steps.push((robot, Work::Act(act.clone())));
             }
         }

@@ -22,6 +22,7 @@ mod reserve;
 mod resources;
 mod sandbox;
 mod searching;
+mod setups;
 mod stops;
 mod survey;
 mod traffic;

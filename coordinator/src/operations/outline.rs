@@ -118,17 +118,33 @@ impl<'a> Index<'a> {
         index
     }
 
-    /// The robots that share a fact with the goal's objects.
+    /// The robots that share a fact with the goal's objects, or else the first that a chain of facts links to them, as a list of
+    /// errands is linked to its robot.
     pub fn robots_near(&self, goal: &Goal) -> BTreeSet<RobotId> {
-        let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
-        facts.flat_map(|fact| &fact.args).filter_map(|arg| self.analysis.robot(arg)).collect()
+        let mut seen = BTreeSet::from_iter(&goal.things);
+        let mut things = Vec::from_iter(&goal.things);
+        loop {
+            let facts = things.iter().filter_map(|thing| self.about.get(thing)).flatten();
+            let objects = Vec::from_iter(facts.flat_map(|fact| &fact.args));
+            let robots = BTreeSet::from_iter(objects.iter().filter_map(|it| self.analysis.robot(it)));
+            let is_link = |object: &Name| {
+                self.analysis.is_thing(object)
+                    && self.about.get(object).is_some_and(|it| it.len() <= FOLLOWED)
+            };
+            things = objects.into_iter().filter(|object| is_link(object) && seen.insert(object)).collect();
+            if !robots.is_empty() || things.is_empty() {
+                return robots;
+            }
+        }
     }
 
     /// The robot that holds one of the goal's objects.
     pub fn carrier(&self, goal: &Goal) -> Option<RobotId> {
         let analysis = self.analysis;
         let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
-        let changing = facts.filter(|fact| !analysis.map.roles.is_monotone(&fact.predicate));
+        let roles = &analysis.map.roles;
+        let changing =
+            facts.filter(|it| !roles.is_monotone(&it.predicate) && !roles.switched.contains(&it.predicate));
         let mut owners = changing.flat_map(|fact| &fact.args).filter_map(|arg| analysis.owner(arg));
         owners.find_map(|member| analysis.robot_of(member))
     }

@@ -51,7 +51,7 @@ impl<'a> Sandbox<'a> {
         Sandbox { analysis, state, log: Vec::new() }
     }
 
-    /// Does a step, and gives what it has changed other than positions and batteries.
+    /// Does a step, and gives what it has changed other than positions, postures and batteries.
     pub fn apply(&mut self, action: &GroundAction) -> Option<Vec<Delta>> {
         let analysis = self.analysis;
         let start = self.log.len();
@@ -72,7 +72,10 @@ impl<'a> Sandbox<'a> {
             Outcome::Literal(_) => None,
         });
         let numbers: Vec<_> = numbers.collect();
-        let change = analysis.model.interpreter.apply(&mut self.state, action).ok();
+        let roles = &analysis.map.roles;
+        let turned = analysis.map.has_poses().then(|| roles.postures.assumed_in(action));
+        let change =
+            analysis.model.interpreter.apply(&mut self.state, turned.as_ref().unwrap_or(action)).ok();
         let mut deltas = Vec::new();
         if let Some(change) = &change {
             let facts = change
@@ -97,10 +100,10 @@ impl<'a> Sandbox<'a> {
                 });
             }
         }
-        let roles = &analysis.map.roles;
         let (ignored, deltas): (Vec<Delta>, Vec<Delta>) = deltas.into_iter().partition(|delta| {
             delta.before == delta.after
                 || analysis.traveller(&delta.atom).is_some()
+                || roles.postures.has(&delta.atom.predicate)
                 || roles.batteries.contains_key(&delta.atom.predicate)
         });
         for delta in &ignored {
@@ -203,9 +206,9 @@ pub(super) fn instances(
     if !world.robots[robot].skills.contains(&act.action) {
         return Vec::new();
     }
-    let nothing = Default::default();
-    let positions = if analysis.map.is_mobile(robot) { &analysis.map.roles.positions } else { &nothing };
-    like(world, state, &own, positions, |arg| fixed(arg) || analysis.model.member(arg).is_some())
+    let positions =
+        if analysis.map.is_mobile(robot) { analysis.map.roles.left_to_travel() } else { BTreeMap::new() };
+    like(world, state, &own, &positions, |arg| fixed(arg) || analysis.model.member(arg).is_some())
 }
 
 /// The same for an act with its actor, where facts of the `positions` are not asked for.

@@ -76,7 +76,7 @@ impl<'a> Traffic<'a> {
         effort: u64,
         cancelled: &(dyn Fn() -> bool + Sync),
     ) -> Option<(Vec<Vec<Stop>>, traffic::Routes)> {
-        if self.problem.objective != traffic::Objective::Makespan {
+        if self.problem.objective != traffic::Objective::Makespan || self.analysis.map.has_poses() {
             return None;
         }
         let place = |robot: usize, cell| Some(self.edge(RobotId(robot), cell, 0)?.from);
@@ -136,7 +136,8 @@ impl<'a> Traffic<'a> {
                 energy: it.energy + reserve(edge.to) - reserve(edge.from),
                 ..it
             });
-            traffic::Graph::new(self.problem.capacity.len(), moves)
+            let turns = map.turns(graph, |ticks| ticks);
+            traffic::Graph { turns, ..traffic::Graph::new(self.problem.capacity.len(), moves) }
         };
         let count = map.graphs.len();
         let mut graphs = Vec::from_iter((0..count).map(|at| graph(at, &|_| 0.0)));
@@ -179,6 +180,7 @@ impl<'a> Traffic<'a> {
         traffic::Robot {
             graph: if is_binding { map.graphs.len() + graph } else { graph },
             start: self.cell(map.starts[robot]),
+            pose: map.pose(map.graph(robot), self.analysis.name(robot), self.analysis.world.state),
             ready: spec.ready,
             stops: stops.iter().map(stop).collect(),
             end: frame.ends[robot].map(|end| self.cell(Some(end))),
@@ -210,6 +212,7 @@ fn block(problem: &mut traffic::Problem, origin: traffic::Place, lane: Option<u3
     problem.robots.push(traffic::Robot {
         graph: problem.graphs.len(),
         start: origin,
+        pose: traffic::ANY_POSE,
         ready: 0,
         stops: Vec::new(),
         end: Some(to),

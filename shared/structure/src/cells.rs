@@ -3,9 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use lamma_roadmap::{self as roadmap, UNLIMITED};
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_roadmap::{self as roadmap, Turn, Turns, UNLIMITED};
 
 use crate::clock::Time;
+use crate::ids::Place;
 use crate::map::{Edge, Map, Zone};
 
 impl Map {
@@ -16,6 +19,24 @@ impl Map {
             self.room.get(&place).map_or(place, |(counter, _)| *first.entry(counter).or_insert(place)).0
         };
         self.all_places().map(cell).collect()
+    }
+
+    /// Gives a place that no move enters, such as a heading towards a wall, the room of the others that name the same spot.
+    pub(crate) fn share_room(&mut self) {
+        let has_heading = |place: &Place| self.objects(*place).count() > 1;
+        let rooms = self.room.iter().filter(|(place, _)| has_heading(place));
+        let spot = |(&place, room): (&Place, &(GroundAtom, u32))| match &room.0.args[..] {
+            [spot] => Some(((self.places[place].predicate.clone(), spot.clone()), room.clone())),
+            _ => None,
+        };
+        let by_spot = BTreeMap::from_iter(rooms.filter_map(spot));
+        let shared = self.all_places().filter(has_heading).filter_map(|place| {
+            let room = |spot: &Name| by_spot.get(&(self.places[place].predicate.clone(), spot.clone()));
+            Some((place, self.objects(place).find_map(room)?.clone()))
+        });
+        for (place, room) in Vec::from_iter(shared) {
+            self.room.entry(place).or_insert(room);
+        }
     }
 
     /// How many robots each cell holds, and the zones.
@@ -54,5 +75,15 @@ impl Map {
             energy: edge.energy,
         });
         edges.iter().zip(moves).filter(|(_, it)| it.from != it.to)
+    }
+
+    /// By edge of a graph: the turns before it. Empty if no move needs a pose.
+    pub fn turns<T: Default>(&self, graph: usize, in_units: impl Fn(Time) -> T) -> Vec<Turns<T>> {
+        let convert = |&Turn { duration, cost, energy, arrival }: &Turn<Time>| {
+            let duration = if duration == 0 { T::default() } else { in_units(duration) };
+            Turn { duration, cost, energy, arrival }
+        };
+        let edges = if self.has_poses() { &self.graphs[graph].edges[..] } else { &[] };
+        edges.iter().map(|edge| edge.turns.iter().map(|turn| turn.as_ref().map(convert)).collect()).collect()
     }
 }

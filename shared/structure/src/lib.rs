@@ -1,4 +1,4 @@
-//! What a world's actions amount to: a map, exclusive places, lifts, doors, batteries, time windows and costs.
+//! What a world's actions amount to: a map, exclusive places, lifts, doors, headings, batteries, time windows and costs.
 //! Internal to lamma, and no interface.
 //!
 //! [`Structure`] is all of that for one state, and [`DomainStructure`] the part that needs no state. Bidding, allocation,
@@ -27,6 +27,9 @@ mod mapping;
 mod numbering;
 mod objective;
 mod paths;
+mod poses;
+mod posture_rule;
+mod postures;
 mod reserves;
 mod roles;
 mod schema;
@@ -56,6 +59,7 @@ pub use map::{Edge, Graph, Map, Ride, Vehicle, Zone};
 pub use mapping::symbols;
 pub use objective::{Objective, UnusableMetric};
 pub use paths::{PathTotals, Paths};
+pub use postures::Postures;
 pub use roles::Roles;
 pub use structure::{Finding, Structure, count, quoted};
 pub use subjects::Subjects;

@@ -4,15 +4,18 @@
 //! position.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, Literal, WorldState};
+use lamma_roadmap::Turns;
 
 use crate::battery::Battery;
 use crate::clock::{Clock, Time};
 use crate::enablers::Enablers;
 use crate::ids::{Place, RobotId};
+use crate::poses::Poses;
 use crate::roles::Roles;
 use crate::windows::Interval;
 
@@ -64,6 +67,8 @@ pub struct Graph {
     pub incoming: Vec<Vec<usize>>,
     /// What makes moves possible.
     pub enablers: Enablers,
+    /// What they can do on the spot.
+    pub(crate) poses: Arc<Poses>,
     /// What they use up.
     pub battery: Option<Battery>,
 }
@@ -95,6 +100,10 @@ pub struct Edge {
     pub ride: Option<Ride>,
     /// The anonymous literals that it requires of its robot and that only work changes, such as being empty.
     pub restrictions: Vec<Literal>,
+    /// The number of what it needs of its robot's posture and does to it, among the graph's rules.
+    pub(crate) rule: usize,
+    /// What has to be done on the spot before it.
+    pub turns: Turns<Time>,
 }
 
 impl Edge {

@@ -1,12 +1,14 @@
 //! Builds the map from the instances of the move actions.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, AssignOp, Condition, Effect, GroundAtom};
 use lamma_pddl::durative::Moment;
 use lamma_planner::interpreter::{Outcome, Unmet};
 use lamma_planner::{GroundAction, Interpreter, Literal};
+use lamma_roadmap::Turns;
 
 use crate::actions::{atoms, objects_in};
 use crate::battery::Battery;
@@ -19,6 +21,7 @@ use crate::linear::{Linear, compared, margins, repetitions, shift};
 use crate::loads::without_loads;
 use crate::map::{Edge, Graph, Map, Ride, Vehicle};
 use crate::objective::Objective;
+use crate::poses::{Grounding, Poses};
 use crate::reserves::reserves;
 use crate::roles::Roles;
 use crate::unfit::Unfit;
@@ -35,15 +38,21 @@ impl Map {
     /// The map of a world.
     pub(crate) fn new(world: &World<'_>, windows: &Windows, objective: &Objective) -> Result<Map, Unfit> {
         let mut excluded = BTreeSet::new();
+        let mut has_postures = true;
         loop {
-            let map = Mapper::new(world, windows, objective, Roles::new(world, &excluded)).map()?;
+            let roles = Roles::find(world, &excluded, has_postures);
+            let map = Mapper::new(world, windows, objective, roles).map()?;
             // What a robot passes through once and for all are the stages of its work, not places.
-            if map.roles.positions.is_empty() || map.graphs.iter().any(has_cycle) {
-                let blocked = map.obstacles();
-                let map = map.without(|edge| blocked.contains(&edge.to));
-                return Ok(if map.has_traffic() { map.renumbered() } else { map });
+            if !map.roles.positions.is_empty() && !map.graphs.iter().any(has_cycle) {
+                excluded.extend(map.roles.positions.into_keys());
+                continue;
             }
-            excluded.extend(map.roles.positions.into_keys());
+            let blocked = map.obstacles();
+            let map = map.without(|edge| blocked.contains(&edge.to));
+            let mut map = if map.has_traffic() { map.renumbered() } else { map };
+            if map.find_poses(world, objective).is_some() || !std::mem::take(&mut has_postures) {
+                return Ok(map);
+            }
         }
     }
 }
@@ -115,6 +124,7 @@ impl<'a> Mapper<'a> {
             let higher = std::iter::successors(now, |level| levels.get(level)).skip(1).take(levels.len());
             self.map.room.insert(place, (counter, higher.count() as u32));
         }
+        self.map.share_room();
         let robots: BTreeMap<&Name, usize> =
             world.robots.iter().enumerate().map(|(at, robot)| (&robot.name, at)).collect();
         self.map.starts = vec![None; robots.len()];
@@ -220,6 +230,10 @@ impl<'a> Mapper<'a> {
         let roles = self.map.roles.clone();
         let enablers = Enablers::new(world, &roles, robot);
         let mut battery = Battery::of(world, &roles, self.objective, robot);
+        let mut poses = Poses::new(
+            Grounding { world, roles: &roles, objective: self.objective, battery: battery.as_ref() },
+            robot,
+        );
         let mut gated: Vec<Gated> = Vec::new();
         for schema in roles.moves.intersection(&robot.skills).filter_map(|name| world.action(name)) {
             let join =
@@ -246,7 +260,7 @@ impl<'a> Mapper<'a> {
                 if crowded.contains(&schema.name) {
                     self.map.room.entry(edge.to).or_insert((self.map.places[edge.to].clone(), 1));
                 }
-                gated.push((Edge { vacates_at_start, ..edge }, gates));
+                gated.push((Edge { vacates_at_start, rule: poses.add_rule(&roles, &action), ..edge }, gates));
             }
         }
         if let Some(battery) = &mut battery
@@ -259,7 +273,7 @@ impl<'a> Mapper<'a> {
         self.ride_through_cabins(&mut gated, &enablers);
         let mut edges = self.passable(gated, &enablers);
         self.time_setups(&mut edges, &enablers);
-        Ok((Graph { edges, incoming: Vec::new(), enablers, battery }, everywhere))
+        Ok((Graph { edges, incoming: Vec::new(), enablers, poses: Arc::new(poses), battery }, everywhere))
     }
 
     fn note_missing(&mut self, number: GroundAtom) {
@@ -343,6 +357,8 @@ impl<'a> Mapper<'a> {
             lane: (!lane.is_empty()).then(|| *self.lanes.entry(lane).or_insert(next)),
             ride: boarded.map(|(before, after)| self.ride(before, after)),
             restrictions: Vec::new(),
+            rule: 0,
+            turns: Turns::default(),
         };
         Some((edge, gates))
     }
@@ -387,7 +403,7 @@ impl<'a> Mapper<'a> {
                     .iter()
                     .find(|other| other.atom.predicate == *predicate && other.holds == literal.holds);
                 boarded = Some((literal.clone(), (*arrives?).clone()));
-            } else if !roles.zones.contains(predicate) {
+            } else if !roles.zones.contains(predicate) && !roles.postures.has(predicate) {
                 gates.push(Literal { atom: anonymous(&literal.atom, robot), holds: literal.holds });
             }
         }

@@ -35,6 +35,7 @@ struct Arc {
     edge: u32,
     time: Time,
     cost: f64,
+    energy: f32,
 }
 
 /// How many of the best ways from a place can be expected to be open.
@@ -135,7 +136,6 @@ impl<'a> Paths<'a> {
 struct Search<'a> {
     criteria: &'a Criteria,
     graph: usize,
-    edges: &'a [Edge],
     ways: Vec<PathTotals>,
     weights: Dijkstra,
     /// The sum of the preferences after the place; empty if there are none.
@@ -157,7 +157,6 @@ impl<'a> Search<'a> {
         Search {
             criteria,
             graph,
-            edges: &map.graphs[graph].edges,
             weights: Dijkstra::new(ways.len(), [target.0]),
             ways,
             passed: vec![0.0; criteria.preferences.len()],
@@ -195,7 +194,7 @@ impl<'a> Search<'a> {
                 is_safer = self.count_open_ways(arc, place, is_shorter);
             }
             if is_shorter || is_safer {
-                let energy = self.edges[arc.edge as usize].energy as f32 + rest.energy;
+                let energy = arc.energy + rest.energy;
                 self.ways[from] =
                     PathTotals { time: time as u32, cost: cost as f32, energy, first: arc.edge };
                 if let Some(passed) = self.passed.get_mut(from.0) {
@@ -225,6 +224,7 @@ fn arcs(graph: &Graph) -> Vec<Vec<Arc>> {
             edge: number as u32,
             time: edge.time + edge.preparation,
             cost: edge.cost,
+            energy: edge.energy as f32,
         }
     };
     graph.incoming.iter().map(|numbers| numbers.iter().map(arc).collect()).collect()
@@ -257,6 +257,8 @@ mod tests {
                 lane: None,
                 ride: None,
                 restrictions: Vec::new(),
+                rule: 0,
+                turns: [].into(),
             });
         }
         let map =

@@ -9,6 +9,7 @@ use lamma_pddl::ast::{Atom, Condition, Domain, GroundAtom, Term};
 use crate::actions::{atoms, fluents};
 use crate::consumption::uses;
 use crate::loads::{load_positions, takes_along, without_loads};
+use crate::postures::Postures;
 use crate::schema::{Schema, Valued, compared};
 use crate::unfit::Unfit;
 use crate::world::World;
@@ -20,6 +21,8 @@ pub struct Roles {
     pub positions: BTreeMap<Name, usize>,
     /// Actions that change nothing but their robot's position and what goes with it.
     pub moves: BTreeSet<Name>,
+    /// What a move needs of its robot beside its place, and the steps on the spot that change that.
+    pub postures: Postures,
     /// Predicates that say where a load is, and that a move changes for the loads of its robot.
     pub load_positions: BTreeSet<Name>,
     /// Predicates and functions that a move takes of its target and gives back to its origin.
@@ -38,6 +41,8 @@ pub struct Roles {
     pub refills: BTreeSet<Name>,
     /// Functions that actions change and nothing reads.
     pub tallies: BTreeSet<Name>,
+    /// Predicates in which one action replaces an object of its robot by another, such as its tool or its next errand.
+    pub switched: BTreeSet<Name>,
     /// The actions that fit no pattern, each with the reason.
     pub unfit: Vec<Unfit>,
     /// Predicates that conditions and axioms read.
@@ -78,8 +83,15 @@ fn taken_by_moves<'a>(schemas: &[Schema<'a>]) -> BTreeSet<&'a Name> {
 impl Roles {
     /// The roles in a world, where the `excluded` predicates are no positions.
     pub fn new(world: &World<'_>, excluded: &BTreeSet<Name>) -> Roles {
+        Roles::find(world, excluded, true)
+    }
+
+    /// The same. Unless the world `has_postures`, turns are work.
+    pub(crate) fn find(world: &World<'_>, excluded: &BTreeSet<Name>, has_postures: bool) -> Roles {
         let mut loads = load_positions(&world.domain.actions);
         let bare = Vec::from_iter(world.domain.actions.iter().map(|action| without_loads(action, &loads)));
+        let postures = if has_postures { Postures::of(world, &bare, excluded) } else { Postures::default() };
+        let bare = Vec::from_iter(bare.iter().filter_map(|action| postures.strip(action)));
         let schemas = Vec::from_iter(bare.iter().map(|action| Schema::new(action, world.statics.changing)));
         let written = |value: bool| {
             let writes = schemas.iter().flat_map(|schema| &schema.writes);
@@ -91,9 +103,11 @@ impl Roles {
             actions.flat_map(|action| action.effect.conditions().into_iter().chain([&action.precondition]));
         let read = conditions.chain(world.domain.axioms.iter().map(|axiom| &axiom.body)).flat_map(atoms);
         let read = read.map(|atom| atom.predicate.clone()).collect();
-        let mut roles = Roles { read, added: written(true), deleted: written(false), ..Roles::default() };
+        let mut roles =
+            Roles { postures, read, added: written(true), deleted: written(false), ..Roles::default() };
         roles.find_tallies(&schemas);
         roles.find_zones(&schemas);
+        roles.find_switched(&schemas);
         let plain = schemas.iter().filter(|schema| schema.is_plain);
         let transitions = plain.flat_map(|schema| {
             schema.transitions().into_iter().map(move |(from, to)| Transition { schema, from, to })
@@ -128,9 +142,16 @@ impl Roles {
         !taken_by_moves(&schemas).is_empty()
     }
 
-    /// Whether an action is work: no move, enabler or refill.
+    /// Whether an action is work: no move, turn, enabler or refill.
     pub fn is_work(&self, action: &Name) -> bool {
-        !(self.moves.contains(action) || self.enablers.contains(action) || self.refills.contains(action))
+        [&self.moves, &self.postures.turns, &self.enablers, &self.refills]
+            .iter()
+            .all(|it| !it.contains(action))
+    }
+
+    /// The predicates that travel sees to, each with the position of the robot among its arguments.
+    pub fn left_to_travel(&self) -> BTreeMap<Name, usize> {
+        self.positions.clone().into_iter().chain(self.postures.symbols.clone()).collect()
     }
 
     /// Whether a fact says where this robot is.
@@ -140,7 +161,7 @@ impl Roles {
 
     /// Whether actions change a predicate in one direction at most.
     pub fn is_monotone(&self, predicate: &Name) -> bool {
-        !(self.added.contains(predicate) && self.deleted.contains(predicate))
+        !(self.added.contains(predicate) && self.deleted.contains(predicate) || self.postures.has(predicate))
     }
 
     /// Whether a conjunct of a move's precondition quantifies over positions: "no robot is at the target".
@@ -173,6 +194,15 @@ impl Roles {
     fn find_zones(&mut self, schemas: &[Schema<'_>]) {
         let zones = taken_by_moves(schemas).into_iter().filter(|predicate| !self.is_monotone(predicate));
         self.zones = zones.cloned().collect();
+    }
+
+    /// A constant, as in `(holds ?r nothing)`, stands for the lack of a load.
+    fn find_switched(&mut self, schemas: &[Schema<'_>]) {
+        let is_open = |atom: &Atom| atom.args.iter().all(|term| matches!(term, Term::Variable(_)));
+        let transitions = schemas.iter().flat_map(Schema::transitions);
+        let switches =
+            transitions.filter(|(from, to)| from.predicate == to.predicate && is_open(from) && is_open(to));
+        self.switched = switches.map(|(_, to)| to.predicate.clone()).collect();
     }
 
     /// The first thing that a transition changes which does not go with moving.

@@ -52,6 +52,7 @@ impl Structure {
             ("exclusive places", self.exclusive_places()),
             ("zones", self.zones()),
             ("exclusive lanes", self.exclusive_lanes()),
+            ("postures", self.postures()),
             ("doors", self.doors(world)),
             ("lifts", self.lifts(world)),
             ("moving loads", self.moving_loads()),
@@ -98,6 +99,12 @@ impl Structure {
         let lanes: BTreeSet<_> = held().map(|edge| edge.lane).collect();
         let actions: BTreeSet<&Name> = held().map(|edge| &edge.act.action).collect();
         Some(format!("{}, held by {}", count(lanes.len(), "lane"), quoted(actions)?))
+    }
+
+    fn postures(&self) -> Option<String> {
+        let postures = &self.map.roles.postures;
+        let turns = quoted(&postures.turns).map(|turns| format!(", changed on the spot by {turns}"));
+        Some(format!("{}{}", quoted(postures.symbols.keys())?, turns.unwrap_or_default()))
     }
 
     /// The predicates that say where a vehicle is.

@@ -1,5 +1,7 @@
 //! Each world in `domains/patterns` is recognised as the pattern that it shows.
 
+mod turning;
+
 use lamma_pddl::Name;
 use lamma_planner::{Interpreter, Literal};
 

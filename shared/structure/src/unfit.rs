@@ -22,7 +22,7 @@ pub enum Unfit {
     /// The move changes a fact that is neither room, nor a vehicle, nor a lasting mark of the visit.
     #[error("`{}` moves its robot, but also changes `{predicate}`", written(.action))]
     MoveWithSideEffect { action: Name, predicate: Name },
-    /// The robot has a heading, a tool or a mode, so what a job takes depends on the job before it.
+    /// The robot has a tool or a mode that is no posture, so what a job takes depends on the job before it.
     #[error("`{}` changes `{predicate}`, a state of its robot beside its place", written(.action))]
     SecondState { action: Name, predicate: Name },
     /// The map would not fit into memory. Restrict the move to neighbouring places.

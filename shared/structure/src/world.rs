@@ -186,6 +186,20 @@ pub fn anonymous(fact: &GroundAtom, robot: &Name) -> GroundAtom {
     GroundAtom { predicate: fact.predicate.clone(), args: args.collect() }
 }
 
+/// The facts of a predicate whose argument at this position is the robot.
+pub(crate) fn facts_about<'a>(
+    state: &'a WorldState,
+    predicate: &'a Name,
+    at: usize,
+    robot: &'a Name,
+) -> impl Iterator<Item = &'a GroundAtom> {
+    let prefix = if at == 0 { std::slice::from_ref(robot) } else { &[] };
+    let from = state.facts.range(GroundAtom { predicate: predicate.clone(), args: prefix.to_vec() }..);
+    let candidates =
+        from.take_while(move |fact| fact.predicate == *predicate && fact.args.starts_with(prefix));
+    candidates.filter(move |fact| fact.args.get(at) == Some(robot))
+}
+
 /// An anonymous fact as one about this robot.
 pub fn personal(fact: &GroundAtom, robot: &Name) -> GroundAtom {
     let args = fact.args.iter().map(|arg| if arg.as_str().is_empty() { robot } else { arg });

@@ -1,17 +1,21 @@
 //! The parts of a route, and a robot's state between them.
 
-use crate::problem::{Robot, Routes, Step, Time};
+use crate::problem::{Pose, Robot, Routes, Step, Time};
 
 /// Later than any step, and small enough to add to.
 pub(crate) const FOREVER: Time = 1 << 60;
 
 /// An edge or a stop.
+#[derive(Clone, Copy)]
 pub(crate) struct Link {
     pub kind: Kind,
     pub from: usize,
     pub to: usize,
     pub duration: Time,
     pub vacates: Time,
+    /// How long the robot turns before it starts, and its pose afterwards unless that stays as it is.
+    pub turning: Time,
+    pub arrival: Option<Pose>,
     /// Lanes are numbered after the places.
     pub lane: Option<usize>,
     /// If the objective is the makespan, the time spent driving.
@@ -75,6 +79,7 @@ pub(crate) fn cost(route: &[Action]) -> f64 {
 #[derive(Clone, Copy)]
 pub(crate) struct State {
     pub place: usize,
+    pub pose: Pose,
     pub time: Time,
     pub charge: f64,
     /// The number of stops done.
@@ -83,7 +88,13 @@ pub(crate) struct State {
 
 impl State {
     pub fn initial(robot: &Robot) -> State {
-        State { place: robot.start, time: robot.ready.max(0), charge: robot.charge.max(0.0), leg: 0 }
+        State {
+            place: robot.start,
+            pose: robot.pose,
+            time: robot.ready.max(0),
+            charge: robot.charge.max(0.0),
+            leg: 0,
+        }
     }
 
     pub fn after(&self, action: &Action) -> State {
@@ -92,6 +103,12 @@ impl State {
             Kind::Move { .. } => (left, self.leg),
             Kind::Stop { refill, .. } => (refill.unwrap_or(left), self.leg + 1),
         };
-        State { place: action.link.to, time: action.end(), charge, leg }
+        State {
+            place: action.link.to,
+            pose: action.link.arrival.unwrap_or(self.pose),
+            time: action.end(),
+            charge,
+            leg,
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::action::{Action, FOREVER, Kind, Link, State};
 use crate::distances::{Distances, Metric, Table};
-use crate::problem::{Objective, Robot, StopId, Time};
+use crate::problem::{ANY_POSE, Objective, Robot, StopId, Time};
 use crate::work::Work;
 
 /// Absorbs rounding in sums of energies.
@@ -73,6 +73,8 @@ pub(crate) fn legs_of(
                 to: stop.exit,
                 duration: stop.duration,
                 vacates: stop.duration,
+                turning: 0,
+                arrival: (stop.exit != stop.place).then_some(ANY_POSE),
                 lane: None,
                 cost: 0.0,
                 energy: stop.energy,

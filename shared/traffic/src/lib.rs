@@ -10,6 +10,7 @@
 //!   and return to their [`Robot::end`].
 //! - A move into or out of a [`Zone`] takes and frees room there in the same way.
 //! - Nobody enters a place where more robots start than it holds.
+//! - A robot [turns](lamma_roadmap::Turn) at the origin of a move, before the move starts.
 //! - Charge never falls below 0.
 //!
 //! All steps, sorted by start, are therefore also valid one after the other.
@@ -43,8 +44,8 @@ mod turns;
 mod work;
 
 pub use problem::{
-    Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time, UNLIMITED,
-    Zone,
+    ANY_POSE, Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time,
+    UNLIMITED, Zone,
 };
 pub use reassign::reassign;
 pub use trips::{CanHandOver, Reassigned, Trip, Visit};

@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use lamma_roadmap::turn_from;
+
 use crate::action::{Kind, Link, State};
 use crate::critical_path::{self, Timing};
 use crate::distances::Distances;
 use crate::leg::{Leg, is_feasible_alone, legs_of};
-use crate::problem::{NoRoutes, Objective, Place, Problem, Robot, StopId, UNLIMITED};
+use crate::problem::{ANY_POSE, Graph, NoRoutes, Objective, Place, Problem, Robot, StopId, UNLIMITED};
 use crate::work::Work;
 
 pub(crate) struct Model<'p> {
@@ -18,6 +20,8 @@ pub(crate) struct Model<'p> {
     pub zones: Vec<Option<usize>>,
     /// By graph and origin.
     graphs: Vec<Vec<Vec<Link>>>,
+    /// By graph, origin and pose: the same moves, each with the turn before it.
+    turned: Vec<Vec<Vec<Vec<Link>>>>,
     /// By robot: one more than it has stops.
     pub legs: Vec<Vec<Leg>>,
     pub timing: Timing,
@@ -76,6 +80,7 @@ impl<'p> Model<'p> {
             objective: problem.objective,
             capacity,
             zones,
+            turned: problem.graphs.iter().zip(&graphs).map(|it| turned(it, problem.objective)).collect(),
             graphs,
             legs,
             timing,
@@ -88,6 +93,14 @@ impl<'p> Model<'p> {
 
     pub fn moves(&self, robot: usize, place: usize) -> &[Link] {
         &self.graphs[self.robots[robot].graph][place]
+    }
+
+    /// The moves that a robot can make next, with their turns.
+    pub fn moves_from(&self, robot: usize, state: &State) -> &[Link] {
+        let poses = self.turned[self.robots[robot].graph].get(state.place);
+        poses
+            .and_then(|poses| poses.get(usize::from(state.pose)))
+            .map_or(self.moves(robot, state.place), |it| it)
     }
 
     /// The link of an edge of the problem, unless it leads to a closed place.
@@ -148,6 +161,8 @@ fn links(problem: &Problem, open: &[bool]) -> (Vec<Vec<Vec<Link>>>, usize) {
                     to: edge.to,
                     duration: edge.duration,
                     vacates: edge.vacates,
+                    turning: 0,
+                    arrival: turn_from(graph.turns_before(edge), ANY_POSE).map(|turn| turn.arrival),
                     lane: edge.lane.map(|lane| *lanes.entry(lane).or_insert(unused)),
                     cost: match problem.objective {
                         Objective::Makespan | Objective::Arrivals => edge.duration as f64,
@@ -160,4 +175,32 @@ fn links(problem: &Problem, open: &[bool]) -> (Vec<Vec<Vec<Link>>>, usize) {
         graphs.push(links);
     }
     (graphs, lanes.len())
+}
+
+/// By origin and pose: the links of a graph, each with the turn before it. Empty if no move needs a pose.
+fn turned((graph, links): (&Graph, &Vec<Vec<Link>>), objective: Objective) -> Vec<Vec<Vec<Link>>> {
+    let at_origin = |links: &Vec<Link>| {
+        let mut by_pose: Vec<Vec<Link>> = Vec::new();
+        for link in links {
+            let Kind::Move { edge } = link.kind else { continue };
+            let turns = graph.turns_before(&graph.edges[link.from][edge]);
+            by_pose.resize_with(by_pose.len().max(turns.len()), Vec::new);
+            for (own, turn) in by_pose.iter_mut().zip(turns) {
+                own.extend(turn.map(|turn| Link {
+                    turning: turn.duration,
+                    arrival: Some(turn.arrival),
+                    cost: link.cost
+                        + if objective == Objective::Cost {
+                            turn.cost.max(0.0)
+                        } else {
+                            turn.duration as f64
+                        },
+                    energy: link.energy + turn.energy.max(0.0),
+                    ..*link
+                }));
+            }
+        }
+        by_pose
+    };
+    links.iter().filter(|_| !graph.turns.is_empty()).map(at_origin).collect()
 }

@@ -52,7 +52,7 @@ impl<'m> Round<'m> {
         let legs = &self.model.legs[robot];
         let stop =
             legs[state.leg].stop.iter().filter(|stop| stop.from == state.place && !self.is_idle(robot));
-        let links = stop.chain(self.model.moves(robot, state.place)).filter(|&link| {
+        let links = stop.chain(self.model.moves_from(robot, state)).filter(|&link| {
             let next = state.after(&Action { link, start: 0 });
             legs[next.leg].is_feasible(&next)
         });
@@ -104,7 +104,7 @@ impl<'m> Round<'m> {
             None if distance < self.distance(robot, link.from) => 1,
             None => 3,
         };
-        (class, if class == 1 { link.duration + distance } else { 0 }, self.is_full(link.to))
+        (class, if class == 1 { link.turning + link.duration + distance } else { 0 }, self.is_full(link.to))
     }
 
     /// To the robot's next stop or its end; 0 everywhere while it waits for other robots' stops.

@@ -1,6 +1,6 @@
 //! What the router takes and returns.
 
-pub use lamma_roadmap::{Place, UNLIMITED, Zone};
+pub use lamma_roadmap::{ANY_POSE, Place, Pose, UNLIMITED, Zone};
 
 /// Ticks of any length.
 pub type Time = i64;
@@ -44,6 +44,8 @@ pub struct Robot {
     pub graph: usize,
     /// The place it occupies from time 0.
     pub start: Place,
+    /// Its pose there.
+    pub pose: Pose,
     /// The earliest start of its first step.
     pub ready: Time,
     /// Its stops in order.

@@ -29,7 +29,8 @@ impl Hold {
     /// The least that any route from `state` holds.
     pub fn departure(model: &Model, robot: usize, state: &State) -> Vec<Self> {
         let ride = model.legs[robot][state.leg].stop.iter().filter(|stop| stop.from == state.place);
-        let vacates = model.moves(robot, state.place).iter().chain(ride).map(|link| link.vacates).min();
+        let vacates =
+            model.moves_from(robot, state).iter().chain(ride).map(|link| link.turning + link.vacates).min();
         holds(model, state, &[], vacates.map_or(FOREVER, |vacates| state.time + vacates))
     }
 }

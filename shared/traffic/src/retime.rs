@@ -40,8 +40,8 @@ pub(crate) fn schedule<'m>(
     let mut routes: Vec<Route> = vec![Vec::new(); robots];
     let mut stop_ends: Vec<Vec<Time>> = vec![Vec::new(); robots];
     for (robot, link) in sequence {
-        let mut action =
-            Action { link, start: routes[robot].last().map_or(model.start(robot).time, Action::end) };
+        let ready = routes[robot].last().map_or(model.start(robot).time, Action::end);
+        let mut action = Action { link, start: ready + link.turning };
         let moves = link.to != link.from;
         let (left, entered) = model.crossing(link);
         for resource in moves.then_some(link.to).into_iter().chain(link.lane).chain(entered) {

@@ -1,6 +1,6 @@
 //! One robot's route among reservations, by safe-interval path planning (Phillips and Likhachev, ICRA 2011).
 //!
-//! A search node is a place, one of its safe intervals and the number of stops done. A node keeps every label that
+//! A search node is a place, one of its safe intervals, the robot's pose and the number of stops done. A node keeps every label that
 //! no other beats in time, in charge and, where it counts, in cost.
 
 use std::cmp::Reverse;
@@ -118,7 +118,7 @@ impl<'m, 'w> Search<'m, 'w> {
             if let Some((stop, &window)) = stop.zip(window) {
                 self.follow(reserved, query, index, stop, window);
             }
-            for link in model.moves(query.robot, state.place) {
+            for link in model.moves_from(query.robot, &state) {
                 self.follow(reserved, query, index, link, Window { earliest: 0, latest: FOREVER });
             }
         }
@@ -159,7 +159,7 @@ impl<'m, 'w> Search<'m, 'w> {
         window: Window,
     ) {
         let Label { state, until, .. } = self.labels[parent];
-        let earliest = state.time.max(window.earliest);
+        let earliest = (state.time + link.turning).max(window.earliest);
         // The origin stays taken for a part of the move, which has to fit into its safe interval too.
         let latest = window.latest.min(until - link.vacates).min(query.deadline - link.duration);
         let safe = reserved.safe(link.to);
@@ -220,6 +220,7 @@ impl<'m, 'w> Search<'m, 'w> {
         // The earlier label can wait for the later one, since both are in the same safe interval.
         let dominates = |(one, one_cost): (&State, f64), (other, other_cost): (&State, f64)| {
             one.leg == other.leg
+                && one.pose == other.pose
                 && one.time <= other.time
                 && one.charge >= other.charge
                 && (one_cost <= other_cost || !cost_counts)
@@ -286,8 +287,9 @@ impl<'m, 'w> Search<'m, 'w> {
         }
         for index in delayable.into_iter().rev() {
             let link = route[index].link;
-            let start =
-                (route[index + 1].start - link.duration).min(origins_safe_until[index] - link.vacates);
+            let next = route[index + 1];
+            let start = (next.start - next.link.turning - link.duration)
+                .min(origins_safe_until[index] - link.vacates);
             if link.lane.is_none_or(|lane| reserved.first_gap(lane, start, link.duration) == start) {
                 route[index].start = start;
             }

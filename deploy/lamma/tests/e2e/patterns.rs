@@ -48,6 +48,7 @@ fn each_pattern_is_shown_and_scheduled() {
         ("station", "stations", 30.0),
         ("hand-over", "hand-overs", 18.0),
         ("deadline", "time windows", 23.0),
+        ("turning", "postures", 10.0),
     ];
     for (pattern, kind, makespan) in patterns {
         let folder = world(pattern, pattern, &[]);

@@ -8,7 +8,7 @@ pub fn edge(from: Place, to: Place, duration: Time) -> Edge {
 }
 
 pub fn robot(start: Place, end: Option<Place>) -> Robot {
-    Robot { graph: 0, start, ready: 0, stops: Vec::new(), end, charge: f64::INFINITY }
+    Robot { graph: 0, start, pose: crate::ANY_POSE, ready: 0, stops: Vec::new(), end, charge: f64::INFINITY }
 }
 
 pub fn stop(place: Place) -> Stop {

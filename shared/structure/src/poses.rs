@@ -1,0 +1,422 @@
+//! The poses that robots can have at each spot, and the turns between them.
+//!
+//! A pose is a posture together with a place. The place matters where it holds the heading itself, so that one cell has several.
+//! The searches for routes get only the sum of the turns before each move. The steps are found again when the move is made, from
+//! the state as it is then.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal, WorldState};
+use lamma_roadmap::{ANY_POSE, Pose, Turn};
+
+use crate::battery::Battery;
+use crate::clock::Time;
+use crate::ids::{Place, RobotId};
+use crate::join::Join;
+use crate::map::{Edge, Graph, Map};
+use crate::objective::Objective;
+use crate::posture_rule::{Posture, Rule};
+use crate::roles::Roles;
+use crate::world::{Robot, World, anonymous, facts_about, personal, requirements};
+
+/// The most poses of one cell. Each multiplies the states of a search for a route.
+const MOST_POSES: usize = 32;
+/// A turn with more instances than this is grounded only for the poses that robots can have. Then it may not need what others change.
+const MOST_TURNS: usize = 50_000;
+/// A step's rule is compared with so many earlier ones. Most worlds have only a few, whose results can then be kept.
+const COMPARED_RULES: usize = 64;
+
+/// A step that leaves its robot in its cell.
+#[derive(Clone, Debug)]
+struct OnTheSpot {
+    act: GroundAct,
+    rule: usize,
+    /// What else it needs of its robot, such as carrying nothing. The facts are anonymous.
+    needs: Vec<Literal>,
+    /// The place afterwards, if it is another one.
+    to: Option<Place>,
+    time: Time,
+    cost: f64,
+    energy: f64,
+}
+
+/// A robot's place, and the number of its posture.
+type Stance = (Place, usize);
+
+/// The numbers of postures before and after steps.
+type Changes = BTreeSet<(usize, usize)>;
+
+fn leads_to(changes: &Changes, from: usize, to: usize) -> bool {
+    let (mut open, mut seen) = (VecDeque::from([from]), BTreeSet::from([from]));
+    while let Some(posture) = open.pop_front().filter(|_| !seen.contains(&to)) {
+        let next = changes.range((posture, 0)..(posture + 1, 0)).map(|change| change.1);
+        open.extend(next.filter(|&next| seen.insert(next)));
+    }
+    seen.contains(&to)
+}
+
+/// What the robots of one graph can do on the spot.
+#[derive(Clone, Debug, Default)]
+pub struct Poses {
+    rules: Vec<Rule>,
+    /// By an anonymous fact that they need: their place, or else a part of the posture.
+    steps: BTreeMap<Option<GroundAtom>, Vec<OnTheSpot>>,
+    /// The turns with too many instances, each with the robot to ground it for.
+    ungrounded: Vec<(Name, Name)>,
+    postures: BTreeMap<Posture, usize>,
+    /// By place: the numbers of the postures that a robot can have there, each with the pose that this is in its cell.
+    by_place: Vec<Vec<(usize, Pose)>>,
+}
+
+/// What it takes to ground the turns of a graph.
+#[derive(Clone, Copy)]
+pub(crate) struct Grounding<'a> {
+    pub world: &'a World<'a>,
+    pub roles: &'a Roles,
+    pub objective: &'a Objective,
+    pub battery: Option<&'a Battery>,
+}
+
+impl Poses {
+    /// With a robot's turns, and no poses yet.
+    pub(crate) fn new(grounding: Grounding<'_>, robot: &Robot) -> Poses {
+        let Grounding { world, roles, .. } = grounding;
+        let mut poses = Poses::default();
+        for action in roles.postures.turns.intersection(&robot.skills).filter_map(|it| world.action(it)) {
+            let join = Join { world, action, state: None, positions: &roles.positions, most: MOST_TURNS };
+            match join.acts_of(&robot.name) {
+                Some(acts) => acts.iter().for_each(|act| poses.add_turn(grounding, act)),
+                None => poses.ungrounded.push((action.name.clone(), robot.name.clone())),
+            }
+        }
+        poses
+    }
+
+    fn add_turn(&mut self, Grounding { world, roles, objective, battery }: Grounding<'_>, act: &GroundAct) {
+        let Some(action) = world.instantiate(act) else { return };
+        let Some(time) = world.ticks(&action, world.state) else { return };
+        let robot = &act.args[0];
+        let needed = requirements(&action.precondition).into_iter().filter(|it| it.holds);
+        let needed = Vec::from_iter(needed.map(|literal| &literal.atom));
+        let place = needed.iter().find(|fact| roles.locates(fact, robot));
+        let key = place.or_else(|| needed.iter().find(|fact| roles.postures.has(&fact.predicate)));
+        let is_other = |Literal { atom, .. }: &&Literal| {
+            let is_derived = world.domain.axioms.iter().any(|axiom| axiom.head.name == atom.predicate);
+            let is_pose = roles.locates(atom, robot) || roles.postures.has(&atom.predicate);
+            atom.args.contains(robot) && !is_pose && !is_derived
+        };
+        let others = requirements(&action.precondition).into_iter().filter(is_other);
+        let step = OnTheSpot {
+            act: act.clone(),
+            needs: others.map(|it| Literal { atom: anonymous(&it.atom, robot), ..*it }).collect(),
+            rule: self.add_rule(roles, &action),
+            to: None,
+            time,
+            cost: objective.cost(&action),
+            energy: battery.map_or(0.0, |it| it.demand(robot, &action, world.state).0),
+        };
+        self.steps.entry(key.map(|fact| anonymous(fact, robot))).or_default().push(step);
+    }
+
+    /// Adds the instances of the ungrounded turns that a robot with this posture can take at a place.
+    fn ground_at(&mut self, grounding: Grounding<'_>, place: &GroundAtom, posture: &Posture) {
+        let world = grounding.world;
+        for (action, robot) in self.ungrounded.clone() {
+            let Some(action) = world.action(&action) else { continue };
+            let facts = posture.facts.iter().chain([place]).map(|fact| personal(fact, &robot)).collect();
+            let state = Some(&WorldState { facts, values: BTreeMap::new() });
+            let join = Join { world, action, state, positions: &BTreeMap::new(), most: MOST_TURNS };
+            for act in join.acts_of(&robot).into_iter().flatten() {
+                if self.steps_at(place, posture).iter().all(|known| known.act != act) {
+                    self.add_turn(grounding, &act);
+                }
+            }
+        }
+    }
+
+    /// The number of a step's rule.
+    pub(crate) fn add_rule(&mut self, roles: &Roles, action: &GroundAction) -> usize {
+        let rule = Rule::of(&roles.postures, &action.act.args[0], action);
+        self.rules.iter().take(COMPARED_RULES).position(|known| *known == rule).unwrap_or_else(|| {
+            self.rules.push(rule);
+            self.rules.len() - 1
+        })
+    }
+
+    /// The steps on the spot that a robot with this posture may be able to take at a place.
+    fn steps_at<'a>(&'a self, place: &GroundAtom, posture: &Posture) -> Vec<&'a OnTheSpot> {
+        let keys = posture.facts.iter().chain([place]).cloned().map(Some).chain([None]);
+        keys.filter_map(|key| self.steps.get(&key)).flatten().collect()
+    }
+}
+
+/// Finds the poses that robots can get into, from those that they have.
+struct Exploration<'a> {
+    map: &'a Map,
+    grounding: Grounding<'a>,
+    cells: &'a [usize],
+    poses: Poses,
+    postures: Vec<Posture>,
+    /// By rule and posture: the posture afterwards.
+    results: BTreeMap<(usize, usize), Option<usize>>,
+    /// By cell and pose: the stance, and the poses that one step on the spot leads to.
+    found: Vec<Vec<(Stance, Vec<Turn<Time>>)>>,
+    open: VecDeque<(Stance, Pose)>,
+    by_moves: Changes,
+    /// By action: the cells in which it is possible, and its changes.
+    by_turns: BTreeMap<Name, (BTreeSet<usize>, Changes)>,
+}
+
+impl Exploration<'_> {
+    fn number(&mut self, posture: Posture) -> usize {
+        *self.poses.postures.entry(posture).or_insert_with_key(|posture| {
+            self.postures.push(posture.clone());
+            self.postures.len() - 1
+        })
+    }
+
+    fn after(&mut self, rule: usize, posture: usize) -> Option<usize> {
+        if let Some(known) = self.results.get(&(rule, posture)) {
+            return *known;
+        }
+        let after = self.poses.rules[rule].after(&self.postures[posture]).map(|after| self.number(after));
+        self.results.insert((rule, posture), after);
+        after
+    }
+
+    /// `None` if the cell has too many.
+    fn pose(&mut self, stance: Stance) -> Option<Pose> {
+        let own = &mut self.found[self.cells[stance.0]];
+        if let Some(known) = own.iter().position(|(known, _)| *known == stance) {
+            return Some(known as Pose);
+        }
+        let pose = (own.len() < MOST_POSES).then_some(own.len() as Pose)?;
+        own.push((stance, Vec::new()));
+        self.poses.by_place[stance.0].push((stance.1, pose));
+        self.open.push_back((stance, pose));
+        Some(pose)
+    }
+
+    fn run(&mut self, moves: &[Vec<&Edge>]) -> Option<()> {
+        while let Some(((place, posture), pose)) = self.open.pop_front() {
+            self.poses.ground_at(self.grounding, &self.map.places[place], &self.postures[posture]);
+            let steps = self.poses.steps_at(&self.map.places[place], &self.postures[posture]).into_iter();
+            let steps = steps.map(|it| (it.rule, it.to, it.time, it.cost, it.energy, it.act.action.clone()));
+            for (rule, to, duration, cost, energy, action) in Vec::from_iter(steps) {
+                let Some(after) = self.after(rule, posture) else { continue };
+                let (cells, changes) = self.by_turns.entry(action).or_default();
+                cells.insert(self.cells[place]);
+                changes.insert((posture, after));
+                let turn = Turn { duration, cost, energy, arrival: self.pose((to.unwrap_or(place), after))? };
+                self.found[self.cells[place]][usize::from(pose)].1.push(turn);
+            }
+            for edge in &moves[place] {
+                if let Some(after) = self.after(edge.rule, posture) {
+                    self.by_moves.insert((posture, after));
+                    self.pose((edge.to, after))?;
+                }
+            }
+        }
+        self.can_undo_moves().then_some(())
+    }
+
+    /// Whether a robot gets its posture back after a move, without a place of a rare kind. What moves use up, such as fuel that
+    /// is counted in objects, is no posture: routes would not keep a reserve of it.
+    fn can_undo_moves(&self) -> bool {
+        let reached = self.found.iter().filter(|poses| !poses.is_empty()).count();
+        let common = self.by_turns.values().filter(|(cells, _)| 2 * cells.len() > reached);
+        let changes =
+            Changes::from_iter(common.flat_map(|(_, changes)| changes).chain(&self.by_moves).copied());
+        self.by_moves.iter().all(|&(before, after)| leads_to(&changes, after, before))
+    }
+
+    /// By two poses of a cell: the quickest turns from the first to the second, in sum.
+    fn quickest_turns(&self, cell: usize) -> Vec<Vec<Option<Turn<Time>>>> {
+        let own = &self.found[cell];
+        let from = |first: usize| {
+            let mut best = vec![None; own.len()];
+            let mut open = VecDeque::from([Turn { arrival: first as Pose, ..Turn::default() }]);
+            while let Some(turn) = open.pop_front() {
+                let known: &mut Option<Turn<Time>> = &mut best[usize::from(turn.arrival)];
+                if known.is_none_or(|known| turn.duration < known.duration) {
+                    *known = Some(turn);
+                    open.extend(own[usize::from(turn.arrival)].1.iter().map(|next| Turn {
+                        duration: turn.duration + next.duration,
+                        cost: turn.cost + next.cost,
+                        energy: turn.energy + next.energy,
+                        arrival: next.arrival,
+                    }));
+                }
+            }
+            best
+        };
+        (0..own.len()).map(from).collect()
+    }
+
+    /// By pose: the quickest turn after which a move can be made.
+    fn turns_before(&mut self, edge: &Edge, quickest: &[Vec<Option<Turn<Time>>>]) -> Vec<Option<Turn<Time>>> {
+        let mut exits = Vec::new();
+        for (posture, pose) in self.poses.by_place[edge.from].clone() {
+            let arrival = self.after(edge.rule, posture).and_then(|after| self.pose((edge.to, after)));
+            exits.extend(arrival.map(|arrival| (usize::from(pose), arrival)));
+        }
+        let best = |turns: &Vec<Option<Turn<Time>>>| {
+            let options = exits.iter().filter_map(|&(pose, arrival)| Some(Turn { arrival, ..turns[pose]? }));
+            options.min_by_key(|turn| turn.duration)
+        };
+        quickest.iter().map(best).collect()
+    }
+}
+
+impl Map {
+    /// Gives each move its turns. `None` if some cell has too many poses, or if moves use a posture up.
+    pub(crate) fn find_poses(&mut self, world: &World<'_>, objective: &Objective) -> Option<()> {
+        let cells = self.cells();
+        (0..self.graphs.len()).try_for_each(|number| {
+            let mut graph = std::mem::take(&mut self.graphs[number]);
+            let has_poses = !self.roles.postures.symbols.is_empty()
+                || graph.edges.iter().any(|edge| cells[edge.from] == cells[edge.to]);
+            let found =
+                if has_poses { self.explore(world, objective, &cells, number, &mut graph) } else { Some(()) };
+            self.graphs[number] = graph;
+            found
+        })
+    }
+
+    fn explore(
+        &self,
+        world: &World<'_>,
+        objective: &Objective,
+        cells: &[usize],
+        number: usize,
+        graph: &mut Graph,
+    ) -> Option<()> {
+        let mut poses = Arc::unwrap_or_clone(std::mem::take(&mut graph.poses));
+        poses.by_place = vec![Vec::new(); cells.len()];
+        let mut moves = vec![Vec::new(); cells.len()];
+        for edge in &graph.edges {
+            if cells[edge.from] != cells[edge.to] {
+                moves[edge.from].push(edge);
+                continue;
+            }
+            let Edge { rule, to, time, cost, energy, .. } = *edge;
+            let step = OnTheSpot {
+                act: edge.act.clone(),
+                rule,
+                needs: Vec::new(),
+                to: Some(to),
+                time,
+                cost,
+                energy,
+            };
+            poses.steps.entry(Some(self.places[edge.from].clone())).or_default().push(step);
+        }
+        let (postures, results, open, by_moves, by_turns) = Default::default();
+        let found = vec![Vec::new(); cells.len()];
+        let grounding = Grounding { world, roles: &self.roles, objective, battery: graph.battery.as_ref() };
+        let mut exploration = Exploration {
+            map: self,
+            grounding,
+            cells,
+            poses,
+            postures,
+            results,
+            found,
+            open,
+            by_moves,
+            by_turns,
+        };
+        for (robot, own) in RobotId::each(&world.robots).filter(|(robot, _)| self.graph_of[*robot] == number)
+        {
+            let posture = exploration.number(Posture::of(&self.roles.postures, &own.name, world.state));
+            if let Some(start) = self.starts[robot] {
+                exploration.pose((start, posture))?;
+            }
+        }
+        exploration.run(&moves)?;
+        let mut quickest = (usize::MAX, Vec::new());
+        for edge in graph.edges.iter_mut().filter(|edge| cells[edge.from] != cells[edge.to]) {
+            if quickest.0 != cells[edge.from] {
+                quickest = (cells[edge.from], exploration.quickest_turns(cells[edge.from]));
+            }
+            edge.turns = exploration.turns_before(edge, &quickest.1).into();
+        }
+        graph.poses = Arc::new(exploration.poses);
+        Some(())
+    }
+
+    /// Whether some move needs a pose.
+    pub fn has_poses(&self) -> bool {
+        self.graphs.iter().any(|graph| !graph.poses.by_place.is_empty())
+    }
+
+    fn stance(&self, robot: &Name, state: &WorldState) -> Option<(Place, Posture)> {
+        let positions = self.roles.positions.iter();
+        let mut facts = positions.flat_map(|(predicate, &at)| facts_about(state, predicate, at, robot));
+        let place = facts.find_map(|fact| self.place_of(fact, robot))?;
+        Some((place, Posture::of(&self.roles.postures, robot, state)))
+    }
+
+    /// The pose of a robot of a graph in a state.
+    pub fn pose(&self, graph: &Graph, robot: &Name, state: &WorldState) -> Pose {
+        let known = || {
+            graph.poses.by_place.first()?;
+            let (place, posture) = self.stance(robot, state)?;
+            let number = graph.poses.postures.get(&posture)?;
+            Some(graph.poses.by_place[place].iter().find(|(known, _)| known == number)?.1)
+        };
+        known().unwrap_or(ANY_POSE)
+    }
+
+    /// The quickest steps on the spot after which a robot of a graph has the place and the posture that a condition asks for.
+    /// They name any robot of the graph.
+    pub fn turns_for<'a>(
+        &self,
+        graph: &'a Graph,
+        robot: &Name,
+        condition: &GroundCondition,
+        state: &WorldState,
+    ) -> Option<Vec<&'a GroundAct>> {
+        let poses = &*graph.poses;
+        poses.by_place.first()?;
+        let postures = &self.roles.postures;
+        let wanted = Rule::asking(postures, robot, &postures.open_alternatives(condition, state));
+        let holds = |it: &Literal| state.facts.contains(&personal(&it.atom, robot)) == it.holds;
+        let mut needed = requirements(condition).into_iter().filter(|literal| literal.holds);
+        let target = needed.find_map(|literal| self.place_of(&literal.atom, robot));
+        let mut open = BTreeMap::from([((0, self.stance(robot, state)?), Vec::new())]);
+        let mut seen = BTreeSet::new();
+        while let Some(((time, stance), acts)) = open.pop_first().filter(|_| seen.len() <= MOST_POSES) {
+            let (place, posture) = &stance;
+            if target.is_none_or(|target| target == *place) && wanted.after(posture).is_some() {
+                return Some(acts);
+            } else if !seen.insert(stance.clone()) {
+                continue;
+            }
+            for step in poses
+                .steps_at(&self.places[*place], posture)
+                .into_iter()
+                .filter(|it| it.needs.iter().all(holds))
+            {
+                let Some(after) = poses.rules[step.rule].after(posture) else { continue };
+                let key = (time + step.time, (step.to.unwrap_or(*place), after));
+                open.entry(key).or_insert_with(|| [&acts[..], &[&step.act]].concat());
+            }
+        }
+        None
+    }
+
+    /// A step that names another place of the robot's cell, at the robot's own place. That spares it a turn.
+    pub fn without_turn(&self, action: &GroundAction, state: &WorldState) -> Option<GroundAct> {
+        let robot = action.act.args.first()?;
+        let mut needed = requirements(&action.precondition).into_iter().filter(|literal| literal.holds);
+        let named = needed.find_map(|literal| self.place_of(&literal.atom, robot))?;
+        let (own, _) = self.stance(robot, state)?;
+        let is_same_cell = self.room.get(&named)?.0 == self.room.get(&own)?.0;
+        (is_same_cell && named != own && self.roles.is_work(&action.act.action))
+            .then(|| self.relocated(&action.act, named, own))
+    }
+}
