@@ -7,7 +7,7 @@ use lamma_dispatch::{
 };
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::{GroundAct, GroundAction, Literal};
+use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal};
 use lamma_protocol::message::Act;
 use lamma_structure::{Edge, Place, personal, requirements};
 
@@ -79,6 +79,8 @@ pub(super) struct ProjectedFloor<'a> {
     pub site: &'a Site,
     pub projection: &'a mut Projection,
     pub jobs: &'a mut BTreeMap<JobId, Job>,
+    /// Those of them that forbid something, which each step has to be checked against.
+    pub banning: Vec<JobId>,
     /// The members that cannot be given steps at this moment.
     pub busy: &'a BTreeSet<usize>,
     /// By member.
@@ -172,7 +174,7 @@ impl ProjectedFloor<'_> {
         }
     }
 
-    /// Applies a work step with the robots wherever that needs them, and with all the charge that it needs.
+    /// Applies a work step with the robots wherever and however turned that needs them, and with all the charge that it needs.
     fn suppose(&mut self, trial: &mut Trial, robot: RobotId, action: &GroundAction) -> Option<()> {
         let (semantics, roles) = (self.semantics, &self.site.map().roles);
         let needed = requirements(&action.precondition);
@@ -198,6 +200,8 @@ impl ProjectedFloor<'_> {
         let charge = full.and_then(|(function, full)| {
             Some((function.clone(), self.projection.assume(trial, function, full)?))
         });
+        let turned = self.site.map().has_poses().then(|| roles.postures.assumed_in(action));
+        let action = turned.as_ref().unwrap_or(action);
         let applied = self.projection.suppose(semantics, trial, action, &assumed, is_kept_alone);
         self.projection.state.values.extend(charge);
         for fact in &assumed {
@@ -206,11 +210,16 @@ impl ProjectedFloor<'_> {
         applied
     }
 
-    /// Applies a step, after opening the door or calling the lift that it needs.
+    /// Applies a step, after the turn that it needs, and after opening the door or calling the lift.
     fn prepare_and_apply(&mut self, trial: &mut Trial, robot: RobotId, act: &GroundAct) -> Option<()> {
         self.apply(trial, robot, act, Mode::Real).or_else(|| {
             let action = self.action(robot, act)?;
             let map = self.site.map();
+            let as_it_stands = map.without_turn(&action, &self.projection.state);
+            if as_it_stands.is_some_and(|act| self.apply(trial, robot, &act, Mode::Real).is_some()) {
+                return Some(());
+            }
+            self.turn_for(trial, robot, &action.precondition);
             let state = &self.projection.state;
             let mut positions =
                 requirements(&action.precondition).into_iter().filter(|literal| literal.holds);
@@ -218,6 +227,14 @@ impl ProjectedFloor<'_> {
             let enabling = self.site.graph(robot).enablers.for_action(&map.places[here], &action, state)?;
             enabling.iter().chain([act]).try_for_each(|act| self.apply(trial, robot, act, Mode::Real))
         })
+    }
+
+    /// Turns a robot as a condition needs it to, if it can.
+    fn turn_for(&mut self, trial: &mut Trial, robot: RobotId, condition: &GroundCondition) -> Option<()> {
+        let site = self.site;
+        let turns =
+            site.map().turns_for(site.graph(robot), site.name(robot), condition, &self.projection.state)?;
+        turns.into_iter().try_for_each(|turn| self.apply(trial, robot, turn, Mode::Real))
     }
 
     /// Applies a work step, if need be with another slot or gripper than the bid has.
@@ -243,7 +260,8 @@ impl ProjectedFloor<'_> {
                     || self.semantics.team.member(arg).is_some()
             };
             let world = self.projection.world(self.semantics);
-            let others = like(&world, &self.projection.state, &own, &self.site.map().roles.positions, stays);
+            let others =
+                like(&world, &self.projection.state, &own, &self.site.map().roles.left_to_travel(), stays);
             others.into_iter().filter(|other| *other != own).find_map(|mut other| {
                 if let Some(position) = act.args.iter().position(|arg| arg.as_str().is_empty()) {
                     other.args[position] = Name::new("");
@@ -256,8 +274,8 @@ impl ProjectedFloor<'_> {
     /// What is forbidden to a robot that takes a step for a job, for the others that it has begun, and for its loads.
     pub fn bans(&self, robot: RobotId, cause: Option<JobId>) -> Vec<Ban> {
         let is_own = |job: &Job| job.begun.is_some_and(|begun| begun.member == self.site.member(robot));
-        let jobs =
-            self.jobs.iter().filter(|(id, job)| !job.bans.is_empty() && (Some(**id) == cause || is_own(job)));
+        let banning = self.banning.iter().filter_map(|id| self.jobs.get_key_value(id));
+        let jobs = banning.filter(|(id, job)| Some(**id) == cause || is_own(job));
         let of_loads =
             self.availability.get(self.site.member(robot)).into_iter().flat_map(|it| &it.load_bans);
         jobs.flat_map(|(_, job)| &job.bans).chain(of_loads).cloned().collect()
@@ -397,11 +415,18 @@ impl ProjectedFloor<'_> {
 
     fn apply_visit(&mut self, trial: &mut Trial, robot: RobotId, visit: &Visit, mode: Mode) -> Option<()> {
         trial.bans = self.bans(robot, Some(visit.job));
-        let errand = match visit.purpose {
-            Purpose::Stop { recipe, index } => self.stage(visit.job, recipe, index)?.errand,
+        let (errand, place) = match visit.purpose {
+            Purpose::Stop { recipe, index } => {
+                self.stage(visit.job, recipe, index).map(|it| (it.errand, it.place))?
+            }
             Purpose::SetDown => return self.set_down(trial, robot, visit, mode),
-            Purpose::Recharge => Errand::Recharge,
+            Purpose::Recharge => (Errand::Recharge, None),
         };
+        // The place may hold a heading, and the route leads only to its cell.
+        if let (Errand::Stand | Errand::Wait, Some(place), Mode::Real) = (&errand, place, mode) {
+            let there = Literal { atom: personal(&place, self.site.name(robot)), holds: true };
+            self.turn_for(trial, robot, &GroundCondition::Literal(there));
+        }
         match errand {
             Errand::Act(act) | Errand::Joint(act) => self.apply_work(trial, robot, visit.job, &act, mode),
             Errand::Recharge if mode == Mode::Real => self.recharge(trial, robot, visit.stop.place),
@@ -540,6 +565,10 @@ impl Floor for ProjectedFloor<'_> {
         battery
             .level(self.site.name(robot), &self.projection.state)
             .map_or(0.0, |level| level - battery.floor)
+    }
+
+    fn pose(&self, robot: RobotId) -> dispatch::Pose {
+        self.site.map().pose(self.site.graph(robot), self.site.name(robot), &self.projection.state)
     }
 
     fn restricted_graph(&self, robot: RobotId) -> Option<usize> {

@@ -404,6 +404,13 @@ impl RollingPlan {
             let time = self.projection.time_left(|step| step.mission == Some(mission));
             outlooks.insert(mission, Outlook::Assigned { time, behind: None, hung: None });
         }
+        let mut finishing: BTreeMap<usize, Vec<MissionKey>> = BTreeMap::new();
+        for step in self.pending().filter(|step| step.kind != Kind::MakingWay) {
+            finishing
+                .entry(step.agent.index())
+                .or_default()
+                .extend(step.mission.filter(|it| committed.contains(it)));
+        }
         for (&id, job) in self.jobs.iter().filter(|(_, job)| job.after.is_empty()) {
             let prospect = self.dispatcher.prospect(id);
             let usual = match prospect {
@@ -414,7 +421,7 @@ impl RollingPlan {
                     let member = self.site.member(robot);
                     let first = first
                         .filter(|first| *first != job.mission)
-                        .or_else(|| self.more_urgent_than(job.mission, member, &committed));
+                        .or_else(|| self.more_urgent_than(job.mission, finishing.get(&member)?));
                     let time = pending.get(&member).unwrap_or(&0.0) + time;
                     Outlook::Assigned { time, behind: first.map(|first| (member, first)), hung: None }
                 }
@@ -436,17 +443,10 @@ impl RollingPlan {
         outlooks
     }
 
-    /// One of the `others` that is more urgent than a mission, and for which a member has steps that have not ended.
-    fn more_urgent_than(
-        &self,
-        mission: MissionKey,
-        member: usize,
-        others: &BTreeSet<MissionKey>,
-    ) -> Option<MissionKey> {
+    /// The first of the `others` that is more urgent than a mission.
+    fn more_urgent_than(&self, mission: MissionKey, others: &[MissionKey]) -> Option<MissionKey> {
         let rank = |key: &MissionKey| self.urgencies.get(key).map(|it| (it.priority, it.time_left.is_some()));
-        let own = self.pending().filter(|step| step.agent.index() == member && step.kind != Kind::MakingWay);
-        own.filter_map(|step| step.mission)
-            .find(|other| others.contains(other) && rank(other) > rank(&mission))
+        others.iter().copied().find(|other| rank(other) > rank(&mission))
     }
 
     /// Those of some robots that take room on the map, each with its place, for a message.
@@ -463,6 +463,11 @@ impl RollingPlan {
             step.kind != Kind::MakingWay || step.mission.is_some_and(|it| self.whole.contains_key(&it))
         };
         self.pending().filter(is_own).filter_map(|step| step.mission).collect()
+    }
+
+    /// How many jobs have no robot.
+    pub fn waiting_jobs(&self) -> usize {
+        self.dispatcher.waiting()
     }
 
     /// The missions with a job that has begun.
@@ -558,6 +563,7 @@ impl RollingPlan {
                 semantics,
                 site,
                 projection,
+                banning: jobs.iter().filter(|(_, job)| !job.bans.is_empty()).map(|(id, _)| *id).collect(),
                 jobs,
                 busy,
                 availability,

@@ -106,6 +106,7 @@ impl Site {
         let links = moves.filter(|(edge, _)| is_open(edge)).map(|(edge, it)| Link { lane: lane(edge), ..it });
         let battery = map.graphs[graph].battery.as_ref().map(|it| self.battery(it));
         dispatch::Graph::new(self.cells.len(), &Vec::from_iter(links), battery)
+            .with_turns(map.turns(graph, |ticks| self.units(ticks)))
     }
 
     fn battery(&self, battery: &Battery) -> dispatch::Battery {

@@ -1,7 +1,8 @@
 //! Which robot does which job next.
 //!
 //! Every job that has not begun is assigned anew, tier by tier, by a cheapest matching. A robot gets one job in this way:
-//! later ones would be decided long before they are needed.
+//! later ones would be decided long before they are needed. In between, a large team keeps its pairs, and matches only the
+//! robots and jobs that have none.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +11,7 @@ use crate::floor::Floor;
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Purpose, Stop, Tier, Visit};
 use crate::matching::cheapest_matching;
+use crate::nearby::{NEAREST, Way};
 use crate::roadmap::Time;
 use crate::robot::{Duty, Position};
 
@@ -29,6 +31,13 @@ const LATE: Time = 1.25;
 const AT_RISK: Time = 2.0;
 /// Matchings for one tier, each of which may find robots unable to do their jobs.
 const MATCHINGS: usize = 4;
+
+/// The jobs that are assigned, of those that have not begun.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Scope {
+    All,
+    Unpaired,
+}
 
 /// When and where a robot has done the jobs that it has begun.
 #[derive(Clone, Copy)]
@@ -58,11 +67,15 @@ impl Offer {
 }
 
 impl Dispatcher {
-    pub(crate) fn assign(&mut self, floor: &mut dyn Floor) {
+    pub(crate) fn assign(&mut self, floor: &mut dyn Floor, scope: Scope) {
         self.adjust_admission();
-        let before = self.take_back();
+        let before = if scope == Scope::All { self.take_back() } else { BTreeMap::new() };
         let mut releases = self.releases();
         let late = self.judge_deadlines(&releases);
+        if scope == Scope::Unpaired {
+            let has_begun = |visit: &Visit| self.jobs.get(&visit.job).is_some_and(|entry| entry.has_begun);
+            releases.retain(|release| self.robots[release.robot.0].agenda.iter().all(has_begun));
+        }
         let mut tiers: BTreeMap<Tier, Vec<JobId>> = BTreeMap::new();
         for (&job, entry) in self.jobs.iter().filter(|(_, entry)| entry.robot.is_none()) {
             tiers.entry(entry.tier()).or_default().push(job);
@@ -80,6 +93,9 @@ impl Dispatcher {
         }
         self.add_to_trips(floor);
         self.plan_recharging();
+        if scope == Scope::Unpaired {
+            return;
+        }
         let stops = self.jobs.values().flat_map(|entry| entry.job.recipes.iter().flatten());
         let chargers =
             self.roadmap.graphs.iter().flat_map(|graph| &graph.battery).flat_map(|it| &it.chargers);
@@ -150,10 +166,8 @@ impl Dispatcher {
         before: &BTreeMap<JobId, RobotId>,
         late: &BTreeSet<JobId>,
     ) -> bool {
-        let cost = |release: &Release, job: JobId| {
-            let Some(mut offer) = self.offer(release, job, late.contains(&job)) else {
-                return Time::INFINITY;
-            };
+        let cost = |release: &Release, job: JobId, known: Option<Way>| {
+            let mut offer = self.offer_at(release, job, late.contains(&job), known)?;
             let entry = &self.jobs[&job];
             if let Some(&holder) = before.get(&job) {
                 let first = entry.job.recipes[offer.recipe].iter().find_map(|stop| stop.place);
@@ -167,16 +181,18 @@ impl Dispatcher {
             let delay = if self.robots[release.robot.0].duty == Duty::Stuck { STUCK } else { 0.0 };
             let cost = self.weigh(offer) + (delay - inertia) * self.roadmap.step;
             // Of the pressed jobs, the one that is due first is served first.
-            cost + entry.job.urgency.time_left.filter(|_| entry.tier().is_pressed).unwrap_or(0.0).max(0.0)
+            let time_left = entry.job.urgency.time_left.filter(|_| entry.tier().is_pressed);
+            Some(cost + time_left.unwrap_or(0.0).max(0.0))
         };
-        let costs =
-            Vec::from_iter(jobs.iter().map(|&job| Vec::from_iter(releases.iter().map(|it| cost(it, job)))));
-        let mut is_complete = true;
+        let costs = self.candidates(releases, jobs, before, cost);
+        let mut pairs = cheapest_matching(jobs.len(), releases.len(), &costs);
+        // Where only near pairs are offered, those that are left over may still make one.
+        let is_short = pairs.len() < jobs.len().min(releases.len());
+        let mut is_complete = pairs.is_empty() || !is_short || jobs.len().max(releases.len()) <= NEAREST;
         let mut paired = BTreeSet::new();
         let mut vacancies = jobs.first().map_or(0, |job| self.vacancies(self.jobs[job].tier()));
-        let mut pairs = Vec::from_iter(cheapest_matching(&costs));
-        pairs.sort_by(|a, b| costs[a.0][a.1].total_cmp(&costs[b.0][b.1]));
-        for (row, column) in pairs {
+        pairs.sort_by(|a, b| a.2.total_cmp(&b.2));
+        for (row, column, _) in pairs {
             let job = jobs[row];
             let release = releases[column];
             // A job that only this robot can do, such as parking, gains nothing by waiting for a nearer one.
@@ -212,6 +228,45 @@ impl Dispatcher {
         is_complete
     }
 
+    /// The positions of the jobs and robots that are worth pairing, each pair with its cost. The search is from the side that
+    /// has fewer, for which the others are near. A job is always offered to the robot that has had it.
+    fn candidates(
+        &self,
+        releases: &[Release],
+        jobs: &[JobId],
+        before: &BTreeMap<JobId, RobotId>,
+        cost: impl Fn(&Release, JobId, Option<Way>) -> Option<Time>,
+    ) -> Vec<(usize, usize, Time)> {
+        let mut pairs = BTreeMap::new();
+        let priced =
+            |row: usize, column: usize| Some(((row, column), cost(&releases[column], jobs[row], None)?));
+        if jobs.len() <= releases.len() {
+            let robots = Vec::from_iter(releases.iter().map(|it| (it.robot, it.time, it.place)));
+            for (row, &job) in jobs.iter().enumerate() {
+                pairs.extend(
+                    self.robots_near(job, &robots).into_iter().filter_map(|column| priced(row, column)),
+                );
+            }
+        } else {
+            let index = self.by_place(jobs);
+            for (column, release) in releases.iter().enumerate() {
+                let near =
+                    self.jobs_near(&index, release.robot, release.place, |job, way| cost(release, job, way));
+                pairs.extend(
+                    near.into_iter()
+                        .filter_map(|(job, cost)| Some(((jobs.binary_search(&job).ok()?, column), cost))),
+                );
+            }
+        }
+        let columns = BTreeMap::from_iter(releases.iter().enumerate().map(|(column, it)| (it.robot, column)));
+        for (job, robot) in before {
+            let pair = jobs.binary_search(job).ok().zip(columns.get(robot).copied());
+            let missing = pair.filter(|pair| !pairs.contains_key(pair));
+            pairs.extend(missing.and_then(|(row, column)| priced(row, column)));
+        }
+        pairs.into_iter().map(|((row, column), cost)| (row, column, cost)).collect()
+    }
+
     /// The least time until another robot is at a job's first place, if the `holder` of the job is on its way there in a dead
     /// end, and so has to back out first. Without this, robots would take the job from each other, and turn back in turn.
     fn time_to_replace(&self, holder: RobotId, other: &Release, first: Option<Place>) -> Option<Time> {
@@ -239,8 +294,12 @@ impl Dispatcher {
         releases: &[Release],
         job: JobId,
     ) {
-        let pairs = jobs.iter().map(|&other| (own, other)).chain(releases.iter().map(|&other| (other, job)));
-        for (release, job) in pairs {
+        let time = |release: &Release, job, way| self.offer_at(release, job, false, way).map(Offer::end);
+        let near =
+            |releases: &[Release], jobs: &[JobId]| self.candidates(releases, jobs, &BTreeMap::new(), time);
+        let own_pairs = near(&[own], jobs).into_iter().map(|it| (own, jobs[it.0]));
+        let others = near(releases, &[job]).into_iter().map(|it| (releases[it.1], job));
+        for (release, job) in own_pairs.chain(others) {
             if self.jobs[&job].robot.is_some() {
                 continue;
             }
@@ -281,6 +340,11 @@ impl Dispatcher {
 
     /// The best way for a robot to do a job, of those that it has not turned out to be unable to.
     fn offer(&self, release: &Release, job: JobId, is_late: bool) -> Option<Offer> {
+        self.offer_at(release, job, is_late, None)
+    }
+
+    /// The same where the distance from the robot's release to some place may be `known`, which spares a table.
+    fn offer_at(&self, release: &Release, job: JobId, is_late: bool, known: Option<Way>) -> Option<Offer> {
         let robot = &self.robots[release.robot.0];
         let entry = self.jobs.get(&job).filter(|entry| entry.allows(release.robot))?;
         let tier = entry.tier();
@@ -290,8 +354,10 @@ impl Dispatcher {
             let first = stops.iter().find_map(|stop| stop.place);
             let length = self.length(robot.graph, first, stops) * robot.pace;
             let to_first = |from, charge| {
-                let way = self.roadmap.distance(robot.graph, from, first) * robot.pace;
-                way + self.recharging_time(robot, from, charge, stops)
+                let known = known.filter(|(place, _)| from == release.place && first == Some(*place));
+                let way =
+                    known.map_or_else(|| self.roadmap.distance(robot.graph, from, first), |(_, way)| way);
+                way * robot.pace + self.recharging_time(robot, from, charge, stops)
             };
             let last = Some((Position::Last, release.time + to_first(release.place, release.charge)));
             let at_once = may_interrupt.then(|| (Position::First, to_first(robot.place, robot.charge)));
@@ -311,13 +377,13 @@ impl Dispatcher {
         best
     }
 
-    pub(crate) fn length(&self, graph: usize, from: Option<Place>, stops: &[Stop]) -> Time {
+    fn length(&self, graph: usize, from: Option<Place>, stops: &[Stop]) -> Time {
         let mut time = 0.0;
         let mut place = from;
         for stop in stops {
             time += stop.duration;
             if stop.place != place {
-                time += self.roadmap.distance(graph, place, stop.place);
+                time += self.roadmap.leg(graph, place, stop.place);
             }
             place = stop.place.or(place);
         }

@@ -1,9 +1,12 @@
 //! Further jobs for robots that are under way and have room, by cheapest insertion.
 
+use std::collections::BTreeSet;
+
 use crate::dispatcher::{Dispatcher, Prospect};
 use crate::floor::Floor;
 use crate::ids::{JobId, RobotId};
 use crate::job::{Purpose, Visit};
+use crate::nearby::JobsByPlace;
 use crate::roadmap::Time;
 use crate::robot::{Duty, Robot};
 
@@ -24,8 +27,15 @@ struct Insertion {
 
 impl Dispatcher {
     pub(crate) fn add_to_trips(&mut self, floor: &mut dyn Floor) {
+        let mut index = None;
         for id in self.all_robots() {
-            while self.has_room(floor, id) && self.take_one_along(floor, id) {}
+            while self.has_room(floor, id) {
+                let waiting = self.jobs.iter().filter(|(_, entry)| !entry.has_begun).map(|(job, _)| *job);
+                let index = index.get_or_insert_with(|| self.by_place(&Vec::from_iter(waiting)));
+                if !self.take_one_along(floor, index, id) {
+                    break;
+                }
+            }
         }
     }
 
@@ -45,12 +55,19 @@ impl Dispatcher {
         has_room
     }
 
-    fn take_one_along(&mut self, floor: &mut dyn Floor, id: RobotId) -> bool {
+    fn take_one_along(&mut self, floor: &mut dyn Floor, index: &JobsByPlace, id: RobotId) -> bool {
         let robot = &self.robots[id.0];
         let tier = self.tier_of(robot);
-        let jobs = self.jobs.iter().filter(|(_, entry)| !entry.has_begun && entry.allows(id));
-        let jobs = jobs.filter(|(job, entry)| Some(entry.tier()) >= tier && !self.is_taken_along(**job));
-        let mut insertions = Vec::from_iter(jobs.filter_map(|(&job, _)| self.insertion(robot, job)));
+        let places =
+            BTreeSet::from_iter(robot.agenda.iter().map(|visit| visit.stop.place).chain([robot.place]));
+        let allowed = |job, _| self.jobs[&job].allows(id).then_some(0.0);
+        let near = places
+            .into_iter()
+            .flat_map(|place| self.jobs_near(index, id, place, allowed))
+            .map(|(job, _)| job);
+        let is_open = |job: &JobId| Some(self.jobs[job].tier()) >= tier && !self.is_taken_along(*job);
+        let jobs = BTreeSet::from_iter(near).into_iter().filter(is_open);
+        let mut insertions = Vec::from_iter(jobs.filter_map(|job| self.insertion(robot, job)));
         insertions.sort_by(|a, b| a.share.total_cmp(&b.share));
         let mut best = insertions.into_iter().take(MOST_REFUSALS);
         let Some(Insertion { job, agenda, .. }) = best.find(|it| floor.can_do(id, &it.agenda)) else {

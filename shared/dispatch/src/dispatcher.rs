@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use lamma_roadmap::{Dijkstra, Random};
+use lamma_roadmap::{ANY_POSE, Dijkstra, Random};
 
+use crate::assign::Scope;
 use crate::floor::{Floor, Refusal};
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Begun, Entry, Job, Obstruction, Purpose, Stop, Tier, Urgency, Visit};
@@ -15,6 +16,8 @@ use crate::traffic::Traffic;
 const REASSIGN_STEPS: u64 = 4;
 /// After changes they are assigned at most so often while each robot takes one step.
 const ASSIGNMENTS_PER_STEP: u64 = 4;
+/// From so many robots on, the matching is only repaired between those times, and routes are looked at once for each call.
+const LARGE_TEAM: usize = 128;
 /// A job with so many setbacks is stalled.
 const MOST_SETBACKS: usize = 6;
 /// Rounds without a step before robots that all stand count as stalled. In each, a job may go to another robot.
@@ -37,6 +40,15 @@ pub enum Prospect {
     OutOfRange,
 }
 
+/// What has changed since jobs were assigned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Changes {
+    None,
+    /// Jobs have come, got on or ended. The pairs of the matching are as good as they were.
+    Jobs,
+    Any,
+}
+
 /// Jobs, robots and their map.
 pub struct Dispatcher {
     pub(crate) roadmap: Roadmap,
@@ -52,10 +64,10 @@ pub struct Dispatcher {
     pub(crate) random: Random,
     /// All steps so far.
     pub(crate) steps: u64,
-    /// That count when jobs were last assigned.
+    /// That count when jobs were last assigned, and when all of them were.
     assigned_at: u64,
-    /// Something has changed since.
-    has_changes: bool,
+    reassigned_at: u64,
+    changes: Changes,
     is_at_standstill: bool,
 }
 
@@ -74,6 +86,7 @@ impl Dispatcher {
                     graph,
                     open_graph: graph,
                     pace: 1.0,
+                    pose: ANY_POSE,
                     charge: f64::INFINITY,
                     ..Robot::default()
                 })
@@ -82,7 +95,8 @@ impl Dispatcher {
             random: Random::new(0),
             steps: 0,
             assigned_at: 0,
-            has_changes: true,
+            reassigned_at: 0,
+            changes: Changes::Any,
             is_at_standstill: false,
         }
     }
@@ -103,8 +117,16 @@ impl Dispatcher {
     }
 
     pub(crate) fn note_change(&mut self) {
-        self.has_changes = true;
+        self.changes = Changes::Any;
         self.traffic.routed_at = None;
+    }
+
+    /// A change of the jobs that leaves every route as it is.
+    fn note_progress(&mut self) {
+        if self.robots.len() < LARGE_TEAM {
+            self.note_change();
+        }
+        self.changes = self.changes.max(Changes::Jobs);
     }
 
     /// Forgets what robots have turned out to be unable to do, since the world has changed.
@@ -153,6 +175,7 @@ impl Dispatcher {
         };
         if let Some(Begun { robot, recipe, stops }) = begun {
             self.resume(robot, &entry.visits(id, recipe)[stops..]);
+            self.note_change();
         }
         self.jobs.insert(id, entry);
     }
@@ -170,10 +193,11 @@ impl Dispatcher {
 
     /// Forgets a job.
     pub fn remove(&mut self, id: JobId) {
-        self.note_change();
+        self.note_progress();
         let Some(entry) = self.jobs.remove(&id) else { return };
-        if let Some(robot) = entry.robot {
+        if let Some(robot) = entry.robot.filter(|robot| self.robots[robot.0].has_job(id)) {
             self.robots[robot.0].drop_job(id);
+            self.note_change();
         }
         self.robots.iter_mut().for_each(|robot| robot.unable.retain(|(job, ..)| *job != id));
     }
@@ -190,16 +214,9 @@ impl Dispatcher {
     pub fn advance(&mut self, floor: &mut dyn Floor, horizon: usize) {
         self.follow(floor);
         let mut idle_rounds = 0;
-        for _ in 0..MOST_ROUNDS {
-            let needs_assignment = self.needs_assignment(floor);
-            if needs_assignment || self.needs_routing() {
-                self.retime(floor);
-                if needs_assignment {
-                    self.assign(floor);
-                    self.assigned_at = self.steps;
-                    self.has_changes = false;
-                }
-                self.route(floor);
+        for round in 0..MOST_ROUNDS {
+            if round == 0 || self.robots.len() < LARGE_TEAM || self.traffic.routed_at.is_none() {
+                self.plan(floor);
             }
             if self.commit(floor, horizon) {
                 continue;
@@ -220,15 +237,40 @@ impl Dispatcher {
         self.is_at_standstill = idle_rounds == IDLE_ROUNDS;
     }
 
+    /// Assigns jobs and finds routes, as far as that is due.
+    fn plan(&mut self, floor: &mut dyn Floor) {
+        let scope = self.assignment_due(floor);
+        if scope.is_none() && !self.needs_routing() {
+            return;
+        }
+        self.retime(floor);
+        if let Some(scope) = scope {
+            self.assign(floor, scope);
+            self.assigned_at = self.steps;
+            self.reassigned_at = if scope == Scope::All { self.steps } else { self.reassigned_at };
+            self.changes = Changes::None;
+        }
+        self.route(floor);
+    }
+
     /// In a large team that is at work, changes are collected for a fraction of a step.
-    fn needs_assignment(&self, floor: &dyn Floor) -> bool {
+    fn assignment_due(&self, floor: &dyn Floor) -> Option<Scope> {
         let robots = self.robots.len();
-        let steps = self.steps - self.assigned_at;
+        if self.steps - self.reassigned_at >= REASSIGN_STEPS * robots as u64 {
+            return Some(Scope::All);
+        }
         let is_busy =
             || self.all_robots().map(|robot| floor.progress(robot).pending()).sum::<usize>() > 2 * robots;
-        match self.has_changes {
-            false => steps >= REASSIGN_STEPS * robots as u64,
-            true => steps >= robots as u64 / ASSIGNMENTS_PER_STEP || !is_busy(),
+        let is_due = || self.steps - self.assigned_at >= robots as u64 / ASSIGNMENTS_PER_STEP || !is_busy();
+        // A more urgent job may take a robot from another one.
+        let has_one_tier = || {
+            let mut tiers = self.jobs.values().map(Entry::tier);
+            tiers.next().is_none_or(|first| tiers.all(|tier| tier == first))
+        };
+        match self.changes {
+            Changes::Jobs if is_due() && has_one_tier() => Some(Scope::Unpaired),
+            Changes::Jobs | Changes::Any if is_due() => Some(Scope::All),
+            _ => None,
         }
     }
 
@@ -241,6 +283,11 @@ impl Dispatcher {
                 || is_stuck && !matches!(self.prospect(job), Prospect::Unreachable | Prospect::Closed)
         };
         self.jobs.iter().filter(|(job, entry)| is_stalled(**job, entry)).map(|(job, _)| *job).collect()
+    }
+
+    /// How many jobs have no robot.
+    pub fn waiting(&self) -> usize {
+        self.jobs.values().filter(|entry| entry.robot.is_none()).count()
     }
 
     /// What is in the way of a job for which no route was found.
@@ -291,10 +338,9 @@ impl Dispatcher {
         for id in self.all_robots().filter(|&id| self.robots[id.0].duty.takes_jobs() && entry.allows(id)) {
             let robot = &self.robots[id.0];
             for stops in &entry.job.recipes {
-                let first = stops.iter().find_map(|stop| stop.place);
-                let approach = self.roadmap.distance(robot.graph, robot.place, first);
-                let length = self.length(robot.graph, first, stops) * robot.pace;
-                if (approach + length).is_infinite() {
+                let places = stops.iter().filter(|stop| stop.place.is_some()).map(|stop| stop.place);
+                let mut legs = [robot.place].into_iter().chain(places.clone()).zip(places);
+                if !legs.all(|(from, to)| self.roadmap.connects(robot.graph, from, to)) {
                     if prospect != Prospect::Closed && self.has_way_when_open(robot, stops.iter()) {
                         prospect = Prospect::Closed;
                     }
@@ -384,7 +430,7 @@ impl Dispatcher {
     ) -> Result<Time, Refusal> {
         debug_assert_eq!(self.robots[id.0].agenda.first(), Some(visit));
         let duration = floor.work(id, visit)?;
-        self.note_change();
+        self.note_progress();
         self.jobs.entry(visit.job).and_modify(|entry| entry.setbacks = 0);
         let robot = &mut self.robots[id.0];
         robot.agenda.remove(0);

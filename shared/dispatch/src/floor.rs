@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::ids::{JobId, Place, RobotId};
+use crate::ids::{JobId, Place, Pose, RobotId};
 use crate::job::Visit;
 use crate::roadmap::{Link, Time, Zone};
 
@@ -57,10 +57,15 @@ pub trait Floor {
     /// The graph of the moves that a robot may make with its present load, if that is not its whole graph.
     fn restricted_graph(&self, robot: RobotId) -> Option<usize>;
 
+    /// A robot's pose at its place.
+    fn pose(&self, _robot: RobotId) -> Pose {
+        lamma_roadmap::ANY_POSE
+    }
+
     /// The energy that a robot has left for moves; infinite without a battery.
     fn charge(&self, robot: RobotId) -> f64;
 
-    /// Commits a move, and says how long its steps take.
+    /// Commits a move with the turn before it, and says how long its steps take.
     fn drive(&mut self, robot: RobotId, link: &Link, cause: Cause) -> Result<Time, Refusal>;
 
     /// Commits the work of a visit at the robot's place, and says how long it takes.

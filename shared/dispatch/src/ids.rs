@@ -1,6 +1,6 @@
 //! The numbers that name places, robots and jobs.
 
-pub use lamma_roadmap::Place;
+pub use lamma_roadmap::{Place, Pose};
 
 /// A robot's position in the team.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,19 +1,18 @@
-//! Places, the moves between them, and distances.
+//! Places, and the moves between them.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::collections::BTreeSet;
+use std::sync::Mutex;
 
 pub use lamma_roadmap::Zone;
-use lamma_roadmap::{Dijkstra, Place, UNLIMITED};
+use lamma_roadmap::{Place, Pose, Turn, Turns, UNLIMITED, turn_from};
+
+use crate::distances::{Distances, Incoming};
 
 /// In the world's own unit.
 pub type Time = f64;
 
 /// A place, lane or zone that holds only so many robots, by number.
 pub(crate) type Resource = usize;
-
-/// The most entries in all tables of distances that are kept.
-const CACHED_ENTRIES: usize = 1 << 23;
 
 /// A move.
 pub type Link = lamma_roadmap::Edge<Time>;
@@ -45,7 +44,7 @@ pub struct Closures {
 }
 
 impl Closures {
-    fn bars(&self, link: LinkId) -> bool {
+    pub(crate) fn bars(&self, link: LinkId) -> bool {
         self.places.contains(&link.to) || self.links.contains(&link)
     }
 }
@@ -67,7 +66,7 @@ pub struct Battery {
 #[derive(Debug)]
 pub struct Graph {
     moves: lamma_roadmap::Graph<Time>,
-    reversed: lamma_roadmap::Graph<Time>,
+    pub(crate) incoming: Incoming,
     pub(crate) battery: Option<Battery>,
     /// The median of what its moves use.
     pub(crate) typical_energy: f64,
@@ -78,7 +77,14 @@ impl Graph {
     pub fn new(places: usize, links: &[Link], battery: Option<Battery>) -> Graph {
         let moves = lamma_roadmap::Graph::new(places, links.iter().copied());
         let typical_energy = median(links.iter().map(|link| link.energy)).unwrap_or(0.0);
-        Graph { reversed: moves.reversed(), moves, battery, typical_energy }
+        Graph { incoming: Incoming::new(places, links), moves, battery, typical_energy }
+    }
+
+    /// The same for robots that have to turn before these moves, which are given by their ids.
+    #[must_use]
+    pub fn with_turns(mut self, turns: Vec<Turns<Time>>) -> Graph {
+        self.moves.turns = turns;
+        self
     }
 }
 
@@ -115,17 +121,6 @@ fn dead_ends(neighbours: &[Vec<Place>]) -> Vec<Option<DeadEnd>> {
     all
 }
 
-/// For each place, a time or energy to one target; infinite if there is no way.
-pub(crate) type Table = Arc<[f64]>;
-
-/// The quickest ways to one target.
-#[derive(Clone, Debug)]
-struct Ways {
-    times: Table,
-    /// Empty without a battery.
-    energies: Table,
-}
-
 /// The map of all robots.
 #[derive(Debug)]
 pub struct Roadmap {
@@ -142,9 +137,12 @@ pub struct Roadmap {
     pub(crate) dead_ends: Vec<Option<DeadEnd>>,
     /// The most moves from a dead end to the first junction.
     pub(crate) longest_dead_end: usize,
-    closed: Closures,
-    /// By graph and target. The mutex keeps a coordinator `Sync`.
-    tables: Mutex<BTreeMap<(usize, Place), Ways>>,
+    /// The most poses at one place, and the longest time that a robot turns before a move.
+    pub(crate) poses: usize,
+    pub(crate) longest_turn: Time,
+    pub(crate) closed: Closures,
+    /// The mutex keeps a coordinator `Sync`.
+    pub(crate) distances: Mutex<Distances>,
 }
 
 impl Roadmap {
@@ -167,7 +165,13 @@ impl Roadmap {
         let resources = capacity.iter().enumerate().map(own).collect();
         let lanes = links().filter_map(|link| link.lane).max().map_or(0, |last| last as usize + 1);
         capacity.resize(capacity.len() + lanes, 1);
+        let turns = || graphs.iter().flat_map(|graph| &graph.moves.turns);
         Roadmap {
+            poses: turns().map(|turns| turns.len()).fold(1, usize::max),
+            longest_turn: turns()
+                .flat_map(|it| it.iter().flatten())
+                .map(|it| it.duration)
+                .fold(0.0, Time::max),
             longest_dead_end: dead_ends.iter().flatten().map(|it| it.length).max().unwrap_or(0),
             dead_ends,
             capacity,
@@ -176,7 +180,7 @@ impl Roadmap {
             graphs,
             step,
             closed: Closures::default(),
-            tables: Mutex::default(),
+            distances: Mutex::default(),
         }
     }
 
@@ -241,7 +245,7 @@ impl Roadmap {
             return false;
         }
         self.closed = closures;
-        self.tables().clear();
+        *self.cache() = Distances::default();
         true
     }
 
@@ -257,51 +261,14 @@ impl Roadmap {
         self.graphs[graph].moves.edges[place].iter().filter(|link| self.is_open(link))
     }
 
-    /// The time from one place to another without traffic. Without a target it is 0.
-    pub(crate) fn distance(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> Time {
-        match (from, to) {
-            (_, None) => 0.0,
-            (None, Some(_)) => Time::INFINITY,
-            (Some(from), Some(to)) => self.distances(graph, to)[from],
-        }
-    }
-
-    fn tables(&self) -> MutexGuard<'_, BTreeMap<(usize, Place), Ways>> {
-        self.tables.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    /// What the quickest way uses of the battery of a robot that has one.
-    pub(crate) fn energy(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> f64 {
-        match (from, to) {
-            (_, None) => 0.0,
-            (None, Some(_)) => f64::INFINITY,
-            (Some(from), Some(to)) => self.ways(graph, to).energies[from],
-        }
-    }
-
-    pub(crate) fn distances(&self, graph: usize, to: Place) -> Table {
-        self.ways(graph, to).times
-    }
-
-    fn ways(&self, graph: usize, to: Place) -> Ways {
-        let mut tables = self.tables();
-        // Only a new table can exceed the bound, and one that is dropped costs a single search to get back.
-        if tables.len() * self.places() > CACHED_ENTRIES && !tables.contains_key(&(graph, to)) {
-            tables.clear();
-        }
-        tables.entry((graph, to)).or_insert_with(|| self.search(graph, to, &self.closed)).clone()
+    /// What a robot has to do on the spot before a move, if it can make that from this pose.
+    pub(crate) fn turn(&self, graph: usize, link: &Link, pose: Pose) -> Option<Turn<Time>> {
+        turn_from(self.graphs[graph].moves.turns_before(link), pose)
     }
 
     /// Whether there is a way once all closures are lifted. False if nothing is closed.
     pub(crate) fn connects_when_open(&self, graph: usize, from: Place, to: Place) -> bool {
         self.closed != Closures::default() && self.distances_when_open(graph, to)[from].is_finite()
-    }
-
-    fn distances_when_open(&self, graph: usize, to: Place) -> Table {
-        // These tables are kept beside the others, under the numbers of further graphs.
-        let mut tables = self.tables();
-        let table = tables.entry((self.graphs.len() + graph, to));
-        table.or_insert_with(|| self.search(graph, to, &Closures::default())).times.clone()
     }
 
     /// The last closed move on what would be the shortest way. Earlier ones may have a way round them.
@@ -317,11 +284,6 @@ impl Roadmap {
         way.filter(|link| !self.is_open(link) && now[link.from].is_infinite()).last().map(LinkId::from)
     }
 
-    /// Forgets the distances to places that are of no interest any more.
-    pub(crate) fn keep_distances(&mut self, targets: &BTreeSet<Place>) {
-        self.tables().retain(|(_, target), _| targets.contains(target));
-    }
-
     /// The first move of a shortest way.
     pub(crate) fn next_move(&self, graph: usize, from: Place, distances: &[Time]) -> Option<&Link> {
         // Only a move that gets strictly closer counts, so that a path cannot run in a circle.
@@ -335,24 +297,6 @@ impl Roadmap {
         let distances = self.distances(graph, to);
         let first = self.next_move(graph, from, &distances);
         std::iter::successors(first, |link| self.next_move(graph, link.to, &distances)).copied().collect()
-    }
-
-    /// Dijkstra's algorithm, backwards from the target.
-    fn search(&self, graph: usize, to: Place, closed: &Closures) -> Ways {
-        let mut search = Dijkstra::new(self.places(), [to]);
-        let mut energies = search.distances.clone();
-        while let Some((place, time)) = search.settle() {
-            for back in &self.graphs[graph].reversed.edges[place] {
-                let forward = LinkId { from: back.to, to: place, id: back.id };
-                if !closed.bars(forward) && search.relax(back.to, time + back.duration) {
-                    energies[back.to] = energies[place] + back.energy;
-                }
-            }
-        }
-        if self.graphs[graph].battery.is_none() {
-            energies.clear();
-        }
-        Ways { times: search.distances.into(), energies: energies.into() }
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::ids::{JobId, Place};
+use crate::ids::{JobId, Place, Pose};
 use crate::job::{Purpose, Visit};
 use crate::roadmap::{Link, Time};
 use crate::route::Route;
@@ -43,6 +43,7 @@ pub(crate) enum Position {
 pub(crate) struct Robot {
     /// After its committed steps; `None` if it is not on the map.
     pub place: Option<Place>,
+    pub pose: Pose,
     /// All its moves, for estimates.
     pub graph: usize,
     /// The graph of those that it may make now.

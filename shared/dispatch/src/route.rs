@@ -24,9 +24,20 @@ pub(crate) struct Step {
     pub action: Action,
     pub start: Time,
     pub end: Time,
+    /// How long the robot turns on the spot before the start.
+    pub turning: Time,
 }
 
 impl Step {
+    pub fn new(action: Action, start: Time, end: Time) -> Step {
+        Step { action, start, end, turning: 0.0 }
+    }
+
+    /// When its robot has to begin to turn.
+    pub fn begin(&self) -> Time {
+        self.start - self.turning
+    }
+
     pub fn link(&self) -> Option<&Link> {
         match &self.action {
             Action::Move(link) => Some(link),

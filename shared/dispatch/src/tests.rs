@@ -1,5 +1,6 @@
 //! The dispatcher on a simulated floor.
 
+mod scale;
 mod simulation;
 mod traffic;
 

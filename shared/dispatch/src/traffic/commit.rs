@@ -22,14 +22,14 @@ impl Dispatcher {
         let mut is_held = vec![false; self.robots.len()];
         let mut is_awaited = vec![false; self.roadmap.resource_count()];
         let mut has_worked = false;
-        let steps = self.steps_in_order(now + WHILE_DRIVING * window);
+        let steps = self.steps_in_order(now + WHILE_DRIVING * window + self.roadmap.longest_turn);
         for (id, step) in
             Vec::from_iter(steps.iter().map(|&(id, at)| (id, self.robots[id.0].route.steps[at])))
         {
             let mut taken = step.link().into_iter().flat_map(|link| self.roadmap.taken(link));
             let is_due = !is_held[id.0]
                 && !taken.any(|resource| is_awaited[resource])
-                && (step.start <= now + window || step.start <= self.robots[id.0].ready)
+                && step.begin() <= self.robots[id.0].ready.max(now + window)
                 && floor.takes_steps(id)
                 && floor.progress(id).pending() < horizon;
             drop(taken);
@@ -81,6 +81,7 @@ impl Dispatcher {
                 duration
             }
         };
+        let duration = (duration - step.turning / self.robots[id.0].pace).max(0.0);
         // The routes that wait for a step which takes far longer than was planned may be better off another way.
         if duration > step.action.duration() + RETRY * self.roadmap.step {
             self.robots.iter_mut().for_each(|robot| robot.review_at = 0.0);
@@ -90,6 +91,7 @@ impl Dispatcher {
         robot.route.steps.remove(0);
         robot.ready = step.end;
         robot.charge = floor.charge(id);
+        robot.pose = floor.pose(id);
         self.steps += 1;
         self.traffic.pending.push(Pending { robot: id, step, duration, count: floor.progress(id).committed });
         Ok(())

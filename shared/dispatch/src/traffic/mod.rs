@@ -44,6 +44,9 @@ pub(crate) struct Traffic {
     pub now: Time,
     /// That time when the routes were last looked at; `None` if they may no longer fit the agendas or the map.
     pub routed_at: Option<Time>,
+    /// The states that searches may still expand to improve routes, and the time up to which that has been granted.
+    credit: f64,
+    credited_at: Time,
     /// In the order of their commitment.
     pending: Vec<Pending>,
     reservations: Reservations,
@@ -57,6 +60,8 @@ impl Traffic {
         Traffic {
             now: 0.0,
             routed_at: None,
+            credit: routing::MOST_CREDIT,
+            credited_at: 0.0,
             pending: Vec::new(),
             reservations: Reservations::default(),
             entries: vec![0; roadmap.places()],

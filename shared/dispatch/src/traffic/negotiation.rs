@@ -2,6 +2,7 @@
 //!
 //! A robot that cannot get out of the way in time goes first instead, and the one that has displaced it is planned again.
 
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::sipp::{DRIVING, Query};
@@ -35,6 +36,7 @@ struct Negotiation {
     /// Those that have no route at the moment, in the order of planning.
     queue: VecDeque<RobotId>,
     keep_clear: BTreeSet<Resource>,
+    effort: Cell<usize>,
 }
 
 impl Dispatcher {
@@ -113,12 +115,19 @@ impl Dispatcher {
         let nothing = BTreeSet::new();
         let keep_clear = if negotiation.queue.len() > 1 { &negotiation.keep_clear } else { &nothing };
         let goals = &self.robots[id.0].goals[..negotiation.members[&id].goals];
-        self.find_route(&Query { robot: id, goals, price_of: &price_of, keep_clear })
+        self.find_route(&Query {
+            robot: id,
+            goals,
+            price_of: &price_of,
+            keep_clear,
+            effort: &negotiation.effort,
+        })
     }
 
     /// Keeps the new routes, which were made for the sake of one robot, or goes back to the old ones.
     fn conclude(&mut self, negotiation: Negotiation, initiator: RobotId, is_kept: bool) {
         let job = self.robots[initiator.0].goals.first().map(|visit| visit.job);
+        self.traffic.credit -= negotiation.effort.get() as f64;
         for (id, member) in negotiation.members {
             if !is_kept {
                 self.set_route(id, member.before);

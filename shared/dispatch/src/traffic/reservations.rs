@@ -49,7 +49,7 @@ fn reservations_of(roadmap: &Roadmap, id: RobotId, robot: &Robot) -> Vec<(Resour
 /// Infinite if the robot cannot leave.
 fn time_to_leave(roadmap: &Roadmap, robot: &Robot, place: Place) -> Time {
     let exits = roadmap.moves(robot.graph, place).filter(|_| robot.duty.moves());
-    exits.map(|link| link.duration * robot.pace).fold(Time::INFINITY, Time::min)
+    exits.map(|link| (roadmap.longest_turn + link.duration) * robot.pace).fold(Time::INFINITY, Time::min)
 }
 
 impl Reservations {

@@ -28,6 +28,12 @@ const NOTABLE: Time = 1.5;
 /// How many groups are tried for a delayed robot, and the most other robots in one.
 const GROUPS: usize = 4;
 const MOST_RIVALS: usize = 4;
+/// The states that searches may expand in the time of a typical move, and how many of them can be saved up. Beyond that, routes
+/// are found but not improved: a large team then loses a little to traffic, and not much more by waiting for its steps.
+const CREDIT_PER_MOVE: f64 = 40_000.0;
+pub(super) const MOST_CREDIT: f64 = 3.0 * CREDIT_PER_MOVE;
+/// After so many states in one call, the robots that have routes get their steps before the others get routes.
+const EFFORT_PER_CALL: f64 = 400_000.0;
 
 impl Dispatcher {
     /// Retiming goes through every step, so it is not done each time that one ends.
@@ -55,9 +61,18 @@ impl Dispatcher {
         });
         self.traffic.routed_at = Some(self.traffic.now);
         let is_quiet = self.is_quiet();
+        let traffic = &mut self.traffic;
+        let moves =
+            (traffic.now - std::mem::replace(&mut traffic.credited_at, traffic.now)) / self.roadmap.step;
+        traffic.credit = (traffic.credit.max(0.0) + CREDIT_PER_MOVE * moves).min(MOST_CREDIT);
+        let least_credit = traffic.credit - EFFORT_PER_CALL;
         for id in order {
             let robot = &self.robots[id.0];
-            if robot.review_at <= self.traffic.now || is_quiet && robot.lacks_route() && !robot.is_refused {
+            if self.traffic.credit < least_credit && self.robots.iter().any(|it| !it.route.steps.is_empty()) {
+                break;
+            } else if robot.review_at <= self.traffic.now
+                || is_quiet && robot.lacks_route() && !robot.is_refused
+            {
                 self.review(floor, id, is_quiet);
             }
         }
@@ -127,6 +142,9 @@ impl Dispatcher {
         if let Some(entry) = robot.goals.first().and_then(|visit| self.jobs.get_mut(&visit.job)) {
             entry.obstruction = None;
         }
+        if self.traffic.credit <= 0.0 {
+            return;
+        }
         if !is_new && self.has_slack(id) {
             self.improve_routes(&[id]);
         }
@@ -146,7 +164,7 @@ impl Dispatcher {
         let step = |visit: &Visit| {
             let start = end;
             end += visit.stop.duration * robot.pace;
-            Step { action: Action::Work(*visit), start, end }
+            Step::new(Action::Work(*visit), start, end)
         };
         robot.route = Route { steps: robot.goals.iter().map(step).collect() };
     }
@@ -176,7 +194,7 @@ impl Dispatcher {
         // These times only give the order. Each step is then moved to the earliest time that the order allows.
         for (mover, action) in actions.chain([(id, Action::Work(goal))]) {
             let robot = &mut self.robots[mover.0];
-            robot.route.steps.push(Step { action, start: time, end: time + self.roadmap.step });
+            robot.route.steps.push(Step::new(action, time, time + self.roadmap.step));
             robot.makes_way_for = Some(goal.job);
             time += self.roadmap.step;
         }
@@ -189,7 +207,9 @@ impl Dispatcher {
         let planned = robot.route.visits().zip(&robot.agenda[..visits.min(robot.agenda.len())]);
         let count = planned.take_while(|(own, visit)| own == visit).count();
         let Some(end) = robot.route.work_ends().take(count).last() else { return 0.0 };
-        (end - robot.ready - self.travel(robot, robot.place, &robot.agenda[..count]).0).max(0.0)
+        let steps = robot.route.steps.iter().take_while(|step| step.end <= end);
+        let turning: Time = steps.map(|step| step.turning).sum();
+        (end - robot.ready - turning - self.travel(robot, robot.place, &robot.agenda[..count]).0).max(0.0)
     }
 
     fn is_delayed(&self, id: RobotId) -> bool {
@@ -234,7 +254,7 @@ impl Dispatcher {
         }
         let mut time = robot.ready;
         for step in &robot.route.steps {
-            if let Some(link) = step.link().filter(|_| time < step.start) {
+            if let Some(link) = step.link().filter(|_| time < step.begin()) {
                 meet(link.to, roadmap.lane(link), time, step.start);
             }
             time = step.end;

@@ -1,18 +1,22 @@
 //! One robot's route through its goals to a place of rest, by safe interval path planning (Phillips and Likhachev, ICRA
 //! 2011).
 //!
-//! A robot needs both places for the whole of a move. Other robots' moves are obstacles. Where they rest, the route may
+//! A robot needs both places for the whole of a move, and turns at its origin before it. Other robots' moves are obstacles. Where they rest, the route may
 //! pass at a price, and the caller has to find them another place.
 
+use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 use std::ops::Range;
 
+use lamma_roadmap::Turn;
+
 use super::reservations::Interval;
 use crate::dispatcher::Dispatcher;
-use crate::ids::{Place, RobotId};
+use crate::distances::Table;
+use crate::ids::{Place, Pose, RobotId};
 use crate::job::Visit;
-use crate::roadmap::{Link, Resource, Table, Time};
+use crate::roadmap::{Link, Resource, Time};
 use crate::robot::Robot;
 use crate::route::{Action, Route, Step};
 
@@ -26,9 +30,9 @@ const THROUGH: Time = 1.0;
 const NOT_CLEAR: Time = 50.0;
 /// Of equally good ways, this makes the search follow one to its end.
 const GREED: f64 = 1.0 + 1.0 / 64.0;
-/// The states that one search may expand: for each place, and at least.
+/// The states that one search may expand: for each pose at each place, and at least and at most.
 const EXPANSIONS_PER_PLACE: usize = 8;
-const LEAST_EXPANSIONS: usize = 4_000;
+const EXPANSIONS: (usize, usize) = (4_000, 100_000);
 
 pub(super) struct Query<'a> {
     pub robot: RobotId,
@@ -37,6 +41,8 @@ pub(super) struct Query<'a> {
     pub price_of: &'a dyn Fn(RobotId) -> Time,
     /// The resources that a robot which is planned later needs.
     pub keep_clear: &'a BTreeSet<Resource>,
+    /// Counts the states that are expanded.
+    pub effort: &'a Cell<usize>,
 }
 
 /// When a robot can be at a place.
@@ -58,6 +64,7 @@ impl Availability {
 #[derive(Clone, Copy)]
 struct Node {
     place: Place,
+    pose: Pose,
     /// A position in [`Search::intervals`].
     interval: usize,
     /// How many goals are done.
@@ -80,7 +87,7 @@ struct Search<'a> {
     looked_at: Vec<u32>,
     availabilities: Vec<Availability>,
     intervals: Vec<Interval>,
-    /// By interval and stage: the earliest time with which it has been expanded.
+    /// By interval, stage and pose: the earliest time with which it has been expanded.
     expanded: Vec<Time>,
     nodes: Vec<Node>,
     /// The estimated cost as bits, the node, and whether the route ends there.
@@ -133,12 +140,13 @@ impl Dispatcher {
 
 impl Search<'_> {
     fn run(mut self) -> Option<Route> {
-        let Robot { place, ready, charge, has_moved, .. } = *self.robot;
+        let Robot { place, pose, ready, charge, has_moved, .. } = *self.robot;
         let place = place?;
         let mut safe = self.availability(place).safe.clone();
         let interval = safe.find(|&at| self.intervals[at].0 <= ready && ready < self.intervals[at].1)?;
         self.push(Node {
             place,
+            pose,
             interval,
             stage: 0,
             time: ready,
@@ -147,7 +155,8 @@ impl Search<'_> {
             has_moved,
             parent: None,
         });
-        let mut budget = (EXPANSIONS_PER_PLACE * self.looked_at.len()).max(LEAST_EXPANSIONS);
+        let states = self.looked_at.len() * self.dispatcher.roadmap.poses;
+        let mut budget = (EXPANSIONS_PER_PLACE * states).clamp(EXPANSIONS.0, EXPANSIONS.1);
         while let Some((_, index, is_end)) = self.open.pop() {
             if is_end {
                 return Some(self.route_to(index));
@@ -158,6 +167,7 @@ impl Search<'_> {
             if node.time < self.expanded[key] {
                 self.expanded[key] = node.time;
                 budget = budget.checked_sub(1)?;
+                self.query.effort.set(self.query.effort.get() + 1);
                 self.expand(index);
             }
         }
@@ -165,7 +175,8 @@ impl Search<'_> {
     }
 
     fn key(&self, node: &Node) -> usize {
-        node.interval * self.estimates.len() + node.stage
+        let poses = self.dispatcher.roadmap.poses;
+        (node.interval * self.estimates.len() + node.stage) * poses + usize::from(node.pose).min(poses - 1)
     }
 
     fn availability(&mut self, place: Place) -> &Availability {
@@ -199,7 +210,7 @@ impl Search<'_> {
             }
             free_from = free_from.max(until);
         }
-        self.expanded.resize(self.intervals.len() * self.estimates.len(), Time::INFINITY);
+        self.expanded.resize(self.intervals.len() * self.estimates.len() * roadmap.poses, Time::INFINITY);
         Availability { safe: first..self.intervals.len(), ..availability }
     }
 
@@ -230,8 +241,11 @@ impl Search<'_> {
             let way = self.estimates[node.stage].0.as_ref();
             let is_detour = way.is_none_or(|way| way[link.to] >= way[link.from]);
             let margin = if is_detour { dispatcher.margin(robot) } else { 0.0 };
-            if robot.may_take(link) && dispatcher.keeps_reserve(robot, node.charge - margin, link) {
-                self.drive(index, link);
+            let Some(turn) = dispatcher.roadmap.turn(robot.graph, link, node.pose) else { continue };
+            if robot.may_take(link)
+                && dispatcher.keeps_reserve(robot, node.charge - turn.energy - margin, link)
+            {
+                self.drive(index, link, turn);
             }
         }
     }
@@ -246,7 +260,7 @@ impl Search<'_> {
                 cost: node.cost + (end - node.time),
                 charge: self.dispatcher.charge_after(self.robot, node.charge, goal),
                 has_moved: false,
-                parent: Some((index, Step { action: Action::Work(*goal), start: node.time, end })),
+                parent: Some((index, Step::new(Action::Work(*goal), node.time, end))),
                 ..node
             });
         }
@@ -267,13 +281,14 @@ impl Search<'_> {
     }
 
     /// Tries a move into each safe interval of its target, as early as it can be.
-    fn drive(&mut self, index: usize, link: &Link) {
+    fn drive(&mut self, index: usize, link: &Link, turn: Turn<Time>) {
         let Dispatcher { roadmap, traffic, .. } = self.dispatcher;
         let node = self.nodes[index];
         let duration = link.duration * self.robot.pace;
+        let turning = turn.duration * self.robot.pace;
         let leave_by = self.intervals[node.interval].1;
         let earliest =
-            roadmap.taken(link).map(|it| traffic.reservations.opens(it)).fold(node.time, Time::max);
+            roadmap.taken(link).map(|it| traffic.reservations.opens(it)).fold(node.time + turning, Time::max);
         let time_weight = if node.stage < self.query.goals.len() { 1.0 } else { AFTERWARDS };
         for interval in self.availability(link.to).safe.clone() {
             let (from, until) = self.intervals[interval];
@@ -287,12 +302,13 @@ impl Search<'_> {
             let price = self.availability(link.to).price_during((start, end));
             self.push(Node {
                 place: link.to,
+                pose: turn.arrival,
                 interval,
                 time: end,
                 cost: node.cost + time_weight * (end - node.time) + DRIVING * duration + price,
-                charge: node.charge - link.energy,
+                charge: node.charge - turn.energy - link.energy,
                 has_moved: true,
-                parent: Some((index, Step { action: Action::Move(*link), start, end })),
+                parent: Some((index, Step { action: Action::Move(*link), start, end, turning })),
                 ..node
             });
         }

@@ -88,6 +88,7 @@ impl Dispatcher {
         });
         for id in self.all_robots() {
             self.robots[id.0].charge = floor.charge(id);
+            self.robots[id.0].pose = floor.pose(id);
         }
     }
 
@@ -118,7 +119,7 @@ impl Dispatcher {
         for pending in &mut traffic.pending {
             let id = pending.robot.0;
             // It may be running, so it keeps its start unless it has to wait.
-            let earliest = pending.step.start.max(ready[id]);
+            let earliest = pending.step.start.max(ready[id] + pending.step.turning);
             occupancy.schedule(&mut pending.step, earliest, pending.duration * robots[id].pace, now);
             ready[id] = pending.step.end;
             for resource in pending.step.link().into_iter().flat_map(|link| roadmap.taken(link)) {
@@ -139,7 +140,7 @@ impl Dispatcher {
             let is_open = |link: &Link| roadmap.is_open(link) && occupancy.has_room(link);
             if robot.duty.moves() && step.link().is_none_or(is_open) {
                 let duration = step.action.duration() * robot.pace;
-                occupancy.schedule(step, ready[id.0], duration, now);
+                occupancy.schedule(step, ready[id.0] + step.turning, duration, now);
                 ready[id.0] = step.end;
             } else {
                 robot.route.steps.truncate(index);

@@ -1,0 +1,193 @@
+//! Distances on the roadmap. Only those to the targets that are in use are kept, since a table of all would not fit into memory.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::{Arc, MutexGuard, PoisonError};
+
+use lamma_roadmap::{Dijkstra, Place};
+
+use crate::roadmap::{Closures, Link, LinkId, Roadmap, Time};
+
+/// The most entries in all tables that are kept: half a GiB, or the targets of some hundred robots on the largest map.
+const CACHED_ENTRIES: usize = 1 << 26;
+
+/// For each place, a time or energy to one target; infinite if there is no way.
+pub(crate) type Table = Arc<[f64]>;
+
+/// What a search from a target needs of a move. Whole moves would not stay in the processor's cache.
+#[derive(Clone, Copy, Debug)]
+struct Entrance {
+    from: u32,
+    id: u32,
+    duration: Time,
+    energy: f64,
+}
+
+/// The moves of a graph by their targets.
+#[derive(Debug)]
+pub(crate) struct Incoming {
+    moves: Vec<Vec<Entrance>>,
+    /// All take equally long, so that a breadth-first search finds the distances.
+    is_uniform: bool,
+}
+
+impl Incoming {
+    pub fn new(places: usize, links: &[Link]) -> Incoming {
+        let mut moves = vec![Vec::new(); places];
+        for &Link { from, to, id, duration, energy, .. } in links {
+            moves[to].push(Entrance { from: from as u32, id: id as u32, duration, energy });
+        }
+        Incoming { moves, is_uniform: links.windows(2).all(|pair| pair[0].duration == pair[1].duration) }
+    }
+}
+
+/// The quickest ways to one target.
+#[derive(Debug)]
+struct Ways {
+    times: Table,
+    /// Empty without a battery.
+    energies: Vec<f64>,
+    used_at: u64,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Distances {
+    /// By graph, target, and whether closures count.
+    ways: BTreeMap<(usize, Place, bool), Ways>,
+    uses: u64,
+    /// By graph, target and origin: the legs of jobs, which outlast their tables.
+    legs: BTreeMap<(usize, Place, Place), Time>,
+    /// By graph and place: whether it is in one part of the map in which every place can be reached from every other.
+    connected: BTreeMap<usize, Vec<bool>>,
+}
+
+impl Roadmap {
+    pub(crate) fn cache(&self) -> MutexGuard<'_, Distances> {
+        self.distances.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn with_ways<T>(&self, key: (usize, Place, bool), read: impl FnOnce(&Ways) -> T) -> T {
+        let Distances { ways, uses, .. } = &mut *self.cache();
+        *uses += 1;
+        if ways.len() * self.places() > CACHED_ENTRIES && !ways.contains_key(&key) {
+            let mut times = Vec::from_iter(ways.values().map(|it| it.used_at));
+            let oldest_kept = *times.select_nth_unstable(ways.len() / 4).1;
+            ways.retain(|_, it| it.used_at >= oldest_kept);
+        }
+        let (graph, to, is_closed) = key;
+        let own =
+            ways.entry(key).or_insert_with(|| self.search(graph, to, is_closed.then_some(&self.closed)));
+        own.used_at = *uses;
+        read(own)
+    }
+
+    /// The time from one place to another without traffic. Without a target it is 0.
+    pub(crate) fn distance(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> Time {
+        match (from, to) {
+            (_, None) => 0.0,
+            (None, Some(_)) => Time::INFINITY,
+            (Some(from), Some(to)) => self.with_ways((graph, to, true), |ways| ways.times[from]),
+        }
+    }
+
+    /// The same between two stops of a job, which is asked for as long as the job waits.
+    pub(crate) fn leg(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> Time {
+        let Some(key) = to.zip(from).map(|(to, from)| (graph, to, from)) else {
+            return self.distance(graph, from, to);
+        };
+        let known = self.cache().legs.get(&key).copied();
+        known.unwrap_or_else(|| {
+            let time = self.distance(graph, from, to);
+            self.cache().legs.insert(key, time);
+            time
+        })
+    }
+
+    /// Whether the distance is finite. On most maps that needs no table.
+    pub(crate) fn connects(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> bool {
+        let is_sure = from.zip(to).filter(|(_, to)| !self.is_closed(*to)).is_some_and(|(from, to)| {
+            let connected = &mut self.cache().connected;
+            let part = connected.entry(graph).or_insert_with(|| self.part_around(graph, to));
+            part[from] && part[to]
+        });
+        is_sure || self.distance(graph, from, to).is_finite()
+    }
+
+    /// By place: whether there are ways from it to this one, and back.
+    fn part_around(&self, graph: usize, centre: Place) -> Vec<bool> {
+        let moves = |place| self.moves(graph, place).map(|link| (link.to, link.duration));
+        let outward = lamma_roadmap::distances(self.places(), [centre], moves);
+        let inward = self.search(graph, centre, Some(&self.closed)).times;
+        outward.iter().zip(&*inward).map(|(there, back)| (there + back).is_finite()).collect()
+    }
+
+    /// What the quickest way uses of the battery of a robot that has one.
+    pub(crate) fn energy(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> f64 {
+        match (from, to) {
+            (_, None) => 0.0,
+            (None, Some(_)) => f64::INFINITY,
+            (Some(from), Some(to)) => self.with_ways((graph, to, true), |ways| ways.energies[from]),
+        }
+    }
+
+    pub(crate) fn distances(&self, graph: usize, to: Place) -> Table {
+        self.with_ways((graph, to, true), |ways| ways.times.clone())
+    }
+
+    /// The same once all closures are lifted.
+    pub(crate) fn distances_when_open(&self, graph: usize, to: Place) -> Table {
+        self.with_ways((graph, to, false), |ways| ways.times.clone())
+    }
+
+    /// Forgets the distances to places that are of no interest any more.
+    pub(crate) fn keep_distances(&mut self, targets: &BTreeSet<Place>) {
+        let mut cache = self.cache();
+        cache.ways.retain(|(_, target, _), _| targets.contains(target));
+        cache.legs.retain(|(_, to, from), _| targets.contains(to) && targets.contains(from));
+    }
+
+    /// Backwards from the target.
+    fn search(&self, graph: usize, to: Place, closed: Option<&Closures>) -> Ways {
+        let own = &self.graphs[graph];
+        let closed = closed.filter(|closed| **closed != Closures::default());
+        let mut search = Dijkstra::new(self.places(), [to]);
+        let mut energies = if own.battery.is_some() { search.distances.clone() } else { Vec::new() };
+        let mut queue = VecDeque::from([(to, 0.0)]);
+        while let Some((place, time)) =
+            if own.incoming.is_uniform { queue.pop_front() } else { search.settle() }
+        {
+            for &Entrance { from, id, duration, energy } in &own.incoming.moves[place] {
+                let (from, time) = (from as Place, time + duration);
+                let is_barred = |closed: &Closures| closed.bars(LinkId { from, to: place, id: id as usize });
+                if time >= search.distances[from] || closed.is_some_and(is_barred) {
+                    continue;
+                }
+                if own.incoming.is_uniform {
+                    search.distances[from] = time;
+                    queue.push_back((from, time));
+                } else {
+                    search.relax(from, time);
+                }
+                if let Some(&onward) = energies.get(place) {
+                    energies[from] = onward + energy;
+                }
+            }
+        }
+        Ways { times: search.distances.into(), energies, used_at: 0 }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::roadmap::Graph;
+
+    #[test]
+    fn places_that_reach_each_other_need_no_table_and_the_others_get_one() {
+        let link = |from, to| Link { from, to, duration: 1.0, ..Link::default() };
+        let links = [link(0, 1), link(1, 2), link(2, 0), link(2, 3)];
+        let roadmap = Roadmap::new(vec![1; 4], vec![Graph::new(4, &links, None)]);
+        assert!(roadmap.connects(0, Some(2), Some(1)) && roadmap.connects(0, Some(1), Some(0)));
+        assert!(roadmap.cache().ways.is_empty());
+        assert!(roadmap.connects(0, Some(0), Some(3)) && !roadmap.connects(0, Some(3), Some(0)));
+    }
+}
