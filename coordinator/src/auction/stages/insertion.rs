@@ -277,6 +277,10 @@ async fn ask<'a>(market: &Market<'a>, start: Start, countdown: Countdown) -> Res
     let searchers = Vec::from_iter(market.request.available.iter().copied().take(SEARCHERS));
     let mut rebid = call(market, start, countdown);
     rebid.options.share /= searchers.len().max(1) as f64;
+    // Searchers that share a process take turns. With half of the time each, the last would be too late, and count as lost.
+    if let Some(left) = countdown.left() {
+        rebid.time = left / (searchers.len().max(1) as u32 + 1);
+    }
     let mut calls = Vec::new();
     for (seed, &member) in (1..).zip(&searchers) {
         rebid.options.seed = seed;

@@ -14,7 +14,7 @@ use crate::machine::{Coordinator, Objective};
 
 /// How long a robot may plan for one round, at least.
 const PLAN_MS: u64 = 60_000;
-/// A robot's search ends with half of the time limit. Its answer may take so much longer.
+/// The robots' searches end with two thirds of the time limit. An answer may take so much longer.
 const ANSWER_MS: u64 = 10_000;
 /// A robot repeats its report at least so often, also while it plans.
 const REPORT_MS: u64 = 2_000;
@@ -150,7 +150,7 @@ impl Coordinator {
     pub(crate) fn bid_deadlines(&self, bidding: &Bidding) -> BTreeMap<AgentId, Tick> {
         let Awaited::Bids { calls, since, .. } = &bidding.awaited else { return BTreeMap::new() };
         let silence = self.longest_silence_ms();
-        let planning = PLAN_MS.max(silence).max(self.config.time_limit_ms / 2 + ANSWER_MS);
+        let planning = PLAN_MS.max(silence).max(self.config.time_limit_ms / 3 * 2 + ANSWER_MS);
         let deadline = |agent| bidding.asked[&agent].after_ms(silence).min(since.after_ms(planning));
         calls
             .iter()
