@@ -34,7 +34,8 @@ use lamma_planner::internal::Snapshot;
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::internal::{
-    Ack, Hold, Input, ObjectChanges, Output, Payload, Readiness, Refusal, Stage, Verdict, released_methods,
+    Ack, Hold, Input, ObjectChanges, ObjectEdit, Output, Payload, Readiness, Refusal, Stage, Verdict,
+    released_methods,
 };
 use lamma_protocol::message::Grant;
 use lamma_protocol::record::StepEntry;
@@ -71,9 +72,13 @@ const REPEAT_MS: u64 = 100;
 
 /// Rest between two vocabularies, in microseconds for each fact in it: several times what it takes to send one.
 const VOCABULARY_PAUSE_US: u64 = 5;
+/// While frames can carry what is new, a large table is published after so many times that rest.
+const LARGE_VOCABULARY_PAUSES: u64 = 8;
 /// During that pause, a standing team's frames carry up to so many new facts. Otherwise a fleet that keeps coming to new
 /// places would make nearly every frame unreadable.
 const NEW_FACTS_IN_FRAME: usize = 64;
+/// A larger table is published more rarely, so a frame may have one new fact for so many in it.
+const FACTS_PER_NEW_FACT: usize = 16;
 
 /// The journalled state of the schedule and of outside input. See [`Status`] for the fields that frames show.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -194,6 +199,12 @@ pub struct Arbiter {
     vocabulary_owed: bool,
     /// How many facts the last published table had.
     published_facts: usize,
+    /// The changes that lead to the present generation of the objects, as far back as frames show them.
+    object_edits: Vec<ObjectEdit>,
+    /// The generation of the objects and the numbering in the last published table.
+    published: (u64, u64),
+    /// When the held requests are looked at, if a change has not been followed by that yet.
+    release_at: Option<Tick>,
     /// How many changes were kept since all of it was; `None` if nothing is to be kept.
     since_whole: Option<u32>,
     outputs: VecDeque<Output<()>>,
@@ -287,6 +298,9 @@ impl Arbiter {
             vocabulary_free: Tick(0),
             vocabulary_owed: false,
             published_facts: 0,
+            object_edits: Vec::new(),
+            published: (0, 0),
+            release_at: None,
             since_whole: None,
             outputs: VecDeque::new(),
         };
@@ -436,10 +450,27 @@ impl Arbiter {
 
     /// Says a vocabulary that has grown, but not again and again while it grows: the message is the whole list.
     fn tell_new_words(&mut self) {
-        if self.vocabulary_owed && self.now >= self.vocabulary_free {
-            self.vocabulary_repeat.news(self.now);
+        if self.vocabulary_due().is_some_and(|due| due <= self.now) {
+            // Frames have told readers most of a large table, so it is repeated as rarely as old news.
+            self.vocabulary_repeat.news(if self.is_large_and_in_frames() { Tick(0) } else { self.now });
+            self.vocabulary_repeat.take(self.now);
             self.say_vocabulary();
         }
+    }
+
+    fn vocabulary_due(&self) -> Option<Tick> {
+        let pauses = if self.is_large_and_in_frames() { LARGE_VOCABULARY_PAUSES - 1 } else { 0 };
+        let longer_us = pauses * VOCABULARY_PAUSE_US * self.published_facts as u64;
+        self.vocabulary_owed.then(|| self.vocabulary_free.after_us(longer_us))
+    }
+
+    /// Whether the table is large, and frames tell all that has changed since it was published.
+    fn is_large_and_in_frames(&self) -> bool {
+        let unpublished = self.objects.generation.saturating_sub(self.published.0);
+        self.published_facts > objects::LARGE_TABLE
+            && self.published.1 == self.facts.numbering()
+            && unpublished <= self.object_edits.len() as u64
+            && self.new_facts_for_frame().is_some()
     }
 
     fn say_vocabulary(&mut self) {
@@ -447,9 +478,17 @@ impl Arbiter {
         self.vocabulary_free = self.now.after_us(VOCABULARY_PAUSE_US * self.facts.facts().len() as u64);
         let facts = self.facts.facts().to_vec();
         self.published_facts = facts.len();
+        self.published = (self.objects.generation, self.facts.numbering());
         let table =
             Payload::FactTable { facts, numbering: self.facts.numbering(), objects: self.objects.clone() };
         self.outputs.push_back(table.publish());
+    }
+
+    /// The facts that the last published table lacks, unless they are too many for a frame.
+    fn new_facts_for_frame(&self) -> Option<&[String]> {
+        let all = self.facts.facts();
+        let most = NEW_FACTS_IN_FRAME.max(all.len() / FACTS_PER_NEW_FACT);
+        all.get(self.published_facts..).filter(|new| self.declared.is_some() && new.len() <= most)
     }
 
     fn status(&self) -> Status {
@@ -471,10 +510,8 @@ impl Arbiter {
         status.refused = self.steps.refused.iter().map(|(agent, it)| (*agent, it.clone().into())).collect();
         status.generation = self.objects.generation;
         status.numbering = self.facts.numbering();
-        let new_facts = self.facts.facts().get(self.published_facts..).unwrap_or_default();
-        if self.declared.is_some() && new_facts.len() <= NEW_FACTS_IN_FRAME {
-            status.new_facts = new_facts.to_vec();
-        }
+        status.new_facts = self.new_facts_for_frame().unwrap_or_default().to_vec();
+        status.object_edits.clone_from(&self.object_edits);
 
         status.time_unit_us = self.time_unit_us;
         status.next_literal = self.next_wall_literal().map(Time::units);
@@ -525,7 +562,8 @@ impl Machine for Arbiter {
             },
             Input::Timeout => {
                 let is_due = self.held.values().any(|held| held.due.is_some_and(|at| at <= now));
-                if is_due || self.next_wall_literal().is_some() {
+                if is_due || self.next_wall_literal().is_some() || self.release_at.is_some_and(|at| at <= now)
+                {
                     self.release();
                 }
                 self.tell_new_words();
@@ -539,7 +577,7 @@ impl Machine for Arbiter {
             Input::Done(..) | Input::Frame(_) | Input::PeerHint(_) => {}
         }
         if self.version != version {
-            self.release();
+            self.release_soon();
         }
         if is_timeout {
             self.say_owed_frame();
@@ -552,7 +590,9 @@ impl Machine for Arbiter {
 
     fn poll_timeout(&self) -> Option<Tick> {
         let due = self.held.values().filter_map(|held| held.due).min();
-        let owed = self.vocabulary_owed.then_some(self.vocabulary_free);
-        [Some(self.repeat_at), due, owed, self.frames.due()].into_iter().flatten().min()
+        [Some(self.repeat_at), due, self.vocabulary_due(), self.release_at, self.frames.due()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 }

@@ -35,6 +35,7 @@ mod numbers;
 mod observation;
 mod open_step;
 mod record;
+mod reservation;
 mod sight;
 mod trial;
 mod variables;

@@ -7,7 +7,7 @@ use lamma_pddl::durative::Moment;
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, WorldState};
-use lamma_planner::timed::{Footprint, Target, TimedAction, TimedInterpreter, Use};
+use lamma_planner::timed::{Target, TimedAction, Use};
 use lamma_protocol::internal::{Request, Stage};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Time;
@@ -15,13 +15,14 @@ use lamma_protocol::{Act, AgentId, StepIndex};
 use serde::{Deserialize, Serialize};
 
 use crate::observation::Observation;
+use crate::reservation::Reservation;
 
 /// A step that has begun or is granted ahead, with what can be derived from its journalled part.
 pub(crate) struct OpenStep {
     pub begun: Begun,
     pub action: TimedAction,
     /// What it reads and writes.
-    pub reserved: Footprint,
+    pub reserved: Reservation,
 }
 
 /// What the journal keeps of an open step.
@@ -68,7 +69,7 @@ impl OpenStep {
 
     /// The facts that it makes true.
     pub fn adds(&self) -> impl Iterator<Item = &GroundAtom> {
-        self.reserved.iter().filter_map(|used| match used {
+        self.reserved.uses.iter().filter_map(|used| match used {
             (Target::Fact(fact), Use::Adds) => Some(fact),
             _ => None,
         })
@@ -92,15 +93,10 @@ impl OpenStep {
         }
     }
 
-    /// Whether a step with this footprint must not run beside it.
-    pub fn conflicts_with(&self, other: &Footprint) -> bool {
-        lamma_planner::internal::clash(&self.reserved, other)
+    /// Whether a step with this reservation must not run beside it.
+    pub fn conflicts_with(&self, other: &Reservation) -> bool {
+        self.reserved.clashes_with(other)
     }
-}
-
-/// What both ends of an action read and write.
-pub(crate) fn footprint(timed: &TimedInterpreter, state: &WorldState, action: &TimedAction) -> Footprint {
-    [Moment::Start, Moment::End].into_iter().flat_map(|at| timed.footprint(state, action, at)).collect()
 }
 
 /// Whether the plan lets the step end as soon as it has begun, whatever else happens meanwhile.

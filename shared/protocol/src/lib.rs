@@ -63,7 +63,7 @@ pub mod internal {
     pub use crate::look_ahead::{MAX_AHEAD, Readiness, Stage};
     pub use crate::monitor::{InstanceRecord, MonitorRecord};
     pub use crate::pace::Pace;
-    pub use crate::payload::{AddedRobot, Object, ObjectChanges, OperatorInput, Packet, Payload};
+    pub use crate::payload::{AddedRobot, Object, ObjectChanges, ObjectEdit, OperatorInput, Packet, Payload};
     pub use crate::prohibition::{Argument, Prohibition};
     pub use crate::released_methods;
     pub use crate::retime::{ScheduledStep, ScheduledSteps, StepId, retime};

@@ -173,7 +173,7 @@ pub struct Object {
 /// How the objects differ from those that the world's files declare.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObjectChanges {
-    /// Rises with each change, and the fact table is then numbered afresh.
+    /// Rises with each change.
     pub generation: u64,
     /// Declared objects that were removed. One that was added again is in both lists.
     pub removed: BTreeSet<String>,
@@ -181,6 +181,30 @@ pub struct ObjectChanges {
     pub added: Vec<Object>,
     /// The robots among them.
     pub robots: Vec<AddedRobot>,
+}
+
+/// A change of an object that is no robot, and that the world's files do not declare.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ObjectEdit {
+    /// It was added.
+    Added(Object),
+    /// The one of this name was removed.
+    Removed(String),
+}
+
+impl ObjectChanges {
+    /// Goes on to a later generation, if these last edits before it reach back far enough.
+    pub fn catch_up(&mut self, generation: u64, edits: &[ObjectEdit]) {
+        let missed = generation.checked_sub(self.generation).and_then(|it| usize::try_from(it).ok());
+        let Some(first) = missed.and_then(|missed| edits.len().checked_sub(missed)) else { return };
+        for edit in &edits[first..] {
+            match edit {
+                ObjectEdit::Added(object) => self.added.push(object.clone()),
+                ObjectEdit::Removed(name) => self.added.retain(|object| object.name != *name),
+            }
+        }
+        self.generation = generation;
+    }
 }
 
 /// A robot that was added while the team was up.

@@ -53,6 +53,9 @@ pub struct Status {
     /// The last facts of that table, if they are few and the table has not been published since they were added.
     #[doc(hidden)]
     pub new_facts: Vec<String>,
+    /// In a large world: the last changes of the objects, so that a reader need not wait for the whole table.
+    #[doc(hidden)]
+    pub object_edits: Vec<crate::internal::ObjectEdit>,
 
     /// If logical time follows the wall clock: the microseconds of one unit.
     #[doc(hidden)]

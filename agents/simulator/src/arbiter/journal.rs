@@ -18,8 +18,10 @@ use super::snapshot::Whole;
 use super::{Arbiter, ArbiterError};
 use crate::config::WorldConfig;
 
-/// Records after which all of it is kept. A snapshot grows with the team, so a larger team has one record for each robot.
+/// Records after which all of it is kept. A snapshot grows with the team and the world, so a larger one has a record for each
+/// robot and for so many facts.
 const WHOLE: u32 = 500;
+const FACTS_PER_RECORD: usize = 8;
 
 /// How a record of the whole begins.
 const WHOLE_HEAD: &str = "{\"whole\":";
@@ -133,7 +135,7 @@ impl Arbiter {
         if let Some(since) = self.since_whole {
             self.persist(&entry);
             self.since_whole = Some(since + 1);
-            if since >= WHOLE.max(self.agents.len() as u32) {
+            if since >= WHOLE.max((self.agents.len() + self.facts.facts().len() / FACTS_PER_RECORD) as u32) {
                 self.persist(&Entry::Whole(Box::new(self.whole())));
                 self.since_whole = Some(0);
             }

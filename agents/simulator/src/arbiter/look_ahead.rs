@@ -14,7 +14,8 @@ use lamma_protocol::timing::Time;
 
 use super::Arbiter;
 use super::journal::Recording;
-use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, footprint, ground_act};
+use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, ground_act};
+use crate::reservation::Reservation;
 use crate::trial::{self, Trial};
 
 impl Arbiter {
@@ -108,7 +109,7 @@ impl Arbiter {
         if self.unseen_fact(trial.state(), &action).is_some() {
             return None;
         }
-        let reserved = footprint(&self.timed, trial.state(), &action);
+        let reserved = Reservation::of(&self.timed, trial.state(), &action);
         let members = self.members_in(agent, &request.act);
         let clashes = |open: &OpenStep| self.occupies(open, &members) || open.conflicts_with(&reserved);
         if self.open.iter().filter(|open| open.begun.agent != agent).any(clashes) {

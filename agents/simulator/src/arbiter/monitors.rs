@@ -18,8 +18,9 @@ use lamma_protocol::timing::Time;
 use thiserror::Error;
 
 use super::Arbiter;
-use crate::open_step::{OpenStep, footprint, ground_act};
+use crate::open_step::{OpenStep, ground_act};
 use crate::record::Entry;
+use crate::reservation::Reservation;
 
 /// Every frame carries the rules.
 const MOST_RULES: usize = 256;
@@ -128,8 +129,9 @@ impl Arbiter {
     /// Whether a step changes anything that a constraint reads. Only then is a copy of the state made to judge it.
     pub(super) fn is_watched(&self, action: &TimedAction) -> bool {
         !self.watched.monitors.is_empty() && {
-            let footprint = footprint(&self.timed, &self.state, action);
-            let written = footprint.iter().filter(|(_, how)| how.writes()).map(|(target, _)| target.atom());
+            let footprint = Reservation::of(&self.timed, &self.state, action);
+            let written =
+                footprint.uses.iter().filter(|(_, how)| how.writes()).map(|(target, _)| target.atom());
             self.watched.monitors.reads(&Vec::from_iter(written))
         }
     }

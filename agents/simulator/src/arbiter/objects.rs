@@ -8,7 +8,7 @@ use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::{Change, InterpretError, Interpreter};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::codec::MAX_FACT_TABLE_BYTES;
-use lamma_protocol::internal::{AddedRobot, EQUIPMENT, Object, ObjectChanges, is_channel};
+use lamma_protocol::internal::{AddedRobot, EQUIPMENT, Object, ObjectChanges, ObjectEdit, is_channel};
 use lamma_protocol::record::StepEntry;
 use lamma_protocol::{AgentId, StepIndex};
 use thiserror::Error;
@@ -22,6 +22,11 @@ use crate::record;
 const MAX_NAME_BYTES: usize = 128;
 /// The fact table is one message, and needs room for the facts that steps add.
 const MAX_TABLE_BYTES: usize = MAX_FACT_TABLE_BYTES / 2;
+
+/// With more facts than this, frames show the last so many changes of objects. Sending and renumbering the whole table for each
+/// would take longer than all the rest.
+pub(super) const LARGE_TABLE: usize = 2_000;
+const EDITS_IN_FRAME: usize = 64;
 
 #[derive(Debug, Error)]
 pub(super) enum ObjectError {
@@ -183,13 +188,14 @@ impl Arbiter {
             }
         };
         let mut changes = self.objects.clone();
+        let edit = robot.is_none().then(|| ObjectEdit::Added(object.clone()));
         changes.added.push(object);
         changes.robots.extend(robot);
         self.adopt(changes);
         let change = self.impose_as(&stated, false);
         self.hide_new_objects(&[name].into());
         self.watch_anew();
-        self.objects_changed(&change);
+        self.objects_changed(&change, edit);
         Ok(())
     }
 
@@ -244,6 +250,9 @@ impl Arbiter {
             return Err(ObjectError::Unknown(text.into()));
         }
         let mut changes = self.objects.clone();
+        let added = changes.added.iter().find(|object| name == object.name.as_str());
+        let is_plain = !self.ids.contains_key(&name) && declared.objects.iter().all(|it| it.name != name);
+        let edit = added.filter(|_| is_plain).map(|object| ObjectEdit::Removed(object.name.clone()));
         changes.added.retain(|object| name != object.name.as_str());
         changes.robots.retain(|robot| name != robot.name.as_str());
         let own = declared.objects.iter().filter(|object| object.name == name);
@@ -251,16 +260,20 @@ impl Arbiter {
         self.change_interpreters(std::slice::from_ref(&name), &[])?;
         self.steps.readiness.retain(|agent, _| self.agents[agent.index()].name != name);
         self.adopt(changes);
-        let deleted: Vec<GroundAtom> =
-            self.state.facts.iter().filter(|f| f.args.contains(&name)).cloned().collect();
-        self.state.facts.retain(|fact| !fact.args.contains(&name));
+        let deleted =
+            Vec::from_iter(self.state.facts.iter().filter(|fact| fact.args.contains(&name)).cloned());
+        for fact in &deleted {
+            self.state.facts.remove(fact);
+        }
         self.state.values.retain(|term, _| !term.args.contains(&name));
         self.numbers.forget(&name);
         self.hide_new_objects(&BTreeSet::new());
         self.watch_anew();
-        self.objects_changed(&Change { deleted, ..Change::default() });
-        // The table holds nothing of objects that are gone.
-        self.facts.compact();
+        self.objects_changed(&Change { deleted, ..Change::default() }, edit);
+        // A large table loses the facts of objects that are gone once they are many.
+        if self.object_edits.is_empty() {
+            self.facts.compact();
+        }
         Ok(())
     }
 
@@ -316,15 +329,22 @@ impl Arbiter {
         self.events.grow(agents);
     }
 
-    fn objects_changed(&mut self, change: &Change) {
+    fn objects_changed(&mut self, change: &Change, edit: Option<ObjectEdit>) {
         self.objects.generation += 1;
+        match edit.filter(|_| self.facts.facts().len() > LARGE_TABLE) {
+            Some(edit) => self.object_edits.push(edit),
+            None => self.object_edits.clear(),
+        }
+        self.object_edits.drain(..self.object_edits.len().saturating_sub(EDITS_IN_FRAME));
         let deleted = change.deleted.clone();
         self.facts.change(&Change { deleted, ..Change::default() });
         self.publish_belief();
         self.steps.disturbances += 1;
         self.vocabulary_owed = true;
-        // A client waits for the new table.
-        self.vocabulary_free = self.now;
+        // A client waits until the coordinator can read the frame.
+        if self.object_edits.is_empty() || self.new_facts_for_frame().is_none() {
+            self.vocabulary_free = self.now;
+        }
         self.write_step(&StepEntry::Observed { source: "operator".into(), change: record::change(change) });
     }
 }

@@ -200,7 +200,8 @@ impl Arbiter {
         for index in 0..self.open.len() {
             let open = &self.open[index];
             let stays = |rival: GroundAtom| {
-                observed.contains(&rival) && !open.reserved.contains(&(Target::Fact(rival), Use::Deletes))
+                observed.contains(&rival)
+                    && !open.reserved.uses.contains(&(Target::Fact(rival), Use::Deletes))
             };
             let stops = open.begun.stage == Stage::Running
                 && !open.is_running_for(source)

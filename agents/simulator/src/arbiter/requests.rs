@@ -12,8 +12,13 @@ use lamma_protocol::{AgentId, Revision, Tick};
 use super::Arbiter;
 use super::journal::Recording;
 use super::steps::BeginError;
-use crate::open_step::{Begun, OpenStep, footprint, ground_act};
+use crate::open_step::{Begun, OpenStep, ground_act};
 use crate::record;
+use crate::reservation::Reservation;
+
+/// From so many held requests on, a change is followed by a rest of so many microseconds for each.
+const MANY_HELD: usize = 32;
+const RELEASE_PAUSE_US: u64 = 40;
 
 /// A request that has not been judged yet. It is not journalled: the robot repeats it.
 pub(super) struct Held {
@@ -60,8 +65,17 @@ impl Arbiter {
         self.consider(agent, Held { request, session, after, due });
     }
 
+    /// Looks at the held requests after a change. In a large team with executors, the changes of a moment share one look.
+    pub(super) fn release_soon(&mut self) {
+        if self.held.len() < MANY_HELD || self.executors.is_empty() {
+            return self.release();
+        }
+        self.release_at.get_or_insert(self.now.after_us(RELEASE_PAUSE_US * self.held.len() as u64));
+    }
+
     /// Judges every held request that no longer has to wait.
     pub(super) fn release(&mut self) {
+        self.release_at = None;
         loop {
             let version = self.version;
             let due = self.held.iter().filter(|(_, held)| held.due.is_none_or(|at| at <= self.now));
@@ -143,7 +157,7 @@ impl Arbiter {
             return true;
         }
         self.timed.action(&ground_act(&request.act)).is_ok_and(|action| {
-            let needed = footprint(&self.timed, &self.state, &action);
+            let needed = Reservation::of(&self.timed, &self.state, &action);
             others.iter().any(|open| open.conflicts_with(&needed))
         })
     }
@@ -241,9 +255,9 @@ impl Arbiter {
         let Ok(action) = self.timed.action(&ground_act(&request.act)) else { return false };
         let start = self.wall_time().map_or_else(|| self.time_of(agent, request), Time::units);
         let end = start + self.planned_duration(&self.state, request).unwrap_or(0.0);
-        let used = footprint(&self.timed, &self.state, &action);
+        let used = Reservation::of(&self.timed, &self.state, &action);
         let mut due = literals.iter().skip(self.steps.literals).take_while(|literal| literal.time < end);
-        due.any(|literal| used.iter().any(|(target, _)| *target.atom() == literal.atom))
+        due.any(|literal| used.uses.iter().any(|(target, _)| *target.atom() == literal.atom))
     }
 
     /// Whether this very request got its final answer before.

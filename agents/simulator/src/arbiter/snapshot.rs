@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use lamma_pddl::internal::{marked, marker};
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
-use lamma_planner::timed::Footprint;
 use lamma_protocol::internal::{Ack, MonitorRecord, ObjectChanges};
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
@@ -15,7 +14,8 @@ use super::inputs::Injection;
 use super::paces::Paces;
 use super::{Arbiter, StepState};
 use crate::clock::ClockMemory;
-use crate::open_step::{Begun, OpenStep, footprint, ground_act};
+use crate::open_step::{Begun, OpenStep, ground_act};
+use crate::reservation::Reservation;
 use crate::vocabulary::FactTable;
 
 /// The facts that hold are the bits of `words`.
@@ -77,7 +77,8 @@ impl Arbiter {
             reported_at: _, heard: _, granted: _, held: _,
             // Only for publishing, logging and journalling.
             changed_at: _, repeat_at: _, frames: _, frame_repeat: _, vocabulary_repeat: _, vocabulary_free: _,
-            vocabulary_owed: _, published_facts: _, outputs: _, since_whole: _, completes_observations: _,
+            vocabulary_owed: _, published_facts: _, object_edits: _, published: _, release_at: _,
+            outputs: _, since_whole: _, completes_observations: _,
             ack_repeat_ms: _, acks_repeat_at: _,
         } = self;
         Whole {
@@ -186,11 +187,11 @@ impl Arbiter {
         for begun in whole.open {
             let act = ground_act(&begun.request.act);
             let action = self.timed.action(&act).map_err(|e| format!("the step {act} is open: {e}"))?;
-            self.open.push(OpenStep { reserved: Footprint::new(), begun, action });
+            self.open.push(OpenStep { reserved: Reservation::default(), begun, action });
             let index = self.open.len() - 1;
             self.open[index].reserved = self.try_out(|arbiter, trial| {
                 arbiter.steps_before(index).for_each(|earlier| trial.finish(&arbiter.timed, earlier));
-                footprint(&arbiter.timed, trial.state(), &arbiter.open[index].action)
+                Reservation::of(&arbiter.timed, trial.state(), &arbiter.open[index].action)
             });
         }
         self.clock.remember(whole.clock);

@@ -13,8 +13,9 @@ use lamma_protocol::timing::Time;
 use thiserror::Error;
 
 use super::Arbiter;
-use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, footprint, ground_act};
+use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, ground_act};
 use crate::record;
+use crate::reservation::Reservation;
 use crate::trial::{self, Trial};
 
 /// Why a step cannot begin.
@@ -58,7 +59,7 @@ impl Arbiter {
         }
         let planned = self.planned_duration(&self.state, request)?;
         let duration = self.paces.duration(agent, planned);
-        let reserved = footprint(&self.timed, &self.state, &action);
+        let reserved = Reservation::of(&self.timed, &self.state, &action);
         let end = start + Time::from_units(duration);
         let holding = self.invariants_that_hold();
         let change = self.try_out(|arbiter, trial| -> Result<Change, BeginError> {
