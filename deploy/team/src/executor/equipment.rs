@@ -21,7 +21,7 @@ use tokio::sync::mpsc;
 use super::connection::{Connection, Notice, QUEUE};
 use super::endpoint::Endpoint;
 use super::ledger::{self, reserve_ledgers};
-use super::port::{Channel, Channels};
+use super::port::Channels;
 use crate::error::Failure;
 use crate::manifest::is_standing;
 
@@ -82,7 +82,8 @@ impl EquipmentChannel {
     pub fn drive(self, bus: &mut dyn Bus, settings: Settings<'_, LinkedDone>) -> Result<End, DriverError> {
         let node = self.node();
         self.waker.get_or_init(|| bus.waker());
-        let mut port = Channels([(node, Channel::new(self.notices))].into());
+        let mut port = Channels::default();
+        port.add(node, self.notices);
         let end = drive_with_port(&mut [(node, self.machine)], bus, settings, Vec::new(), &mut port);
         drop(port);
         drop(self.connection);

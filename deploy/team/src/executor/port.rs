@@ -1,11 +1,11 @@
 //! Drives the robots of one process together with their executors.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, RandomState};
 use std::path::Path;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::task::Waker;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::{Context, Poll, Wake, Waker};
 
 use lamma_bus::Bus;
 use lamma_bus::driver::{DriverError, End, Port, Settings, Worker, drive_with_port};
@@ -22,40 +22,79 @@ use super::endpoint::Endpoint;
 use super::vehicles::Site;
 use crate::manifest::is_standing;
 
-/// The robot's end of a [`Connection`].
-pub(super) struct Channel {
-    notices: mpsc::Receiver<Notice>,
-    commands: Option<mpsc::Sender<ToExecutor>>,
-    congested: bool,
+/// The robots for which a notice may have come. Asking each of a thousand would take longer than their steps.
+type Ready = Arc<Mutex<BTreeSet<Node>>>;
+
+fn lock(ready: &Ready) -> MutexGuard<'_, BTreeSet<Node>> {
+    ready.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Channel {
-    pub fn new(notices: mpsc::Receiver<Notice>) -> Self {
-        Channel { notices, commands: None, congested: false }
+struct ReadyWaker(Node, Ready);
+
+impl Wake for ReadyWaker {
+    fn wake(self: Arc<Self>) {
+        lock(&self.1).insert(self.0);
     }
 }
 
-pub(super) struct Channels(pub BTreeMap<Node, Channel>);
+/// The robot's end of a [`Connection`].
+struct Channel {
+    notices: mpsc::Receiver<Notice>,
+    commands: Option<mpsc::Sender<ToExecutor>>,
+    congested: bool,
+    waker: Waker,
+}
+
+impl Channel {
+    fn next_event(&mut self) -> Option<LinkEvent> {
+        let Poll::Ready(notice) = self.notices.poll_recv(&mut Context::from_waker(&self.waker)) else {
+            return None;
+        };
+        let notice = notice?;
+        // Another one may be waiting.
+        self.waker.wake_by_ref();
+        match notice {
+            Notice::Event(event) => Some(event),
+            Notice::Connected(commands) => {
+                self.commands = Some(commands);
+                Some(LinkEvent::Connected)
+            }
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Channels {
+    all: BTreeMap<Node, Channel>,
+    ready: Ready,
+}
+
+impl Channels {
+    pub fn add(&mut self, node: Node, notices: mpsc::Receiver<Notice>) {
+        let waker = Waker::from(Arc::new(ReadyWaker(node, self.ready.clone())));
+        waker.wake_by_ref();
+        self.all.insert(node, Channel { notices, commands: None, congested: false, waker });
+    }
+}
 
 impl Port<LinkedRobot> for Channels {
     fn connect(&mut self, _: Waker) {}
 
     /// One event for each robot, which may be congested after it.
     fn receive(&mut self) -> Vec<(Node, LinkedDone)> {
-        let ready = self.0.iter_mut().filter(|(_, channel)| !channel.congested);
-        let next = |(node, channel): (&Node, &mut Channel)| match channel.notices.try_recv().ok()? {
-            Notice::Event(event) => Some((*node, LinkedDone::Link(event))),
-            Notice::Connected(commands) => {
-                channel.commands = Some(commands);
-                Some((*node, LinkedDone::Link(LinkEvent::Connected)))
-            }
+        let ready = std::mem::take(&mut *lock(&self.ready));
+        let next = |node: Node| {
+            let channel = self.all.get_mut(&node).filter(|channel| !channel.congested)?;
+            Some((node, LinkedDone::Link(channel.next_event()?)))
         };
-        ready.filter_map(next).collect()
+        ready.into_iter().filter_map(next).collect()
     }
 
     fn flush(&mut self, node: Node, robot: &mut LinkedRobot) {
-        let Some(channel) = self.0.get_mut(&node) else { return };
-        channel.congested = robot.is_congested();
+        let Some(channel) = self.all.get_mut(&node) else { return };
+        if std::mem::replace(&mut channel.congested, robot.is_congested()) && !channel.congested {
+            channel.waker.wake_by_ref();
+        }
         while let Some(command) = robot.poll_command() {
             // Dropping the queue ends the connection, which puts the step in doubt.
             channel.commands.take_if(|commands| commands.try_send(command).is_err());
@@ -72,7 +111,7 @@ pub fn drive_robots(
     settings: Settings<'_, LinkedDone>,
     mut planner: Worker<RobotJob, RobotDone>,
 ) -> Result<End, DriverError> {
-    let (mut machines, mut channels, mut connections) = (Vec::new(), Channels(BTreeMap::new()), Vec::new());
+    let (mut machines, mut channels, mut connections) = (Vec::new(), Channels::default(), Vec::new());
     let is_standing = is_standing(folder);
     // Only a team with vehicles has the file, and only they need it.
     let site = Site::read(folder).map(Arc::new);
@@ -83,7 +122,7 @@ pub fn drive_robots(
         };
         let session = executors.get(&name).map(|endpoint| {
             let (sender, notices) = mpsc::channel(QUEUE);
-            channels.0.insert(node, Channel::new(notices));
+            channels.add(node, notices);
             let ledger = super::ledger::path(folder, &name);
             let connection = Connection { robot: name, ledger, notices: sender, waker: bus.waker() };
             connections.push(connection.maintain(endpoint.clone(), site.clone()));

@@ -27,6 +27,8 @@ pub(super) struct Crowd<'a, M: Machine> {
     frame: Vec<u64>,
     frames: u64,
     unfinished: usize,
+    /// The machines that have had input since the last flush.
+    unflushed: BTreeSet<usize>,
     /// How many wait for some frame.
     watching: usize,
     start: Instant,
@@ -77,6 +79,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
             frame: Vec::new(),
             frames: 0,
             unfinished: seats.len(),
+            unflushed: BTreeSet::new(),
             watching: 0,
             seats,
             start: settings.start,
@@ -134,6 +137,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
     }
 
     fn drain(&mut self, machine: usize) {
+        self.unflushed.insert(machine);
         let seat = &mut self.seats[machine];
         while let Some(output) = seat.machine.poll_typed() {
             match output {
@@ -239,7 +243,12 @@ impl<'a, M: Machine> Crowd<'a, M> {
     }
 
     pub(super) fn flush(&mut self, port: &mut dyn Port<M>) {
-        self.seats.iter_mut().for_each(|seat| port.flush(seat.node, seat.machine));
+        // The port of a single machine may have work of its own.
+        self.unflushed.extend((self.seats.len() == 1).then_some(0));
+        while let Some(machine) = self.unflushed.pop_first() {
+            let seat = &mut self.seats[machine];
+            port.flush(seat.node, seat.machine);
+        }
     }
 
     pub(super) fn hint(&mut self, agent: AgentId) {
