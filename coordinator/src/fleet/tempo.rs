@@ -19,6 +19,10 @@ const NOISE_US: f64 = 250_000.0;
 /// A step is overdue after this multiple of its usual time and this grace, in microseconds.
 const OVERDUE: f64 = 3.0;
 const GRACE_US: f64 = 1e6;
+/// If at least so many steps are late, and most of those that run, they have a common cause such as a stalled executor. No plan
+/// gets round that, so for this long they are not overdue.
+const LATE_TOGETHER: usize = 32;
+const COMMON_DELAY_US: f64 = 30e6;
 /// A robot is behind if its step takes this multiple of the usual time, and the noise.
 const BEHIND: f64 = 1.5;
 /// The longest that a step is expected to go on, in logical time.
@@ -65,6 +69,9 @@ pub(crate) struct Tempo {
     running: BTreeMap<AgentId, Running>,
     /// By action: the microseconds for a unit of logical time in its latest steps.
     rates: BTreeMap<String, VecDeque<f64>>,
+    /// Their medians by action, and the median of all.
+    usual_rates: BTreeMap<String, f64>,
+    usual_rate: Option<f64>,
     /// The multiples of the usual time that each robot's latest steps took.
     ratios: BTreeMap<AgentId, VecDeque<f64>>,
     /// A robot has become slower.
@@ -74,14 +81,22 @@ pub(crate) struct Tempo {
 impl Tempo {
     /// Takes the attempts of a new frame.
     pub fn follow(&mut self, status: &Status, now: Tick) {
+        let open = BTreeMap::from_iter(status.attempts.iter().map(|it| ((it.agent, it.id.as_str()), it)));
+        let mut has_news = false;
         for (agent, running) in std::mem::take(&mut self.running) {
             let is_it = |attempt: &&Attempt| attempt.agent == agent && attempt.id == running.attempt.id;
             let has_failed = status.failed.iter().any(|(attempt, _)| is_it(&attempt));
-            match status.attempts.iter().find(is_it) {
+            match open.get(&(agent, running.attempt.id.as_str())) {
                 Some(attempt) if attempt.doubt.is_none() => drop(self.running.insert(agent, running)),
-                None if !has_failed => self.ended(&running.attempt, running.elapsed_us(now)),
+                None if !has_failed => {
+                    self.ended(&running.attempt, running.elapsed_us(now));
+                    has_news = true;
+                }
                 Some(_) | None => {}
             }
+        }
+        if has_news {
+            self.usual_rate = median(self.rates.values().flatten().copied().collect());
         }
         let goes_on = |attempt: &&Attempt| attempt.doubt.is_none() && status.stage(attempt) != Stage::Void;
         for attempt in status.attempts.iter().filter(goes_on) {
@@ -120,7 +135,10 @@ impl Tempo {
             self.has_news |= self.pace(attempt.agent) > before;
         }
         let rate = (took_us / units(attempt)).max(1.0);
-        push(self.rates.entry(attempt.act.action.clone()).or_default(), rate, SAMPLES);
+        let rates = self.rates.entry(attempt.act.action.clone()).or_default();
+        push(rates, rate, SAMPLES);
+        self.usual_rates
+            .extend(median(rates.iter().copied().collect()).map(|it| (attempt.act.action.clone(), it)));
         self.latest.push_front(Usual { step_us: took_us, unit_us: rate });
         self.latest.truncate(SAMPLES);
     }
@@ -146,11 +164,7 @@ impl Tempo {
 
     /// The usual microseconds for a unit of this action, or else of any.
     fn rate(&self, attempt: &Attempt) -> f64 {
-        let rates = match self.rates.get(&attempt.act.action) {
-            Some(own) => own.iter().copied().collect(),
-            None => self.rates.values().flatten().copied().collect(),
-        };
-        median(rates).unwrap_or(FIRST_GUESS_US)
+        self.usual_rates.get(&attempt.act.action).copied().or(self.usual_rate).unwrap_or(FIRST_GUESS_US)
     }
 
     /// The multiple of the usual times that a robot takes. It is a power of two, since each pace needs a map of its own.
@@ -168,11 +182,14 @@ impl Tempo {
     fn late(&self, now: Tick) -> impl Iterator<Item = (&Running, f64)> {
         let all = self.running.values().filter(|running| running.held_since.is_none());
         let all = all.map(move |running| (running, running.elapsed_us(now)));
-        all.filter(|(Running { attempt, .. }, elapsed)| {
+        let late = all.filter(|(Running { attempt, .. }, elapsed)| {
             *elapsed > GRACE_US
                 && *elapsed
                     > GRACE_US + OVERDUE * self.pace(attempt.agent) * self.rate(attempt) * units(attempt)
-        })
+        });
+        let late = Vec::from_iter(late);
+        let is_common = late.len() >= LATE_TOGETHER && 2 * late.len() > self.running.len();
+        late.into_iter().filter(move |(_, elapsed)| !is_common || *elapsed > COMMON_DELAY_US)
     }
 
     pub fn overdue(&self, now: Tick) -> impl Iterator<Item = &Attempt> {

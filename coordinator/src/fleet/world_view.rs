@@ -28,19 +28,22 @@ impl WorldView {
     /// Takes a fact table, of which only the new part is read. True if the objects have changed.
     pub fn learn(&mut self, facts: Vec<String>, numbering: u64, objects: ObjectChanges) -> bool {
         let known = self.generation().unwrap_or(0);
-        if (objects.generation, numbering) < (known, self.numbering) {
+        let is_older = objects.generation < known;
+        if numbering != self.numbering && (objects.generation, numbering) < (known, self.numbering) {
             return false;
         }
-        let changed = objects.generation > known;
         if numbering != self.numbering {
             self.table.renumber(facts);
         } else {
             self.table.extend(0, &facts);
         }
         self.numbering = numbering;
-        self.objects = Some(objects);
+        // Frames may have told of later changes.
+        if !is_older {
+            self.objects = Some(objects);
+        }
         self.follow_frame();
-        changed
+        self.generation() > Some(known)
     }
 
     /// How the objects differ from the declared ones.
@@ -77,6 +80,9 @@ impl WorldView {
 
     fn follow_frame(&mut self) {
         let Ok(frame) = Frame::new(&self.words) else { return };
+        if let Some(objects) = self.objects.as_mut().filter(|_| self.numbering == self.status.numbering) {
+            objects.catch_up(self.status.generation, &self.status.object_edits);
+        }
         if self.objects.is_some() && self.is_numbered_alike() {
             let new_facts = &self.status.new_facts;
             self.table.extend((frame.facts() as usize).saturating_sub(new_facts.len()), new_facts);

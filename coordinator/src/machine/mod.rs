@@ -335,7 +335,11 @@ impl Coordinator {
         match input {
             Input::Message(_, packet) => self.message(packet.revision, packet.payload),
             Input::Frame(frame) => {
+                let generation = self.fleet.view.generation();
                 if self.fleet.view.see(&frame) {
+                    if self.fleet.view.generation() != generation {
+                        self.follow_objects();
+                    }
                     self.fleet.seen_at = now;
                     self.fleet.tempo.follow(self.fleet.view.status(), now);
                     self.forget_failed_steps();
@@ -366,7 +370,7 @@ impl Coordinator {
         }
         let waits_for_more = match self.phase {
             // A plan's progress is read from frames.
-            Phase::Executing(_) => true,
+            Phase::Executing(_) | Phase::Dispatching(_) => true,
             Phase::Joining => self.fleet.roster.lacks_reports(),
             _ => false,
         };

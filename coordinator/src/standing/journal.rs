@@ -95,8 +95,9 @@ pub(super) struct Journal {
     closures: StoredClosures,
     /// The revision of the table of unavailable things when the closures were last compared.
     unavailable: u64,
-    /// Since the last snapshot.
+    /// Since the last snapshot, and of that. A large snapshot is worth writing only after as many changes.
     bytes: usize,
+    snapshot_bytes: usize,
 }
 
 impl Journal {
@@ -117,7 +118,7 @@ impl Journal {
         {
             return;
         }
-        let whole = self.bytes >= SNAPSHOT_AFTER;
+        let whole = self.bytes >= SNAPSHOT_AFTER.max(self.snapshot_bytes);
         let changes = cx.missions.take_changes();
         let events = cx.missions.events.take_new(cx.core.now());
         let contents = Contents {
@@ -138,6 +139,7 @@ impl Journal {
         // Names, numbers and texts do encode.
         let record = serde_json::to_string(&record).unwrap_or_default();
         self.bytes = if whole { 0 } else { self.bytes + record.len() };
+        self.snapshot_bytes = if whole { record.len() } else { self.snapshot_bytes };
         cx.outbox.outputs.push_back(Output::Persist(record));
     }
 

@@ -1,7 +1,7 @@
 //! A team that stays up and takes missions over time.
 //!
 //! [`Standing`] manages missions around the [`Coordinator`] of `lamma run`. Each input is followed by one turn through its parts,
-//! in the order of `Standing::take_turn`. From the top down, a part uses only those below it:
+//! in the order of `Standing::take_turn`; a large team takes one turn for many inputs. From the top down, a part uses only those below it:
 //!
 //! | Part | Owns |
 //! |---|---|
@@ -28,6 +28,7 @@ mod lifecycle;
 mod metrics;
 mod missions;
 mod outbox;
+mod pacing;
 mod planning;
 mod progress;
 mod reference;
@@ -61,6 +62,7 @@ use lifecycle::{endings, loads, outages, series, steps, workers};
 pub use metrics::{Metrics, Shares, Times};
 use missions::Mission;
 pub use missions::{MAX_FINISHED, MAX_OPEN};
+use pacing::{Pacing, turn_interval_us};
 use planning::Planning;
 
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
@@ -134,6 +136,7 @@ pub struct Standing {
     renewals: Renewals,
     stays: Stays,
     journal: Journal,
+    pacing: Pacing,
     /// Why no mission can be stored, so that none recurs.
     storage_fault: Option<String>,
     /// By how much the driver's clock is behind the journal, since the time of day was set back.
@@ -162,6 +165,7 @@ impl Standing {
             renewals: Renewals::default(),
             stays: Stays::default(),
             journal,
+            pacing: Pacing::default(),
             storage_fault: None,
             clock_lag_us: latest.since_us(now),
         })
@@ -197,7 +201,6 @@ impl Standing {
 
     /// Does all that has become possible.
     fn take_turn(&mut self) {
-        self.clients.follow_arbiter(&mut self.cx, &self.dispatching);
         self.follow_steps();
         endings::complete_stays(&mut self.cx, &mut self.stays);
         series::start_due_missions(&mut self.cx, self.storage_fault.as_deref());
@@ -210,19 +213,31 @@ impl Standing {
         self.clients.follow_up(cx);
         self.planning.start(cx, &mut self.dispatching);
         workers::note_grants(cx, self.dispatching.plan());
+    }
+
+    /// Journals what has changed, and tells clients of it. The answer to a request must not leave before that.
+    fn publish(&mut self, has_had_turn: bool) {
+        let cx = &mut self.cx;
         self.journal.write(cx, &mut self.clients.dialogue.conversation);
-        self.clients.meter.measure(cx);
+        if has_had_turn {
+            self.clients.meter.measure(cx);
+        }
         for status in cx.missions.take_news() {
             cx.core.write(Entry::extension(&MissionEntry::Mission(status.clone())));
             cx.outbox.notices.push_back(Notice::Mission(status));
         }
     }
 
+    /// A round's plan is handed out at any input, and may be over before the next turn.
+    fn follow_grants(&mut self) {
+        self.planning.rounds.adopt_plan(&mut self.cx);
+        workers::note_grants(&mut self.cx, None);
+    }
+
     /// Brings the missions up to date with the newest frame.
     fn follow_steps(&mut self) {
+        self.follow_grants();
         let Standing { cx, planning, .. } = self;
-        planning.rounds.adopt_plan(cx);
-        workers::note_grants(cx, None);
         let version = cx.core.view().frame().map(|frame| frame.version());
         if version == cx.progress.version {
             return;
@@ -310,7 +325,15 @@ impl Machine for Standing {
             }
             Input::Done(job, done) => self.receive(job, done),
         }
-        self.take_turn();
+        self.clients.follow_arbiter(&mut self.cx, &self.dispatching);
+        let size = self.cx.core.team().members.len() + self.cx.missions.count();
+        let is_due = self.pacing.admits(self.cx.now(), turn_interval_us(size));
+        if is_due {
+            self.take_turn();
+        } else {
+            self.follow_grants();
+        }
+        self.publish(is_due);
     }
 
     fn poll_typed(&mut self) -> Option<Output<StandingJob>> {
@@ -319,8 +342,9 @@ impl Machine for Standing {
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        let all =
-            [self.cx.core.next_timeout(), self.cx.epochs.due_at(), self.dispatching.dispatches_at(&self.cx)];
+        let of_turn = [self.cx.epochs.due_at(), self.dispatching.dispatches_at(&self.cx)];
+        let of_turn = of_turn.into_iter().flatten().min().map(|at| self.pacing.not_before(at));
+        let all = [self.cx.core.next_timeout(), self.pacing.owed_at(), of_turn];
         all.into_iter().flatten().min().map(|at| Tick(at.0.saturating_sub(self.clock_lag_us)))
     }
 }

@@ -140,9 +140,10 @@ impl Service {
     }
 
     /// Whether an executor has a step of this epoch, and is known to be at it.
-    pub fn is_open(&self, epoch: Epoch, step: &Committed) -> bool {
-        self.running_attempts()
-            .any(|attempt| (attempt.agent, attempt.step, attempt.epoch) == (step.agent, step.index, epoch))
+    pub fn is_open_in(&self, epoch: Epoch) -> impl Fn(&Committed) -> bool + use<> {
+        let open = self.running_attempts().filter(|attempt| attempt.epoch == epoch);
+        let open = BTreeSet::from_iter(open.map(|attempt| (attempt.agent, attempt.step)));
+        move |step| open.contains(&(step.agent, step.index))
     }
 
     /// The steps that have failed so often in a row that plans avoid them.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, GroundAtom};
+use lamma_pddl::ast::{Condition, Effect, GroundAtom};
 use lamma_pddl::durative::DurativeAction;
 use lamma_planner::internal::compares;
 use lamma_planner::interpreter::{Interpreter, Outcome};
@@ -167,8 +167,17 @@ impl Service {
 
     /// Whether a step writes a fact that a condition names, or a number while the condition compares any.
     pub fn affects(&self, act: &Act, condition: &GroundCondition) -> bool {
-        let Ok(action) = self.interpreter().instantiate(&ground_act(act)) else { return true };
         let read = BTreeSet::from_iter(condition.literals().into_iter().map(|literal| &literal.atom));
+        // Most steps of a large team are ruled out by their action alone.
+        let may_write = |effect: &Effect| match effect {
+            Effect::Add(atom) | Effect::Delete(atom) => read.iter().any(|it| it.predicate == atom.predicate),
+            _ => compares(condition),
+        };
+        let schema = self.team().domain.actions.iter().find(|action| action.name == act.action.as_str());
+        if schema.is_some_and(|action| !action.effect.leaves().into_iter().any(may_write)) {
+            return false;
+        }
+        let Ok(action) = self.interpreter().instantiate(&ground_act(act)) else { return true };
         action.effects.iter().any(|effect| match &effect.outcome {
             Outcome::Literal(literal) => read.contains(&literal.atom),
             Outcome::Assign(..) => compares(condition),

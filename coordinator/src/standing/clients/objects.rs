@@ -1,6 +1,7 @@
 //! Objects that come and go, as they concern the missions. The arbiter keeps the objects themselves.
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
 use lamma_protocol::AgentId;
 
 use super::robots::hint;
@@ -13,7 +14,8 @@ use crate::standing::missions::{Chore, Mission};
 /// A quantified goal means something else among other objects.
 pub(super) fn follow_objects(cx: &mut Context) {
     let generation = cx.core.view().generation();
-    if std::mem::replace(&mut cx.objects, generation) == generation {
+    let before = std::mem::replace(&mut cx.objects, generation);
+    if before == generation {
         return;
     }
     for agent in (0..cx.core.team().members.len() as u16).map(AgentId) {
@@ -21,8 +23,22 @@ pub(super) fn follow_objects(cx: &mut Context) {
             forget_robot(cx, agent);
         }
     }
-    for key in cx.missions.keys(|mission| !mission.is_withdrawing()) {
+    // An object that a mission names is not removed, unless the world's files were edited while the team was down.
+    let may_differ = |it: &Mission| {
+        before.is_none() || it.is_chore() || it.subgoals().any(|subgoal| has_quantifier(&subgoal.goal))
+    };
+    for key in cx.missions.keys(|mission| !mission.is_withdrawing() && may_differ(mission)) {
         note_subjects(cx, key);
+    }
+}
+
+fn has_quantifier(condition: &Condition) -> bool {
+    match condition {
+        Condition::Exists(..) | Condition::Forall(..) => true,
+        Condition::And(parts) | Condition::Or(parts) => parts.iter().any(has_quantifier),
+        Condition::Not(inner) => has_quantifier(inner),
+        Condition::Imply(left, right) => has_quantifier(left) || has_quantifier(right),
+        _ => false,
     }
 }
 
@@ -64,7 +80,8 @@ pub(super) fn may_remove(cx: &Context, text: &str) -> Result<(), Rejection> {
     if let Some(step) = open.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
         return refuse(format!("the step {step} is open"));
     }
-    let facts = cx.core.view().last_known_facts();
+    let facts =
+        &cx.core.view().last_known_facts().iter().filter(|fact| fact.args.contains(&name)).cloned().collect();
     if let Some(robot) = cx.vocabulary.occupant(team, facts, &name) {
         return refuse(format!(
             "{robot} is there; send it elsewhere, or say where it is with `lamma observe`"

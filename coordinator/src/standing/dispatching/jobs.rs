@@ -23,6 +23,11 @@ use crate::standing::missions::{Event, Key, Mission, Phase};
 
 /// The most missions in one enquiry. The first robots set out while the others are bid for.
 const MOST_MISSIONS: usize = 64;
+/// An enquiry reads the whole world. While jobs wait for robots anyway, plain missions are collected until there is one for so
+/// many of those, or for so many usual steps. The wait is short in any case, since the new ones may be for robots that are idle.
+const WAITING_PER_NEW: usize = 16;
+const COLLECTING_STEPS: f64 = 8.0;
+const LONGEST_COLLECTING_US: u64 = 5_000_000;
 /// The limit of one search for a bid. What takes more goes to a planner.
 const EXPANSIONS: u64 = 5_000;
 /// A deadline is tight if it leaves time for at most so many steps.
@@ -94,6 +99,10 @@ impl Dispatching {
         if missions.is_empty() && survey.is_some() {
             return;
         }
+        if survey.is_some() && self.may_collect_more(cx, &missions) {
+            self.has_news = true;
+            return;
+        }
         let keys = Vec::from_iter(missions.iter().map(|mission| mission.key));
         let (task, owners) = stages_of(&missions);
         let planned =
@@ -116,7 +125,24 @@ impl Dispatching {
         if !request.timing.literals.is_empty() {
             Arc::make_mut(&mut request.timing).literals.clear();
         }
+        self.enquired_at = cx.now();
         self.enquiries.start(cx, keys, Enquiry { request, missions: owners, plans, survey });
+    }
+
+    fn may_collect_more(&self, cx: &Context, missions: &[&Mission]) -> bool {
+        let is_plain = |it: &&Mission| {
+            !it.is_chore()
+                && !it.history.has_had_jobs
+                && it.due().is_none()
+                && it.status.submission.priority <= 0
+        };
+        let step_us =
+            cx.core.tempo().usual().map_or(1e3 * cx.core.durations().step_ms as f64, |it| it.step_us);
+        let waiting = self.plan.as_ref().map_or(0, RollingPlan::waiting_jobs);
+        missions.len() < MOST_MISSIONS.min(waiting / WAITING_PER_NEW)
+            && missions.iter().all(is_plain)
+            && cx.now()
+                < self.enquired_at.after_us(LONGEST_COLLECTING_US.min((COLLECTING_STEPS * step_us) as u64))
     }
 
     /// Drops the running enquiry. It may have been making a survey, so the next one makes its own.
@@ -190,7 +216,7 @@ impl Dispatching {
             return;
         };
         let Some(mut plan) = self.plan.take() else { return };
-        let urgency = urgency(cx, mission, cx.missions.submitted().count());
+        let urgency = urgency(cx, mission, cx.missions.count());
         let preempts = preempts(cx, &plan, mission);
         let bans = mission.bans().to_vec();
         self.note_placed(cx, key, &plan.state().facts);

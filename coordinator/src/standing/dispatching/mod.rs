@@ -26,6 +26,7 @@ use super::lifecycle::stays::arriving_robots;
 use super::missions::admission::independent;
 use super::missions::escalation::Approach;
 use super::missions::{Chore, Event, Key, Mission, Phase};
+use super::pacing::Pacing;
 use crate::dispatch::{Committed, Kind, Outage, RollingPlan};
 use crate::machine::service::Activity;
 use crate::mission::bans::Ban;
@@ -42,6 +43,10 @@ const STEPS_BESIDE_WHOLE_PLAN: usize = 1024;
 /// microseconds for each fact, but of no more than this share of a step.
 const INTERVAL_PER_FACT_US: u64 = 15;
 const INTERVAL_PER_STEP: f64 = 1.0 / 3.0;
+/// From so many robots on, it is about once for each step. Robots have steps enough, and only new jobs begin a little later.
+const LARGE_TEAM: usize = 256;
+const LARGE_INTERVAL_PER_STEP: f64 = 0.75;
+const INTERVAL_PER_ROBOT_US: u64 = 1_000;
 
 #[derive(Default)]
 pub(super) struct Dispatching {
@@ -59,9 +64,8 @@ pub(super) struct Dispatching {
     has_news: bool,
     seen: Seen,
     reviewed_at: Tick,
-    /// The end of the interval after the last dispatching, and whether there has been input since.
-    free_at: Tick,
-    is_owed: bool,
+    enquired_at: Tick,
+    pacing: Pacing,
 }
 
 /// How far the plan has taken note of each source of changes. `None` has it look again.
@@ -115,7 +119,7 @@ impl Dispatching {
 
     /// When the input is looked at that has come during the interval.
     pub fn dispatches_at(&self, cx: &Context) -> Option<Tick> {
-        (self.is_owed && cx.core.activity() == Activity::Dispatching).then_some(self.free_at)
+        self.pacing.owed_at().filter(|_| cx.core.activity() == Activity::Dispatching)
     }
 
     /// The moves of the roadmap that an outage closes, for a search.
@@ -147,7 +151,7 @@ impl Dispatching {
         let Some((state, semantics)) = cx.core.expected_state().zip(cx.core.semantics()) else { return };
         let restraints = self.invariants.restraints(cx, &state);
         let epoch = std::mem::replace(&mut self.epoch, cx.core.epoch());
-        let changed = plan.restart(semantics, state, restraints, |step| cx.core.is_open(epoch, step));
+        let changed = plan.restart(semantics, state, restraints, cx.core.is_open_in(epoch));
         self.enquiries.note_changes(changed);
         self.seen.disturbances = Some(cx.core.view().status().disturbances);
         self.seen.world = None;
@@ -179,11 +183,9 @@ impl Dispatching {
         if self.enquiries.collect_bids(cx) {
             self.seen.world = None;
         }
-        self.is_owed = cx.now() < self.free_at;
-        if self.is_owed {
+        if !self.pacing.admits(cx.now(), interval_us(cx)) {
             return;
         }
-        self.free_at = cx.now().after_us(interval_us(cx));
         if !self.follow_world(cx) || self.is_catching_up(cx) {
             return;
         }
@@ -246,7 +248,7 @@ impl Dispatching {
         let Some((state, semantics)) = cx.core.state_after_open_steps().zip(cx.core.semantics()) else {
             return true;
         };
-        let has_begun = |step: &Committed| cx.core.is_open(view.epoch(), step);
+        let has_begun = cx.core.is_open_in(view.epoch());
         let restraints = self.invariants.restraints(cx, &state);
         let Some(changed) = plan.observe(semantics, state, restraints, has_begun) else {
             return !cx.request_epoch(Cause::Observation);
@@ -353,6 +355,10 @@ fn start(cx: &mut Context, key: Key) {
 
 fn interval_us(cx: &Context) -> u64 {
     let step_us = cx.core.tempo().usual().map_or(0.0, |usual| usual.step_us);
+    let robots = cx.core.team().members.len();
+    if robots >= LARGE_TEAM {
+        return (INTERVAL_PER_ROBOT_US * robots as u64).min((LARGE_INTERVAL_PER_STEP * step_us) as u64);
+    }
     let facts = cx.core.view().last_known_facts().len() as u64;
     (INTERVAL_PER_FACT_US * facts).min((INTERVAL_PER_STEP * step_us) as u64)
 }

@@ -50,7 +50,7 @@ impl Dispatching {
         self.reviewed_at = cx.now();
         self.seen.world = None;
         let (Some(plan), Some(semantics)) = (&mut self.plan, cx.core.semantics()) else { return };
-        let open = cx.missions.submitted().count();
+        let open = cx.missions.count();
         plan.set_urgencies(semantics, |key| Some(urgency(cx, cx.missions.get(key)?, open)));
         let outlooks = plan.outlooks(semantics);
         // Robots may be about to get further jobs, or to be freed.

@@ -57,9 +57,11 @@ impl Circumstances {
 }
 
 fn tell_missions(cx: &mut Context) {
+    let has_doubts = cx.core.doubt(|_| true).is_some();
     for key in cx.missions.keys(|mission| !mission.is_withdrawing() && !mission.is_chore()) {
         let Some(mission) = cx.missions.get(key) else { continue };
-        let event = match cx.core.doubt(|attempt| mission.attempts.contains(&attempt.id)) {
+        let event = match has_doubts.then(|| cx.core.doubt(|it| mission.attempts.contains(&it.id))).flatten()
+        {
             Some(doubt) => {
                 if mission.is_running() {
                     cx.request_epoch(Cause::Outcome);

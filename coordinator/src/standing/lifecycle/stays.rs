@@ -121,7 +121,7 @@ fn note_places(cx: &mut Context, key: Key) {
     let asked = BTreeSet::from_iter(literals.map(|literal| literal.atom.predicate.clone()));
     let mut places = Vec::from_iter(stay.robots.iter().flat_map(|agent| positions_of(cx, *agent)));
     places.retain(|fact| cx.vocabulary.required.contains(&fact.predicate) || asked.contains(&fact.predicate));
-    cx.missions.edit(key, |mission| mission.places = Some(places));
+    cx.missions.keep(key, |mission| mission.places = Some(places));
 }
 
 /// A robot that stays for this mission, and is at another place now. One that is nowhere may only be out of contact, so it has

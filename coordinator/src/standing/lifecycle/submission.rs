@@ -91,7 +91,7 @@ pub(super) fn store(cx: &mut Context, submission: Submission) -> Result<Key, Rej
     check_text(submission.objective.text())?;
     check_times(&submission)?;
     check_confirmation(&submission)?;
-    check_room(cx.missions.submitted().count())?;
+    check_room(cx.missions.count())?;
     let understanding = match &submission.objective {
         Objective::Goal(goal) => Some(cx.parts_task(&parse_goal(cx, goal)?)),
         Objective::Instruction(_) => None,
@@ -112,4 +112,10 @@ pub(crate) fn set_timer(cx: &mut Context, key: Key) {
     let Some(reason) = recurs.or(after_ms.map(Reason::StartsAfter)) else { return };
     cx.missions.edit(key, |mission| mission.submitted = mission.submitted.after_ms(after_ms.unwrap_or(0)));
     cx.missions.apply(key, Event::Postponed(reason));
+}
+
+#[test]
+fn a_full_team_refuses_a_further_mission_and_says_what_to_do() {
+    assert!(check_room(MAX_OPEN - 1).is_ok());
+    assert!(matches!(check_room(MAX_OPEN), Err(Rejection::Limit(why)) if why.contains("cancel")));
 }

@@ -1,7 +1,9 @@
 //! What a running mission says while it does not get on.
 
-use lamma_protocol::Tick;
+use std::collections::BTreeMap;
+
 use lamma_protocol::status::Attempt;
+use lamma_protocol::{AgentId, Tick};
 
 use crate::machine::service::Activity;
 use crate::standing::context::Context;
@@ -35,8 +37,18 @@ impl Explanations {
         }
         let held = cx.core.running_attempts().filter(|it| cx.core.view().status().is_holding(it.agent));
         let held = Vec::from_iter(held.cloned());
+        let overdue = Vec::from_iter(cx.core.tempo().overdue(cx.now()).cloned());
+        let mut busy = BTreeMap::new();
+        for agent in cx.core.running_attempts().map(|attempt| attempt.agent) {
+            for key in cx.progress.work(agent) {
+                busy.entry(key).or_insert(agent);
+            }
+        }
         for key in cx.missions.keys(|mission| mission.is_running() && !mission.is_chore()) {
-            let why = cx.missions.get(key).and_then(|mission| awaited_by(cx, mission, &held));
+            let why = cx
+                .missions
+                .get(key)
+                .and_then(|it| awaited_by(cx, it, &held, &overdue, busy.get(&key).copied()));
             cx.missions.apply(key, Event::Explained(why));
         }
     }
@@ -53,18 +65,25 @@ fn may_serve(cx: &Context, attempt: &Attempt, mission: &Mission) -> bool {
             || mission.status.robots.iter().any(|it| it == robot))
 }
 
-fn awaited_by(cx: &Context, mission: &Mission, held: &[Attempt]) -> Option<Reason> {
+/// `busy` is a robot that has work left for the mission, and is in a step.
+fn awaited_by(
+    cx: &Context,
+    mission: &Mission,
+    held: &[Attempt],
+    overdue: &[Attempt],
+    busy: Option<AgentId>,
+) -> Option<Reason> {
     if let Some(step) = held.iter().find(|attempt| may_serve(cx, attempt, mission)) {
         return Some(Reason::StepHeld(cx.core.team().describe(&step.act)));
     }
     let is_own = |attempt: &&Attempt| mission.attempts.contains(&attempt.id);
-    let mut overdue = cx.core.tempo().overdue(cx.now());
+    let mut overdue = overdue.iter();
     let describe = |step: &Attempt| cx.core.team().describe(&step.act);
     if !mission.attempts.is_empty() {
         return overdue.find(is_own).map(|step| Reason::OwnStepOverdue(describe(step)));
     }
-    match cx.core.running_attempts().find(|attempt| cx.progress.serves(attempt.agent, mission.key)) {
-        Some(step) => Some(Reason::BusyRobot(cx.core.name_of(step.agent))),
+    match busy {
+        Some(agent) => Some(Reason::BusyRobot(cx.core.name_of(agent))),
         None => overdue.next().map(|step| Reason::OtherStepOverdue(describe(step))),
     }
 }

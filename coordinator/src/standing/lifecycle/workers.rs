@@ -53,20 +53,20 @@ pub(crate) fn note_grants(cx: &mut Context, plan: Option<&RollingPlan>) {
                 None => mission.granted.staying.iter().copied().chain([agent]).collect(),
             };
             if staying != mission.granted.staying {
-                cx.missions.edit(key, |mission| mission.granted.staying = staying);
+                cx.missions.keep(key, |mission| mission.granted.staying = staying);
             }
         }
         let name = cx.core.name_of(agent);
         if cx.missions.is(key, |it| !it.granted.robots.contains(&agent) && !it.status.robots.contains(&name))
         {
-            cx.missions.edit(key, |mission| mission.granted.robots.extend([agent]));
+            cx.missions.keep(key, |mission| mission.granted.robots.extend([agent]));
         }
     }
 }
 
 fn forget_grants(cx: &mut Context, key: Key) {
     if cx.missions.is(key, |mission| !mission.granted.is_empty()) {
-        cx.missions.edit(key, |mission| mission.granted = Granted::default());
+        cx.missions.keep(key, |mission| mission.granted = Granted::default());
     }
 }
 

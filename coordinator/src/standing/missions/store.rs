@@ -17,7 +17,7 @@ use crate::plan::stages::PlanningStage;
 use crate::standing::api::{EventKind, MissionStatus, State, Submission};
 
 /// Missions that may be open at once.
-pub const MAX_OPEN: usize = 1_000;
+pub const MAX_OPEN: usize = 20_000;
 /// Finished missions that stay in memory and in the journal.
 pub const MAX_FINISHED: usize = 500;
 
@@ -36,6 +36,8 @@ pub(crate) struct Changes {
 #[derive(Debug, Default)]
 pub(crate) struct Missions {
     open: BTreeMap<Key, Mission>,
+    /// Those of the submitted ones, by id.
+    keys: BTreeMap<String, Key>,
     finished: VecDeque<(Key, MissionStatus)>,
     next: Key,
     now: Tick,
@@ -61,6 +63,11 @@ impl Missions {
     /// The open missions without the chores.
     pub fn submitted(&self) -> impl DoubleEndedIterator<Item = &Mission> {
         self.open.range(..FIRST_CHORE).map(|(_, mission)| mission)
+    }
+
+    /// How many of those there are.
+    pub fn count(&self) -> usize {
+        self.open.len() - self.chores().count()
     }
 
     pub fn chores(&self) -> impl Iterator<Item = &Mission> {
@@ -96,13 +103,13 @@ impl Missions {
     }
 
     pub fn find(&self, id: &str) -> Option<&MissionStatus> {
-        self.all().rfind(|status| status.submission.id == id)
+        let open = self.keys.get(id).and_then(|key| self.get(*key)).map(|mission| &mission.status);
+        open.or_else(|| self.finished.iter().map(|(_, status)| status).rfind(|it| it.submission.id == id))
     }
 
     /// The key of an open or a recently finished mission.
     pub fn key_of(&self, id: &str) -> Option<Key> {
-        let open = self.submitted().rfind(|mission| mission.id() == id).map(|mission| mission.key);
-        open.or_else(|| {
+        self.keys.get(id).copied().or_else(|| {
             self.finished.iter().rfind(|(_, status)| status.submission.id == id).map(|(key, _)| *key)
         })
     }
@@ -133,9 +140,22 @@ impl Missions {
         let mission = Mission::new(key, submission, self.now);
         self.events.push_mission(&mission.status);
         self.news.push(mission.status.clone());
-        self.open.insert(key, mission);
+        self.insert(mission);
         self.publish(key, true);
         key
+    }
+
+    fn insert(&mut self, mission: Mission) {
+        self.keys.insert(mission.id().into(), mission.key);
+        self.open.insert(mission.key, mission);
+    }
+
+    fn remove(&mut self, key: Key) -> Option<Mission> {
+        let mission = self.open.remove(&key)?;
+        if self.keys.get(mission.id()) == Some(&key) {
+            self.keys.remove(mission.id());
+        }
+        Some(mission)
     }
 
     pub fn add_chore(&mut self, chore: Chore, submission: Submission, task: MissionSpec) {
@@ -167,6 +187,12 @@ impl Missions {
         if let Some(mission) = self.open.get_mut(&key) {
             change(mission);
         }
+    }
+
+    /// Changes what a restarted team has to know, and neither clients nor admission.
+    pub fn keep(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
+        self.note(key, change);
+        self.edited.extend(self.is(key, |mission| !mission.is_chore()).then_some(key));
     }
 
     /// Has admission decided again, for a change that the journal does not need.
@@ -235,7 +261,7 @@ impl Missions {
         reason: Option<String>,
     ) -> Option<Mission> {
         debug_assert!(state.is_final());
-        let mission = self.open.remove(&key)?;
+        let mission = self.remove(key)?;
         self.revision += 1;
         if !mission.is_chore() {
             let total_ms = Some(mission.age_ms(self.now));
@@ -300,18 +326,18 @@ impl Missions {
     pub fn restore(&mut self, changes: Changes) {
         for mission in changes.open.into_iter().map(Mission::from) {
             self.next = self.next.max(mission.key + 1);
-            self.open.insert(mission.key, mission);
+            self.insert(mission);
         }
         for (key, status) in changes.finished {
             self.next = self.next.max(key + 1);
-            self.open.remove(&key);
+            self.remove(key);
             if self.finished.len() == MAX_FINISHED {
                 self.finished.pop_front();
             }
             self.finished.push_back((key, status));
         }
         for key in changes.forgotten {
-            self.open.remove(&key);
+            self.remove(key);
             self.finished.retain(|(other, _)| *other != key);
         }
     }
