@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::dispatcher::Dispatcher;
+use crate::dispatcher::{Dispatcher, Scope};
 use crate::floor::Floor;
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Purpose, Stop, Tier, Visit};
@@ -31,13 +31,6 @@ const LATE: Time = 1.25;
 const AT_RISK: Time = 2.0;
 /// Matchings for one tier, each of which may find robots unable to do their jobs.
 const MATCHINGS: usize = 4;
-
-/// The jobs that are assigned, of those that have not begun.
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Scope {
-    All,
-    Unpaired,
-}
 
 /// When and where a robot has done the jobs that it has begun.
 #[derive(Clone, Copy)]

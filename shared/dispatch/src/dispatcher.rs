@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use lamma_roadmap::{ANY_POSE, Dijkstra, Random};
 
-use crate::assign::Scope;
 use crate::floor::{Floor, Refusal};
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Begun, Entry, Job, Obstruction, Purpose, Stop, Tier, Urgency, Visit};
@@ -38,6 +37,13 @@ pub enum Prospect {
     Closed,
     /// None of those that can has the charge for it.
     OutOfRange,
+}
+
+/// The jobs that are assigned, of those that have not begun.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Scope {
+    All,
+    Unpaired,
 }
 
 /// What has changed since jobs were assigned.

@@ -1,64 +1,15 @@
 //! Distances on the roadmap. Only those to the targets that are in use are kept, since a table of all would not fit into memory.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::{Arc, MutexGuard, PoisonError};
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::{MutexGuard, PoisonError};
 
 use lamma_roadmap::{Dijkstra, Place};
 
-use crate::roadmap::{Closures, Link, LinkId, Roadmap, Time};
+use crate::distance_tables::{Distances, Entrance, Table, Ways};
+use crate::roadmap::{Closures, LinkId, Roadmap, Time};
 
 /// The most entries in all tables that are kept: half a GiB, or the targets of some hundred robots on the largest map.
 const CACHED_ENTRIES: usize = 1 << 26;
-
-/// For each place, a time or energy to one target; infinite if there is no way.
-pub(crate) type Table = Arc<[f64]>;
-
-/// What a search from a target needs of a move. Whole moves would not stay in the processor's cache.
-#[derive(Clone, Copy, Debug)]
-struct Entrance {
-    from: u32,
-    id: u32,
-    duration: Time,
-    energy: f64,
-}
-
-/// The moves of a graph by their targets.
-#[derive(Debug)]
-pub(crate) struct Incoming {
-    moves: Vec<Vec<Entrance>>,
-    /// All take equally long, so that a breadth-first search finds the distances.
-    is_uniform: bool,
-}
-
-impl Incoming {
-    pub fn new(places: usize, links: &[Link]) -> Incoming {
-        let mut moves = vec![Vec::new(); places];
-        for &Link { from, to, id, duration, energy, .. } in links {
-            moves[to].push(Entrance { from: from as u32, id: id as u32, duration, energy });
-        }
-        Incoming { moves, is_uniform: links.windows(2).all(|pair| pair[0].duration == pair[1].duration) }
-    }
-}
-
-/// The quickest ways to one target.
-#[derive(Debug)]
-struct Ways {
-    times: Table,
-    /// Empty without a battery.
-    energies: Vec<f64>,
-    used_at: u64,
-}
-
-#[derive(Debug, Default)]
-pub(crate) struct Distances {
-    /// By graph, target, and whether closures count.
-    ways: BTreeMap<(usize, Place, bool), Ways>,
-    uses: u64,
-    /// By graph, target and origin: the legs of jobs, which outlast their tables.
-    legs: BTreeMap<(usize, Place, Place), Time>,
-    /// By graph and place: whether it is in one part of the map in which every place can be reached from every other.
-    connected: BTreeMap<usize, Vec<bool>>,
-}
 
 impl Roadmap {
     pub(crate) fn cache(&self) -> MutexGuard<'_, Distances> {
@@ -179,7 +130,7 @@ impl Roadmap {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::roadmap::Graph;
+    use crate::roadmap::{Graph, Link};
 
     #[test]
     fn places_that_reach_each_other_need_no_table_and_the_others_get_one() {

@@ -12,6 +12,7 @@ mod assign;
 mod batch;
 mod battery;
 mod dispatcher;
+mod distance_tables;
 mod distances;
 mod floor;
 mod ids;

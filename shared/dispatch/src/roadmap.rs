@@ -6,7 +6,7 @@ use std::sync::Mutex;
 pub use lamma_roadmap::Zone;
 use lamma_roadmap::{Place, Pose, Turn, Turns, UNLIMITED, turn_from};
 
-use crate::distances::{Distances, Incoming};
+use crate::distance_tables::{Distances, Entrance, Incoming};
 
 /// In the world's own unit.
 pub type Time = f64;
@@ -77,7 +77,10 @@ impl Graph {
     pub fn new(places: usize, links: &[Link], battery: Option<Battery>) -> Graph {
         let moves = lamma_roadmap::Graph::new(places, links.iter().copied());
         let typical_energy = median(links.iter().map(|link| link.energy)).unwrap_or(0.0);
-        Graph { incoming: Incoming::new(places, links), moves, battery, typical_energy }
+        let entrance = |&Link { from, to, id, duration, energy, .. }: &Link| {
+            (to, Entrance { from: from as u32, id: id as u32, duration, energy })
+        };
+        Graph { incoming: Incoming::new(places, links.iter().map(entrance)), moves, battery, typical_energy }
     }
 
     /// The same for robots that have to turn before these moves, which are given by their ids.

@@ -38,6 +38,7 @@ mod subjects;
 #[cfg(test)]
 mod tests;
 mod transitions;
+mod turns;
 mod unfit;
 mod unknown;
 mod variables;

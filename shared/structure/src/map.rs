@@ -15,8 +15,8 @@ use crate::battery::Battery;
 use crate::clock::{Clock, Time};
 use crate::enablers::Enablers;
 use crate::ids::{Place, RobotId};
-use crate::poses::Poses;
 use crate::roles::Roles;
+use crate::turns::Poses;
 use crate::windows::Interval;
 
 /// How the robots of a world get around. It has no places if they do not.

@@ -8,40 +8,19 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal, WorldState};
 use lamma_roadmap::{ANY_POSE, Pose, Turn};
 
-use crate::battery::Battery;
 use crate::clock::Time;
 use crate::ids::{Place, RobotId};
-use crate::join::Join;
 use crate::map::{Edge, Graph, Map};
 use crate::objective::Objective;
 use crate::posture_rule::{Posture, Rule};
-use crate::roles::Roles;
-use crate::world::{Robot, World, anonymous, facts_about, personal, requirements};
+use crate::turns::{Grounding, OnTheSpot, Poses};
+use crate::world::{World, facts_about, personal, requirements};
 
 /// The most poses of one cell. Each multiplies the states of a search for a route.
 const MOST_POSES: usize = 32;
-/// A turn with more instances than this is grounded only for the poses that robots can have. Then it may not need what others change.
-const MOST_TURNS: usize = 50_000;
-/// A step's rule is compared with so many earlier ones. Most worlds have only a few, whose results can then be kept.
-const COMPARED_RULES: usize = 64;
-
-/// A step that leaves its robot in its cell.
-#[derive(Clone, Debug)]
-struct OnTheSpot {
-    act: GroundAct,
-    rule: usize,
-    /// What else it needs of its robot, such as carrying nothing. The facts are anonymous.
-    needs: Vec<Literal>,
-    /// The place afterwards, if it is another one.
-    to: Option<Place>,
-    time: Time,
-    cost: f64,
-    energy: f64,
-}
 
 /// A robot's place, and the number of its posture.
 type Stance = (Place, usize);
@@ -56,101 +35,6 @@ fn leads_to(changes: &Changes, from: usize, to: usize) -> bool {
         open.extend(next.filter(|&next| seen.insert(next)));
     }
     seen.contains(&to)
-}
-
-/// What the robots of one graph can do on the spot.
-#[derive(Clone, Debug, Default)]
-pub struct Poses {
-    rules: Vec<Rule>,
-    /// By an anonymous fact that they need: their place, or else a part of the posture.
-    steps: BTreeMap<Option<GroundAtom>, Vec<OnTheSpot>>,
-    /// The turns with too many instances, each with the robot to ground it for.
-    ungrounded: Vec<(Name, Name)>,
-    postures: BTreeMap<Posture, usize>,
-    /// By place: the numbers of the postures that a robot can have there, each with the pose that this is in its cell.
-    by_place: Vec<Vec<(usize, Pose)>>,
-}
-
-/// What it takes to ground the turns of a graph.
-#[derive(Clone, Copy)]
-pub(crate) struct Grounding<'a> {
-    pub world: &'a World<'a>,
-    pub roles: &'a Roles,
-    pub objective: &'a Objective,
-    pub battery: Option<&'a Battery>,
-}
-
-impl Poses {
-    /// With a robot's turns, and no poses yet.
-    pub(crate) fn new(grounding: Grounding<'_>, robot: &Robot) -> Poses {
-        let Grounding { world, roles, .. } = grounding;
-        let mut poses = Poses::default();
-        for action in roles.postures.turns.intersection(&robot.skills).filter_map(|it| world.action(it)) {
-            let join = Join { world, action, state: None, positions: &roles.positions, most: MOST_TURNS };
-            match join.acts_of(&robot.name) {
-                Some(acts) => acts.iter().for_each(|act| poses.add_turn(grounding, act)),
-                None => poses.ungrounded.push((action.name.clone(), robot.name.clone())),
-            }
-        }
-        poses
-    }
-
-    fn add_turn(&mut self, Grounding { world, roles, objective, battery }: Grounding<'_>, act: &GroundAct) {
-        let Some(action) = world.instantiate(act) else { return };
-        let Some(time) = world.ticks(&action, world.state) else { return };
-        let robot = &act.args[0];
-        let needed = requirements(&action.precondition).into_iter().filter(|it| it.holds);
-        let needed = Vec::from_iter(needed.map(|literal| &literal.atom));
-        let place = needed.iter().find(|fact| roles.locates(fact, robot));
-        let key = place.or_else(|| needed.iter().find(|fact| roles.postures.has(&fact.predicate)));
-        let is_other = |Literal { atom, .. }: &&Literal| {
-            let is_derived = world.domain.axioms.iter().any(|axiom| axiom.head.name == atom.predicate);
-            let is_pose = roles.locates(atom, robot) || roles.postures.has(&atom.predicate);
-            atom.args.contains(robot) && !is_pose && !is_derived
-        };
-        let others = requirements(&action.precondition).into_iter().filter(is_other);
-        let step = OnTheSpot {
-            act: act.clone(),
-            needs: others.map(|it| Literal { atom: anonymous(&it.atom, robot), ..*it }).collect(),
-            rule: self.add_rule(roles, &action),
-            to: None,
-            time,
-            cost: objective.cost(&action),
-            energy: battery.map_or(0.0, |it| it.demand(robot, &action, world.state).0),
-        };
-        self.steps.entry(key.map(|fact| anonymous(fact, robot))).or_default().push(step);
-    }
-
-    /// Adds the instances of the ungrounded turns that a robot with this posture can take at a place.
-    fn ground_at(&mut self, grounding: Grounding<'_>, place: &GroundAtom, posture: &Posture) {
-        let world = grounding.world;
-        for (action, robot) in self.ungrounded.clone() {
-            let Some(action) = world.action(&action) else { continue };
-            let facts = posture.facts.iter().chain([place]).map(|fact| personal(fact, &robot)).collect();
-            let state = Some(&WorldState { facts, values: BTreeMap::new() });
-            let join = Join { world, action, state, positions: &BTreeMap::new(), most: MOST_TURNS };
-            for act in join.acts_of(&robot).into_iter().flatten() {
-                if self.steps_at(place, posture).iter().all(|known| known.act != act) {
-                    self.add_turn(grounding, &act);
-                }
-            }
-        }
-    }
-
-    /// The number of a step's rule.
-    pub(crate) fn add_rule(&mut self, roles: &Roles, action: &GroundAction) -> usize {
-        let rule = Rule::of(&roles.postures, &action.act.args[0], action);
-        self.rules.iter().take(COMPARED_RULES).position(|known| *known == rule).unwrap_or_else(|| {
-            self.rules.push(rule);
-            self.rules.len() - 1
-        })
-    }
-
-    /// The steps on the spot that a robot with this posture may be able to take at a place.
-    fn steps_at<'a>(&'a self, place: &GroundAtom, posture: &Posture) -> Vec<&'a OnTheSpot> {
-        let keys = posture.facts.iter().chain([place]).cloned().map(Some).chain([None]);
-        keys.filter_map(|key| self.steps.get(&key)).flatten().collect()
-    }
 }
 
 /// Finds the poses that robots can get into, from those that they have.

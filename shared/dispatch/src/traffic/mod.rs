@@ -60,7 +60,7 @@ impl Traffic {
         Traffic {
             now: 0.0,
             routed_at: None,
-            credit: routing::MOST_CREDIT,
+            credit: f64::INFINITY,
             credited_at: 0.0,
             pending: Vec::new(),
             reservations: Reservations::default(),

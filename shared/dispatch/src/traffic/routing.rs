@@ -31,7 +31,7 @@ const MOST_RIVALS: usize = 4;
 /// The states that searches may expand in the time of a typical move, and how many of them can be saved up. Beyond that, routes
 /// are found but not improved: a large team then loses a little to traffic, and not much more by waiting for its steps.
 const CREDIT_PER_MOVE: f64 = 40_000.0;
-pub(super) const MOST_CREDIT: f64 = 3.0 * CREDIT_PER_MOVE;
+const MOST_CREDIT: f64 = 3.0 * CREDIT_PER_MOVE;
 /// After so many states in one call, the robots that have routes get their steps before the others get routes.
 const EFFORT_PER_CALL: f64 = 400_000.0;
 

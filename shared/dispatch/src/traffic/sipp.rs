@@ -13,7 +13,7 @@ use lamma_roadmap::Turn;
 
 use super::reservations::Interval;
 use crate::dispatcher::Dispatcher;
-use crate::distances::Table;
+use crate::distance_tables::Table;
 use crate::ids::{Place, Pose, RobotId};
 use crate::job::Visit;
 use crate::roadmap::{Link, Resource, Time};
