@@ -121,7 +121,7 @@ fn a_missed_scheduler_is_told_with_the_action_that_is_the_cause() {
     let soiling = ("(at end (carries ?r ?t))", "(at end (carries ?r ?t)) (at end (seen ?r))");
     let cleaning = (
         "(:durative-action drive",
-        "(:action wipe :parameters (?r - robot) :precondition (seen ?r) :effect (not (seen ?r)))\n(:durative-action drive",
+        "(:action wipe :parameters (?r - robot ?o) :precondition (seen ?o) :effect (not (seen ?o)))\n(:durative-action drive",
     );
     let declared = ("(:predicates", "(:predicates (seen ?o)");
     let cases = [
