@@ -21,7 +21,7 @@ class LargeMap(InFolder):
 
 class LargeTeam(InFolder):
     def test_the_coordinator_of_1000_robots_answers_while_the_first_orders_are_assigned(self):
-        """It once copied the world for each robot's message, which took 5 to 13 CPU s between two answers."""
+        """Work for each robot's message that goes through the whole world would take many CPU seconds between two answers."""
         done = lamma("new", "--world=world", "--example=traffic", "--robots=1000", "--goals=64")
         self.assertEqual(done.returncode, 0, done.stderr)
         goals = re.findall(r"\(tote-at [^)]+\)", Path("world/problem.pddl").read_text().partition(":goal")[2])
