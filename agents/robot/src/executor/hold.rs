@@ -38,8 +38,19 @@ impl Holding {
         self.may_be_stale &= !is_wanted && shows.is_none();
     }
 
+    /// The executor on the new connection may be another program, and has confirmed nothing.
     pub fn reconnect(&mut self) {
         self.sent = Sent::Nothing;
+        if self.state == Some(Hold::Held) {
+            self.state = Some(Hold::Asked);
+        }
+    }
+
+    /// The executor has spoken without offering `hold`, so no answer will come.
+    pub fn note_no_offer(&mut self) {
+        if matches!(self.state, Some(Hold::Asked | Hold::Held)) {
+            self.state = None;
+        }
     }
 
     /// The message that is due to an executor which `offers` holding or does not.
@@ -87,7 +98,7 @@ mod tests {
         assert_eq!([holding.next_message(true), holding.next_message(true)], [Some(ToExecutor::Hold), None]);
         holding.answer(Hold::Held);
         holding.reconnect();
-        assert_eq!((holding.next_message(false), &holding.state), (None, &Some(Hold::Held)));
+        assert_eq!((holding.next_message(false), &holding.state), (None, &Some(Hold::Asked)));
         assert_eq!(
             (holding.next_message(true), &holding.state),
             (Some(ToExecutor::Hold), &Some(Hold::Asked))
@@ -133,6 +144,20 @@ mod tests {
             [holding.next_message(false), holding.next_message(true)],
             [None, Some(ToExecutor::Proceed)]
         );
+    }
+
+    #[test]
+    fn a_hold_is_not_awaited_from_an_executor_that_returns_without_the_offer() {
+        for is_wanted in [true, false] {
+            let mut holding = Holding::default();
+            holding.see(true, None, false);
+            assert_eq!(holding.next_message(true), Some(ToExecutor::Hold));
+            holding.see(is_wanted, None, true);
+            holding.reconnect();
+            holding.note_no_offer();
+            assert_eq!(holding.next_message(false), None);
+            assert_eq!(holding.state.map(|it| matches!(it, Hold::Unable(_))), is_wanted.then_some(true));
+        }
     }
 
     #[test]

@@ -325,7 +325,12 @@ impl Link {
                 self.holding.reconnect();
                 self.broken = None;
             }
-            LinkEvent::Message(message) => self.message(now, message),
+            LinkEvent::Message(message) => {
+                self.message(now, message);
+                if self.connection.as_ref().is_some_and(|connection| !connection.hello.hold) {
+                    self.holding.note_no_offer();
+                }
+            }
             LinkEvent::Malformed(why) => self.doubt(why),
             LinkEvent::Closed(why) => {
                 self.connection = None;
