@@ -98,6 +98,8 @@ pub(crate) struct Availability {
     pub pace: f64,
     /// The logical time that is left of its steps that the dispatcher does not know of.
     pub busy_for: f64,
+    /// A step of an earlier epoch still runs. The projection counts it as done.
+    pub has_carried_step: bool,
     /// What the missions of its loads forbid. They may have no jobs at the moment.
     pub load_bans: Vec<Ban>,
     /// The cancelled destinations of its loads, as facts that must not come true.
@@ -437,15 +439,31 @@ impl ProjectedFloor<'_> {
     /// Whether a visit's work has to wait a moment.
     fn is_early(&self, robot: RobotId, visit: &Visit) -> bool {
         let Purpose::Stop { recipe, index } = visit.purpose else { return false };
-        let Progress { done, committed } = self.progress(robot);
         match self.stage(visit.job, recipe, index).map(|stage| stage.errand) {
-            // It must be seen there before it is given another step.
-            Some(Errand::Stand | Errand::Wait) => done < committed,
+            // Its goal is checked once its mission has no steps left. A robot that had driven on by then would be sent back.
+            Some(Errand::Stand) => self.is_in_motion(robot) || self.has_pending_steps(visit.job),
+            Some(Errand::Wait) => self.is_in_motion(robot),
             Some(Errand::Joint(act)) => {
                 self.semantics.team.member(&act.args[0]).is_some_and(|actor| self.busy.contains(&actor))
             }
             _ => false,
         }
+    }
+
+    /// Whether a robot has yet to be seen where its steps leave it.
+    fn is_in_motion(&self, robot: RobotId) -> bool {
+        let Progress { done, committed } = self.progress(robot);
+        done < committed
+            || self.availability.get(self.site.member(robot)).is_some_and(|it| it.has_carried_step)
+    }
+
+    /// Whether a step of a job's mission has not ended, such as the closing of a door behind its robot.
+    fn has_pending_steps(&self, job: JobId) -> bool {
+        let Some(job) = self.jobs.get(&job) else { return false };
+        self.projection
+            .pending
+            .iter()
+            .any(|step| step.mission == Some(job.mission) && step.kind != Kind::MakingWay)
     }
 
     /// Those of the visits that finish jobs which have begun.

@@ -54,7 +54,7 @@ def desk() -> str:
 
 
 class WithLog(InFolder):
-    def start(self, world: str, *options: str, hold: bool = False, seconds: float = 0) -> Team:
+    def start(self, world: str, *options: str, hold: bool = False, ahead: int = 1, seconds: float = 0) -> Team:
         """The robots' steps are logged when they end, which none does while `self.may_end` is clear."""
         self.log: list[tuple[str, ...]] = []
         self.begun: list[Step] = []
@@ -70,7 +70,7 @@ class WithLog(InFolder):
             step.wait_while_held()
             self.log.append((step.robot, step.action, *args))
 
-        executor = Executor(hold=hold)
+        executor = Executor(hold=hold, ahead=ahead)
         for action in ("drive", "inspect"):
             executor.action(action)(act)
         return self.up(world, self.serve(executor, f"{world}.sock"), *options)
@@ -126,6 +126,21 @@ class Recurring(WithLog):
         self.assertEqual([self.inspections("gas"), self.inspections("power")], [12, 12])
         metrics = team.status().metrics
         self.assertEqual(metrics and metrics.done, 12)
+
+    def test_a_robot_is_not_sent_back_to_a_stop_that_it_reaches_after_a_pause(self) -> None:
+        team = self.start(watch(), ahead=2, seconds=0.1)
+        team.leave("r2")
+        self.may_end.clear()
+        visit = team.submit(goal="(at r1 hall)")
+        eventually(lambda: self.begun)
+        team.pause()
+        work = team.submit(goal="(inspected water)")
+        team.resume()
+        # Its step is carried into the next epoch, in which the other mission could be given the steps behind it.
+        time.sleep(0.3)
+        self.may_end.set()
+        self.assertEqual([visit.wait(HANG).state, work.wait(HANG).state], ["done", "done"])
+        self.assertEqual(self.way("r1"), ["hall", "gate", "cellar"])
 
     def test_a_count_is_kept_although_the_work_was_done_before(self) -> None:
         team = self.start(watch())

@@ -48,7 +48,9 @@ fn availability(cx: &Context, plan: &RollingPlan) -> Vec<Availability> {
         all[channel].duty = Duty::Working;
     }
     for attempt in cx.core.running_attempts().filter(|attempt| attempt.epoch < cx.core.epoch()) {
-        all[attempt.agent.index()].busy_for = tempo.time_left(attempt.agent, now).unwrap_or(0.0);
+        let own = &mut all[attempt.agent.index()];
+        own.busy_for = tempo.time_left(attempt.agent, now).unwrap_or(0.0);
+        own.has_carried_step = true;
     }
     for attempt in tempo.overdue(now) {
         let duty = &mut all[attempt.agent.index()].duty;
