@@ -28,6 +28,7 @@ pub(super) struct PlannedStep {
 pub(super) struct Grant {
     pub key: Key,
     pub agent: AgentId,
+    pub step: (Epoch, StepIndex),
     /// It is the mission's first step in this plan.
     pub is_first: bool,
 }
@@ -77,7 +78,7 @@ impl Progress {
         self.done = vec![None; steps.len()];
         self.granted.clear();
         for (member, own) in steps.iter().enumerate() {
-            own.iter().for_each(|step| self.grant(AgentId(member as u16), step));
+            own.iter().enumerate().for_each(|(index, step)| self.grant(AgentId(member as u16), index, step));
         }
         self.steps = steps;
         self.is_dispatched = false;
@@ -121,14 +122,14 @@ impl Progress {
             start: committed.start,
             end: committed.start + committed.duration,
         };
-        self.grant(committed.agent, &step);
+        self.grant(committed.agent, self.steps[committed.agent.index()].len(), &step);
         self.steps[committed.agent.index()].push(step);
     }
 
-    fn grant(&mut self, agent: AgentId, step: &PlannedStep) {
+    fn grant(&mut self, agent: AgentId, index: usize, step: &PlannedStep) {
         for &key in step.owners.iter().filter(|_| !step.gives_way) {
             let is_first = self.granted.insert(key);
-            self.new_grants.push(Grant { key, agent, is_first });
+            self.new_grants.push(Grant { key, agent, step: (self.epoch, StepIndex(index as u32)), is_first });
         }
     }
 

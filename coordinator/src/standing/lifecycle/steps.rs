@@ -12,14 +12,15 @@ use lamma_protocol::{AgentId, Epoch};
 use super::endings::fail;
 use super::stays::note_worker;
 use super::verdicts::obstruct;
-use super::workers::{add_worker, close_grants};
+use super::workers::{add_worker, close_grants, drop_revoked_grants};
 use crate::dispatch::{FailingStep, Outage};
+use crate::machine::service::Activity;
 use crate::mission::result::OutcomeKind;
 use crate::plan::team_plan::ground_act;
 use crate::standing::api::Notice;
 use crate::standing::context::Context;
 use crate::standing::epochs::Cause;
-use crate::standing::missions::{Key, Mission};
+use crate::standing::missions::{Event, Key, Mission, Phase};
 use crate::standing::progress::PlannedStep;
 
 /// Failed or refused steps after which a mission is given up.
@@ -31,6 +32,7 @@ pub(crate) fn follow(cx: &mut Context) {
     follow_failures(cx);
     follow_attempts(cx);
     adopt_attempts(cx);
+    drop_revoked_grants(cx);
     close_grants(cx);
 }
 
@@ -150,6 +152,33 @@ fn adopt_attempts(cx: &mut Context) {
             cx.missions.edit(key, |mission| mission.attempts.extend([id.clone()]));
         }
     }
+}
+
+/// Starts the missions whose last step runs from before a restart. Nothing else would: the dispatcher has no other to hand out.
+pub(super) fn start_carried_missions(cx: &mut Context) {
+    if cx.core.activity() != Activity::Dispatching {
+        return;
+    }
+    let is_under_way = |mission: &Mission| {
+        matches!(mission.phase(), Phase::Ready(None))
+            && !mission.is_chore()
+            && (mission.has_begun() || !mission.granted.is_empty())
+            && cx.core.running_attempts().any(|attempt| may_serve(cx, attempt, mission))
+    };
+    for key in cx.missions.keys(is_under_way) {
+        cx.missions.apply(key, Event::Started);
+    }
+}
+
+/// Whether a step is the mission's, or may be: the journal does not say which mission a move from before a restart serves.
+pub(super) fn may_serve(cx: &Context, attempt: &Attempt, mission: &Mission) -> bool {
+    if !mission.attempts.is_empty() {
+        return mission.attempts.contains(&attempt.id);
+    }
+    let robot = cx.core.team().members[attempt.agent.index()].name.as_str();
+    attempt.epoch < cx.core.epoch()
+        && (mission.granted.robots.contains_key(&attempt.agent)
+            || mission.status.robots.iter().any(|it| it == robot))
 }
 
 /// Counts the executors' failures that the newest frame shows for the first time.

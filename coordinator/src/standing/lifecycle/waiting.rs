@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Tick};
 
-use crate::machine::service::Activity;
+use super::steps::{may_serve, start_carried_missions};
 use crate::standing::context::Context;
-use crate::standing::missions::{Event, Mission, Phase, Reason};
+use crate::standing::missions::{Event, Mission, Reason};
 
 /// How often the reasons are renewed. Shorter waits are not worth a line in the record.
 const PAUSE_MS: u64 = 500;
@@ -23,18 +23,7 @@ impl Explanations {
             return;
         }
         self.due_at = cx.now().after_ms(PAUSE_MS);
-        // After a restart nothing else starts a mission whose last step is running: the dispatcher has no other to hand out.
-        if cx.core.activity() == Activity::Dispatching {
-            let is_under_way = |mission: &Mission| {
-                matches!(mission.phase(), Phase::Ready(None))
-                    && !mission.is_chore()
-                    && (mission.has_begun() || !mission.granted.is_empty())
-                    && cx.core.running_attempts().any(|attempt| may_serve(cx, attempt, mission))
-            };
-            for key in cx.missions.keys(is_under_way) {
-                cx.missions.apply(key, Event::Started);
-            }
-        }
+        start_carried_missions(cx);
         let held = cx.core.running_attempts().filter(|it| cx.core.view().status().is_holding(it.agent));
         let held = Vec::from_iter(held.cloned());
         let overdue = Vec::from_iter(cx.core.tempo().overdue(cx.now()).cloned());
@@ -52,17 +41,6 @@ impl Explanations {
             cx.missions.apply(key, Event::Explained(why));
         }
     }
-}
-
-/// Whether a step is the mission's, or may be: the journal does not say which mission a move from before a restart serves.
-fn may_serve(cx: &Context, attempt: &Attempt, mission: &Mission) -> bool {
-    if !mission.attempts.is_empty() {
-        return mission.attempts.contains(&attempt.id);
-    }
-    let robot = cx.core.team().members[attempt.agent.index()].name.as_str();
-    attempt.epoch < cx.core.epoch()
-        && (mission.granted.robots.contains(&attempt.agent)
-            || mission.status.robots.iter().any(|it| it == robot))
 }
 
 /// `busy` is a robot that has work left for the mission, and is in a step.

@@ -37,7 +37,7 @@ pub(super) fn add_worker(cx: &mut Context, key: Key, agent: AgentId) {
 
 /// Tells the journal of the steps that have been handed out. It is written before the robots hear of them.
 pub(crate) fn note_grants(cx: &mut Context, plan: Option<&RollingPlan>) {
-    for Grant { key, agent, is_first } in std::mem::take(&mut cx.progress.new_grants) {
+    for Grant { key, agent, step, is_first } in std::mem::take(&mut cx.progress.new_grants) {
         // Earlier steps have not reached the goal, if they were taken at all.
         if is_first {
             forget_grants(cx, key);
@@ -57,9 +57,11 @@ pub(crate) fn note_grants(cx: &mut Context, plan: Option<&RollingPlan>) {
             }
         }
         let name = cx.core.name_of(agent);
-        if cx.missions.is(key, |it| !it.granted.robots.contains(&agent) && !it.status.robots.contains(&name))
+        if cx
+            .missions
+            .is(key, |it| !it.granted.robots.contains_key(&agent) && !it.status.robots.contains(&name))
         {
-            cx.missions.keep(key, |mission| mission.granted.robots.extend([agent]));
+            cx.missions.keep(key, |mission| mission.granted.robots.extend([(agent, step)]));
         }
     }
 }
@@ -82,10 +84,34 @@ pub(super) fn close_grants(cx: &mut Context) {
     }
 }
 
+/// After a restart: drops the grants whose steps the next epoch has taken back, in case an observation reaches their goal.
+pub(super) fn drop_revoked_grants(cx: &mut Context) {
+    let Some(frame) = cx.core.view().frame().filter(|_| cx.progress.is_unknown()) else { return };
+    let status = cx.core.view().status();
+    let mut revoked = Vec::new();
+    for mission in cx.missions.submitted() {
+        for (&agent, &(epoch, step)) in &mission.granted.robots {
+            // Steps that were open when their epoch closed may have ended since. Only its executor says how many there can be.
+            let is_known = !status.has_executors || status.readiness.contains_key(&agent);
+            let first_revoked = frame.closed(agent).index() + status.ahead(agent).max(1);
+            if is_known && frame.epoch() == epoch.next() && step.index() >= first_revoked {
+                revoked.push((mission.key, agent));
+            }
+        }
+    }
+    for (key, agent) in revoked {
+        cx.missions.keep(key, |mission| {
+            mission.granted.robots.remove(&agent);
+            mission.granted.staying.remove(&agent);
+        });
+    }
+}
+
 /// A mission's goal holds. If its last steps could not be followed, their robots have reached it.
 pub(super) fn credit_unseen_steps(cx: &mut Context, key: Key) {
     let unseen = cx.missions.get(key).filter(|_| !cx.progress.granted.contains(&key));
     let Some(Granted { robots, staying }) = unseen.map(|mission| mission.granted.clone()) else { return };
+    let robots = BTreeSet::from_iter(robots.into_keys());
     for &agent in &robots {
         add_worker(cx, key, agent);
     }

@@ -1,13 +1,13 @@
 //! One open mission: what it asks for, and what has been tried for it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lamma_bidding::schema::named_objects;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::GroundAct;
-use lamma_protocol::{AgentId, Tick};
+use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::escalation::Escalation;
@@ -111,8 +111,8 @@ pub(crate) struct Mission {
 /// The robots that were handed steps for a mission in an epoch that has not been followed to its end.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Granted {
-    /// Those that its status does not list yet.
-    pub robots: BTreeSet<AgentId>,
+    /// Those that its status does not list yet, each with its first such step.
+    pub robots: BTreeMap<AgentId, (Epoch, StepIndex)>,
     /// Those that are to stay once these steps are done.
     pub staying: BTreeSet<AgentId>,
 }
