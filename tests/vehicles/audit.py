@@ -93,11 +93,12 @@ def false_moves(logs: Mapping[str, Log], moves: Mapping[str, Sequence[str]]) -> 
     return wrong
 
 
-def wrong_rounds(vehicle: str, log: Log, stops: Sequence[str], rounds: int) -> list[str]:
-    """The vehicle must have come to these nodes in their order, so many times, and never else."""
+def wrong_rounds(vehicle: str, log: Log, stops: Sequence[str], rounds: int, returns: int = 0) -> list[str]:
+    """The vehicle must have come to these nodes in their order, so many times. It may go back to the last one so many `returns`."""
     nodes = [node for node, _ in groupby(entry["node"] for entry in log if "node" in entry)]
     visits = [node for node in nodes if node in stops]
-    return [] if visits == rounds * list(stops) else [f"{vehicle} has visited {visits}, and not {rounds} times {stops}"]
+    is_right = [node for node, _ in groupby(visits)] == rounds * list(stops) and len(visits) <= rounds * len(stops) + returns
+    return [] if is_right else [f"{vehicle} has visited {visits}, and not {rounds} times {stops}"]
 
 
 def metres_driven(log: Log, start: float, end: float) -> float:

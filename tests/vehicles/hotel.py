@@ -145,7 +145,7 @@ class Patrols(Shift):
         if len(self.vehicles) < 3:
             raise SystemExit("--patrols needs three vehicles")
         starts = {vehicle.serial: self.site.places[vehicle.node] for vehicle in self.vehicles}
-        # A stop is a dead end that nothing else leads to, so each arrival in a vehicle's log belongs to its mission.
+        # A stop is a dead end that nothing else leads to, so a vehicle comes there only for its mission, or to make way.
         taken = set(starts.values())
         self.stops: dict[str, list[str]] = {}
         for robot, count in zip(starts, (2, 2, 1), strict=False):
@@ -230,12 +230,27 @@ class Patrols(Shift):
         self.kill("lamma")
         self.until("the end", lambda _: len(self.done) == len(self.goals) and self.stops.keys() <= self.ended.keys())
 
+    def times_making_way(self, robot: str) -> int:
+        """How often a patrolling vehicle has driven into one of its stops for another mission, by lamma's record."""
+        is_patrolling: dict[tuple[int, int], bool] = {}
+        count = 0
+        for line in (self.rig.run / "record.jsonl").read_text().splitlines():
+            # A kill may have cut a line short.
+            with suppress(json.JSONDecodeError):
+                entry = json.loads(line)
+                for step in entry["steps"] if entry["kind"] == "plan" else []:
+                    if step["robot"] == robot:
+                        is_patrolling[entry["epoch"], step["step"]] = any(it.startswith(f"{robot}/") for it in step.get("subtasks", []))
+                if entry["kind"] == "applied" and entry["robot"] == robot and not set(entry["args"][1:]).isdisjoint(self.stops[robot]):
+                    count += not is_patrolling.get((entry["epoch"], entry["step"]), True)
+        return count
+
     def run(self) -> list[str]:
         # Patrols that keep to one floor need neither doors nor lifts, and few deliveries may not either.
         wrong = [it for it in super().run() if not it.endswith("to check")]
         nodes = {robot: [self.site.nodes[place] for place in stops] for robot, stops in self.stops.items()}
         for robot in self.patrollers:
-            wrong += audit.wrong_rounds(robot, self.rig.log(robot), nodes[robot], self.args.patrols)
+            wrong += audit.wrong_rounds(robot, self.rig.log(robot), nodes[robot], self.args.patrols, self.times_making_way(robot))
             wrong += [f"{robot}'s series has counted {self.turns[robot]} turns"] * (self.turns[robot] != self.args.patrols)
         stay = audit.longest_stay(self.rig.log(self.stayer), nodes[self.stayer][0], self.ended[self.stayer])
         wrong += [f"{self.stayer} has stayed only {stay:.1f} s"] * (stay < self.args.stay)
