@@ -6,6 +6,7 @@
 pub(crate) mod edits;
 mod epochs;
 mod frames;
+mod held;
 mod hidden;
 mod injection;
 mod inputs;
@@ -27,7 +28,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::OnceLock;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Domain, GroundAtom};
+use lamma_pddl::ast::Domain;
 use lamma_pddl::internal::Tracked;
 use lamma_planner::GroundAct;
 use lamma_planner::internal::Snapshot;
@@ -52,7 +53,7 @@ use crate::config::{AgentSpec, WorldConfig, WorldOptions};
 use crate::events::{Events, Happening};
 use crate::numbers::Numbers;
 use crate::observation::Observable;
-use crate::open_step::OpenStep;
+use crate::open_steps::OpenSteps;
 use crate::record;
 use crate::sight::Sight;
 use crate::trial::Trial;
@@ -60,12 +61,13 @@ use crate::variables::Variables;
 use crate::vocabulary::FactTable;
 use crate::zones::Zones;
 use frames::Frames;
+use held::HeldRequests;
 use inputs::Injection;
 use journal::{Recording, Version};
 use monitors::Watched;
 use objects::Declared;
 use paces::Paces;
-use requests::{FromLink, Held};
+use requests::FromLink;
 
 /// How often the arbiter looks whether something is to be said again, in milliseconds.
 const REPEAT_MS: u64 = 100;
@@ -153,8 +155,7 @@ pub struct Arbiter {
     changed_at: Time,
     watched: Watched,
     numbers: Numbers,
-    /// Steps that have begun, or are granted ahead, and have not ended.
-    open: Vec<OpenStep>,
+    open: OpenSteps,
     steps: StepState,
     facts: FactTable,
     /// The world at the start, for the record.
@@ -186,7 +187,7 @@ pub struct Arbiter {
     /// The actions and failures that an experiment has injected.
     injected: Vec<Injection>,
     step_ms: u64,
-    held: BTreeMap<AgentId, Held>,
+    held: HeldRequests,
     /// When the last input came.
     now: Tick,
     repeat_at: Tick,
@@ -259,7 +260,7 @@ impl Arbiter {
             variables: variables.map(OnceLock::from).unwrap_or_default(),
             completes_observations: true,
             numbers: Numbers::of(&state),
-            open: Vec::new(),
+            open: OpenSteps::default(),
             steps: StepState::default(),
             ids: config.agents.iter().map(|spec| spec.name.clone()).zip((0..).map(AgentId)).collect(),
             executors: options.executors,
@@ -288,7 +289,7 @@ impl Arbiter {
             keeps_clock: false,
             injected: Vec::new(),
             step_ms: config.step_ms,
-            held: BTreeMap::new(),
+            held: HeldRequests::default(),
             now: Tick(0),
             repeat_at: Tick(0),
             events: Events::new(config.events, agents),
@@ -435,17 +436,7 @@ impl Arbiter {
         for sample in self.numbers.change(from, to, &change.values) {
             self.write_step(&sample);
         }
-        change.added.iter().chain(&change.deleted).for_each(|fact| self.keep_on_abort(fact));
-    }
-
-    /// No open step takes back this fact or number any more.
-    fn keep_on_abort(&mut self, atom: &GroundAtom) {
-        let mut undos =
-            self.open.iter_mut().map(|open| &mut open.begun.undo).filter(|undo| !undo.is_empty()).peekable();
-        if undos.peek().is_some() {
-            let text = atom.to_string();
-            undos.for_each(|undo| undo.forget(&text));
-        }
+        change.added.iter().chain(&change.deleted).for_each(|fact| self.open.keep_on_abort(fact));
     }
 
     /// Says a vocabulary that has grown, but not again and again while it grows: the message is the whole list.
@@ -561,7 +552,7 @@ impl Machine for Arbiter {
                 _ => self.outputs.push_back(Output::Log(format!("nothing to do with {topic}"))),
             },
             Input::Timeout => {
-                let is_due = self.held.values().any(|held| held.due.is_some_and(|at| at <= now));
+                let is_due = self.held.next_due().is_some_and(|at| at <= now);
                 if is_due || self.next_wall_literal().is_some() || self.release_at.is_some_and(|at| at <= now)
                 {
                     self.release();
@@ -589,7 +580,7 @@ impl Machine for Arbiter {
     }
 
     fn poll_timeout(&self) -> Option<Tick> {
-        let due = self.held.values().filter_map(|held| held.due).min();
+        let due = self.held.next_due();
         [Some(self.repeat_at), due, self.vocabulary_due(), self.release_at, self.frames.due()]
             .into_iter()
             .flatten()

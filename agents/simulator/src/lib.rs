@@ -34,6 +34,7 @@ mod events;
 mod numbers;
 mod observation;
 mod open_step;
+mod open_steps;
 mod record;
 mod reservation;
 mod sight;

@@ -92,11 +92,6 @@ impl OpenStep {
             (true, Stage::Queued | Stage::Void) => &[Moment::Start, Moment::End],
         }
     }
-
-    /// Whether a step with this reservation must not run beside it.
-    pub fn conflicts_with(&self, other: &Reservation) -> bool {
-        self.reserved.clashes_with(other)
-    }
 }
 
 /// Whether the plan lets the step end as soon as it has begun, whatever else happens meanwhile.
@@ -129,8 +124,9 @@ impl Undo {
         }
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.facts.is_empty() && self.shifts.is_empty()
+    /// The facts and numbers that it takes back.
+    pub fn texts(&self) -> impl Iterator<Item = &String> {
+        self.facts.keys().chain(self.shifts.keys())
     }
 
     /// Leaves alone a fact or number that has been set by something else since.

@@ -1,19 +1,19 @@
-//! What a step reads and writes. Each request is compared with every open step, so that comparison has to be quick.
+//! What a step reads and writes.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use lamma_pddl::durative::Moment;
-use lamma_planner::internal::clash;
 use lamma_planner::interpreter::WorldState;
-use lamma_planner::timed::{Footprint, TimedAction, TimedInterpreter};
+use lamma_planner::timed::{Footprint, Target, TimedAction, TimedInterpreter, Use};
 
-const WORDS: usize = 8;
+const USES: [Use; 6] = [Use::Reads, Use::Holds, Use::Adds, Use::Deletes, Use::Shifts, Use::Sets];
 
-#[derive(Default)]
+/// A use of the fact or number with this hash, which is quicker to look up than its names.
+pub(crate) type HashedUse = (u64, Use);
+
 pub(crate) struct Reservation {
     pub uses: Footprint,
-    /// A Bloom filter of its facts and numbers. Two steps without a common bit have none in common.
-    filter: [u64; WORDS],
+    hashed: Vec<HashedUse>,
 }
 
 impl Reservation {
@@ -28,29 +28,35 @@ impl Reservation {
     }
 
     fn new(uses: Footprint) -> Reservation {
-        let mut filter = [0; WORDS];
-        for (target, _) in &uses {
-            let mut hasher = DefaultHasher::new();
-            target.hash(&mut hasher);
-            let bit = hasher.finish() as usize;
-            filter[bit / 64 % WORDS] |= 1 << (bit % 64);
-        }
-        Reservation { uses, filter }
+        let hashed = uses.iter().map(|(target, how)| (hash_of(target), *how)).collect();
+        Reservation { uses, hashed }
     }
 
-    pub fn clashes_with(&self, other: &Reservation) -> bool {
-        self.filter.iter().zip(&other.filter).any(|(own, other)| own & other != 0)
-            && clash(&self.uses, &other.uses)
+    pub fn hashed(&self) -> &[HashedUse] {
+        &self.hashed
     }
+
+    /// A reservation that clashes with this one has one of these.
+    pub fn rivals(&self) -> impl Iterator<Item = HashedUse> {
+        self.hashed.iter().flat_map(|&(hash, how)| {
+            USES.into_iter().filter(move |other| how.clashes(*other)).map(move |other| (hash, other))
+        })
+    }
+}
+
+fn hash_of(target: &Target) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    target.hash(&mut hasher);
+    hasher.finish()
 }
 
 #[test]
 fn steps_clash_over_one_fact_however_it_is_spelt() {
     use lamma_pddl::ast::GroundAtom;
-    use lamma_planner::timed::{Target, Use};
 
     let using = |place, how| Reservation::new([(Target::Fact(GroundAtom::new("free", [place])), how)].into());
-    let taking = using("Loading-Dock-North", Use::Deletes);
-    assert!(taking.clashes_with(&using("loading-dock-NORTH", Use::Reads)));
-    assert!(!taking.clashes_with(&using("hall", Use::Reads)));
+    let clash = |a: Reservation, b: Reservation| a.rivals().any(|rival| b.hashed().contains(&rival));
+    assert!(clash(using("Loading-Dock-North", Use::Deletes), using("loading-dock-NORTH", Use::Reads)));
+    assert!(!clash(using("Loading-Dock-North", Use::Deletes), using("hall", Use::Reads)));
+    assert!(!clash(using("hall", Use::Reads), using("hall", Use::Reads)));
 }

@@ -35,14 +35,14 @@ impl Arbiter {
 
     /// No step begins any more. A lost robot's simulated step is aborted, and its executor's step is in doubt.
     pub(super) fn close_epoch(&mut self, recording: &Recording, grant: Grant, carry_over: bool) {
-        for index in (0..self.open.len()).rev() {
-            let begun = &self.open[index].begun;
+        for key in self.open.keys().into_iter().rev() {
+            let begun = &self.open[key].begun;
             let real = self.executors.contains(&begun.agent);
             let robots =
                 if real { vec![begun.agent] } else { self.members_in(begun.agent, &begun.request.act) };
             let Some(lost) = robots.iter().find(|robot| grant.lost.contains(robot)) else { continue };
             let reason = format!("{} was lost during the step", self.agents[lost.index()].name);
-            if real { self.doubt(index, reason) } else { self.abort(index, Cause::Precondition, &reason) }
+            if real { self.doubt(key, reason) } else { self.abort(key, Cause::Precondition, &reason) }
         }
         self.steps.draining = Some(grant);
         self.end_finished();

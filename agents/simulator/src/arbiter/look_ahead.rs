@@ -15,20 +15,21 @@ use lamma_protocol::timing::Time;
 use super::Arbiter;
 use super::journal::Recording;
 use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, ground_act};
+use crate::open_steps::StepKey;
 use crate::reservation::Reservation;
 use crate::trial::{self, Trial};
 
 impl Arbiter {
     /// The robot's open steps, in their order.
     pub(super) fn steps_of(&self, agent: AgentId) -> impl DoubleEndedIterator<Item = &OpenStep> {
-        self.open.iter().filter(move |open| open.begun.agent == agent)
+        self.open.of_agent(agent).map(move |key| &self.open[key])
     }
 
     /// The steps that must end before this one begins.
-    pub(super) fn steps_before(&self, index: usize) -> impl Iterator<Item = &OpenStep> {
-        let own = &self.open[index].begun;
-        let earlier = if own.stage == Stage::Running { &[] } else { &self.open[..index] };
-        earlier.iter().filter(|open| open.begun.agent == own.agent)
+    pub(super) fn steps_before(&self, key: StepKey) -> impl Iterator<Item = &OpenStep> {
+        let own = &self.open[key].begun;
+        let is_earlier = move |other: &StepKey| own.stage != Stage::Running && *other < key;
+        self.open.of_agent(own.agent).take_while(is_earlier).map(move |other| &self.open[other])
     }
 
     /// Whether the request is for the step that follows the attempt `after`, and waits for nothing else.
@@ -110,9 +111,10 @@ impl Arbiter {
             return None;
         }
         let reserved = Reservation::of(&self.timed, trial.state(), &action);
-        let members = self.members_in(agent, &request.act);
-        let clashes = |open: &OpenStep| self.occupies(open, &members) || open.conflicts_with(&reserved);
-        if self.open.iter().filter(|open| open.begun.agent != agent).any(clashes) {
+        let is_other = |open: &OpenStep| open.begun.agent != agent;
+        if self.steps_sharing_members(agent, &request.act).any(is_other)
+            || self.open.clashing(&reserved).any(|key| is_other(&self.open[key]))
+        {
             return None;
         }
         let duration = self.planned_duration(trial.state(), request).ok()?;
@@ -139,34 +141,35 @@ impl Arbiter {
 
     /// A step of the robot has succeeded.
     pub(super) fn begin_next(&mut self, agent: AgentId) {
-        let first = self.open.iter().position(|open| open.begun.agent == agent);
-        if let Some(index) = first.filter(|&index| self.open[index].begun.stage == Stage::Queued) {
-            self.begin_queued(index);
+        let first = self.open.of_agent(agent).next();
+        if let Some(key) = first.filter(|&key| self.open[key].begun.stage == Stage::Queued) {
+            self.begin_queued(key);
         }
     }
 
     /// Applies the start effects whatever the conditions say: the executor has the step already.
-    pub(super) fn begin_queued(&mut self, index: usize) {
+    pub(super) fn begin_queued(&mut self, key: StepKey) {
         let change = self.try_out(|arbiter, trial| {
-            let open = &arbiter.open[index];
+            let open = &arbiter.open[key];
             open.action.is_durative().then(|| trial.force(&arbiter.timed, open, Moment::Start))
         });
         let change = change.unwrap_or_default();
         let undo = Undo::of(&self.state, &change);
         trial::apply(&mut self.state, &change);
-        let begun = self.open[index].begun.clone();
+        let begun = self.open[key].begun.clone();
         self.write_begun(&begun, &change);
         self.follow(begun.start, begun.start, &change);
-        let begun = &mut self.open[index].begun;
-        begun.is_disturbed |= begun.stage == Stage::Void;
-        begun.stage = Stage::Running;
-        begun.undo = undo;
+        self.open.update(key, |begun| {
+            begun.is_disturbed |= begun.stage == Stage::Void;
+            begun.stage = Stage::Running;
+            begun.undo = undo;
+        });
     }
 
     /// A step of the robot has failed. Its vehicle may still be rolling, so the later ones keep their reservations.
     pub(super) fn void_queue(&mut self, agent: AgentId) {
         let mut awaited = None;
-        for open in &mut self.open {
+        for open in self.open.iter_mut() {
             if open.begun.agent == agent && open.begun.stage == Stage::Queued {
                 open.begun.stage = Stage::Void;
                 open.ask_to_stop();
@@ -182,8 +185,8 @@ impl Arbiter {
     }
 
     /// The executor has given up a void step.
-    pub(super) fn drop_void(&mut self, index: usize, observed: &[String]) {
-        let agent = self.open.remove(index).begun.agent;
+    pub(super) fn drop_void(&mut self, key: StepKey, observed: &[String]) {
+        let agent = self.open.remove(key).begun.agent;
         self.steps.disturbances += 1;
         self.observed_by(agent, observed);
     }

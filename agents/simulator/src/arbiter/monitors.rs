@@ -19,6 +19,7 @@ use thiserror::Error;
 
 use super::Arbiter;
 use crate::open_step::{OpenStep, ground_act};
+use crate::open_steps::StepKey;
 use crate::record::Entry;
 use crate::reservation::Reservation;
 
@@ -156,7 +157,7 @@ impl Arbiter {
         action: &TimedAction,
         times: (Time, Time),
         agent: AgentId,
-        own: Option<usize>,
+        own: Option<StepKey>,
     ) -> Result<(), Box<Breach>> {
         self.possible_ends(action, times, agent, own).into_iter().collect()
     }
@@ -180,7 +181,7 @@ impl Arbiter {
         action: &TimedAction,
         (start, end): (Time, Time),
         agent: AgentId,
-        own: Option<usize>,
+        own: Option<StepKey>,
     ) -> Vec<Result<(), Box<Breach>>> {
         if !self.is_watched(action) {
             return Vec::new();
@@ -188,7 +189,7 @@ impl Arbiter {
 
         let (mut state, mut monitors) = (self.state.clone(), self.watched.monitors.clone());
         let earlier: Vec<&OpenStep> = match own {
-            Some(index) => self.steps_before(index).collect(),
+            Some(key) => self.steps_before(key).collect(),
             None => self.steps_of(agent).collect(),
         };
         // Without durations, each step before this one takes a unit of time.
@@ -208,7 +209,7 @@ impl Arbiter {
             }
         }
         let duration = (end - start).units();
-        if action.is_durative() && own.is_none_or(|index| self.open[index].begun.stage != Stage::Running) {
+        if action.is_durative() && own.is_none_or(|key| self.open[key].begun.stage != Stage::Running) {
             let change = self.timed.force(&mut state, action, Moment::Start, duration).unwrap_or_default();
             let time = self.constraint_time(start);
             let next = Snapshot { interpreter: &self.interpreter, state: &state, time };
@@ -232,14 +233,14 @@ impl Arbiter {
 
     /// The state, and what it becomes when the other robots have each ended one step, two steps and so on: a robot
     /// may stop anywhere in its queue.
-    fn states_beside(&self, mut state: WorldState, agent: AgentId, own: Option<usize>) -> Vec<WorldState> {
+    fn states_beside(&self, mut state: WorldState, agent: AgentId, own: Option<StepKey>) -> Vec<WorldState> {
         let mut by_depth: BTreeMap<usize, Vec<&OpenStep>> = BTreeMap::new();
-        for (index, open) in self.open.iter().enumerate() {
-            let is_own = own == Some(index) || open.begun.agent == agent && open.begun.attempt.is_some();
+        for (key, open) in self.open.with_keys() {
+            let is_own = own == Some(key) || open.begun.agent == agent && open.begun.attempt.is_some();
             let is_ordered =
                 self.temporal && open.begun.request.epoch == self.epoch && open.begun.request.slot.is_some();
             if !is_own && !is_ordered {
-                by_depth.entry(self.steps_before(index).count()).or_default().push(open);
+                by_depth.entry(self.steps_before(key).count()).or_default().push(open);
             }
         }
         let mut states = Vec::new();
@@ -290,17 +291,13 @@ impl Arbiter {
             return Err(RuleError::Broken(Box::new(breach)));
         }
         // An executor need not obey a request to stop, so the rule could not be promised.
-        let breaks_it = |(index, open): &(usize, &OpenStep)| {
-            let end = self.may_end(
-                &open.action,
-                (open.begun.start, open.begun.end),
-                open.begun.agent,
-                Some(*index),
-            );
+        let breaks_it = |(key, open): &(StepKey, &OpenStep)| {
+            let end =
+                self.may_end(&open.action, (open.begun.start, open.begun.end), open.begun.agent, Some(*key));
             end.is_err() || self.is_forbidden(&open.begun.request.act, &prohibitions)
         };
         if let Some(step) =
-            self.open.iter().enumerate().find(breaks_it).map(|(_, open)| open.begun.request.act.clone())
+            self.open.with_keys().find(breaks_it).map(|(_, open)| open.begun.request.act.clone())
         {
             self.watched.monitors.remove(id);
             return Err(RuleError::Running(step));

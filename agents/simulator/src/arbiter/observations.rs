@@ -16,6 +16,7 @@ use super::Arbiter;
 use crate::complements::negation;
 use crate::observation::{Observation, ObservationError};
 use crate::open_step::{OpenStep, ends_by_itself};
+use crate::open_steps::StepKey;
 use crate::record;
 use crate::variables::Variables;
 use crate::zones::Zones;
@@ -107,8 +108,8 @@ impl Arbiter {
             Some(_) if self.completes_observations => self.variables().check(&observation)?,
             Some(_) => {}
         }
-        while let Some(index) = self.settled_by(source, &observation) {
-            self.conclude(index, Ending::default());
+        while let Some(key) = self.settled_by(source, &observation) {
+            self.conclude(key, Ending::default());
         }
         let stated = BTreeSet::from_iter(observation.facts.keys().cloned());
         self.exclude_rivals(&mut observation);
@@ -133,9 +134,9 @@ impl Arbiter {
     }
 
     /// The first step in doubt that the observation shows to be done, itself or by a later step of its robot.
-    fn settled_by(&mut self, source: Option<AgentId>, observation: &Observation) -> Option<usize> {
-        for index in 0..self.open.len() {
-            let open = &self.open[index];
+    fn settled_by(&mut self, source: Option<AgentId>, observation: &Observation) -> Option<StepKey> {
+        for key in self.open.keys() {
+            let open = &self.open[key];
             let agent = open.begun.agent;
             // Another robot's executor may be reporting its own work.
             if !open.is_in_doubt() || open.begun.stage != Stage::Running || source.is_some_and(|s| s != agent)
@@ -151,7 +152,7 @@ impl Arbiter {
             }
             let queued = self.steps_of(agent).filter(|later| later.begun.stage == Stage::Queued);
             if queued.chain([open]).any(|step| self.shows_done(step, &before.facts, &observation)) {
-                return Some(index);
+                return Some(key);
             }
         }
         None
@@ -168,18 +169,18 @@ impl Arbiter {
     /// running one of the executor that reports it.
     pub(super) fn disturbed(&mut self, source: Option<AgentId>) {
         self.steps.disturbances += 1;
-        for index in 0..self.open.len() {
-            if !self.open[index].is_running_for(source) && !self.may_go_on(index) {
-                self.open[index].ask_to_stop();
+        for key in self.open.keys() {
+            if !self.open[key].is_running_for(source) && !self.may_go_on(key) {
+                self.open[key].ask_to_stop();
             }
         }
     }
 
-    fn may_go_on(&mut self, index: usize) -> bool {
-        let open = &self.open[index];
+    fn may_go_on(&mut self, key: StepKey) -> bool {
+        let open = &self.open[key];
         let times = (open.begun.start, open.begun.end);
         if ends_by_itself(&open.begun.request)
-            && self.may_end(&open.action, times, open.begun.agent, Some(index)).is_err()
+            && self.may_end(&open.action, times, open.begun.agent, Some(key)).is_err()
         {
             return false;
         }
@@ -187,8 +188,8 @@ impl Arbiter {
             return self.timed.invariant(&self.state, &open.action).is_ok();
         }
         self.try_out(|arbiter, trial| {
-            let open = &arbiter.open[index];
-            arbiter.steps_before(index).for_each(|earlier| trial.finish(&arbiter.timed, earlier));
+            let open = &arbiter.open[key];
+            arbiter.steps_before(key).for_each(|earlier| trial.finish(&arbiter.timed, earlier));
             trial.start(&arbiter.timed, &open.action, open.duration()).is_ok()
                 && arbiter.timed.invariant(trial.state(), &open.action).is_ok()
         })
@@ -197,8 +198,8 @@ impl Arbiter {
     /// Stops the steps whose end would give an observed variable a second value, such as a move to an occupied place.
     fn stop_contradicted(&mut self, source: Option<AgentId>, change: &Change) {
         let observed: BTreeSet<GroundAtom> = change.added.iter().cloned().collect();
-        for index in 0..self.open.len() {
-            let open = &self.open[index];
+        for key in self.open.keys() {
+            let open = &self.open[key];
             let stays = |rival: GroundAtom| {
                 observed.contains(&rival)
                     && !open.reserved.uses.contains(&(Target::Fact(rival), Use::Deletes))
@@ -207,9 +208,9 @@ impl Arbiter {
                 && !open.is_running_for(source)
                 && open.adds().flat_map(|fact| self.variables().rivals(fact, &observed)).any(stays);
             if stops {
-                self.open[index].ask_to_stop();
+                self.open[key].ask_to_stop();
             }
-            self.open[index].begun.is_disturbed = true;
+            self.open[key].begun.is_disturbed = true;
         }
     }
 
@@ -262,7 +263,7 @@ impl Arbiter {
     /// See [`Arbiter::follow_as`].
     pub(super) fn impose_as(&mut self, observation: &Observation, is_told: bool) -> Change {
         for atom in observation.facts.keys().chain(observation.values.keys()) {
-            self.keep_on_abort(atom);
+            self.open.keep_on_abort(atom);
         }
         let change = observation.apply(&mut self.state);
         self.follow_as(self.time(), self.time(), &change, is_told);

@@ -14,7 +14,7 @@ use super::journal::Recording;
 use super::monitors::RuleError;
 use super::objects::ObjectError;
 use crate::observation::ObservationError;
-use crate::open_step::OpenStep;
+use crate::open_steps::StepKey;
 
 /// A robot repeats its report at least every two seconds. After this long without one, its attempt is in doubt.
 const SILENCE_MS: u64 = 10_000;
@@ -57,7 +57,8 @@ impl Arbiter {
             }
         }
         let Some((id, state)) = report.attempt else { return };
-        let Some(attempt) = self.attempts().find(|a| a.agent == agent).filter(|a| a.id == id) else { return };
+        let first = self.steps_of(agent).find_map(|open| open.begun.attempt.as_ref());
+        let Some(attempt) = first.filter(|attempt| attempt.id == id) else { return };
         let is_new = match &state {
             AttemptState::Running => attempt.doubt.is_some() && !self.lost.contains(&agent),
             AttemptState::InDoubt(reason) => attempt.doubt.as_ref() != Some(reason),
@@ -92,27 +93,25 @@ impl Arbiter {
         self.open.iter().filter_map(|open| open.begun.attempt.as_ref())
     }
 
-    fn find_attempt(&self, id: &str) -> Result<usize, Rejection> {
-        let has_id =
-            |open: &OpenStep| open.begun.attempt.as_ref().is_some_and(|a| a.id.eq_ignore_ascii_case(id));
-        self.open.iter().position(has_id).ok_or_else(|| Rejection::NoAttempt(id.into()))
+    fn find_attempt(&self, id: &str) -> Result<StepKey, Rejection> {
+        self.open.with_attempt(id).ok_or_else(|| Rejection::NoAttempt(id.into()))
     }
 
     pub(super) fn apply_outside(&mut self, recording: &Recording, input: Outside) {
         match input {
             Outside::Attempt { id, state } => match (self.find_attempt(&id), state) {
-                (Ok(index), AttemptState::Running) => {
-                    self.attempts_mut(self.open[index].begun.agent).for_each(|attempt| attempt.doubt = None);
+                (Ok(key), AttemptState::Running) => {
+                    self.attempts_mut(self.open[key].begun.agent).for_each(|attempt| attempt.doubt = None);
                 }
-                (Ok(index), AttemptState::InDoubt(reason)) => {
+                (Ok(key), AttemptState::InDoubt(reason)) => {
                     // The latest reason says what an operator has to do now.
-                    let attempts = self.attempts_mut(self.open[index].begun.agent);
+                    let attempts = self.attempts_mut(self.open[key].begun.agent);
                     for known in attempts.filter_map(|attempt| attempt.doubt.as_mut()) {
                         known.clone_from(&reason);
                     }
-                    self.doubt(index, reason);
+                    self.doubt(key, reason);
                 }
-                (Ok(index), AttemptState::Ended(ending)) => self.conclude(index, ending),
+                (Ok(key), AttemptState::Ended(ending)) => self.conclude(key, ending),
                 (Err(_), _) => {}
             },
             Outside::Observed { agent, session, number, texts } => {
@@ -145,20 +144,20 @@ impl Arbiter {
         match what {
             OperatorInput::Observe(texts) => self.observe(None, &texts)?,
             OperatorInput::Resolve { attempt, done, observed } => {
-                let index = self.find_attempt(&attempt)?;
-                if !self.open[index].is_in_doubt() {
+                let key = self.find_attempt(&attempt)?;
+                if !self.open[key].is_in_doubt() {
                     return Err(Rejection::Running(attempt));
                 }
-                if let Some(first) = self.steps_before(index).find_map(|open| open.begun.attempt.as_ref()) {
+                if let Some(first) = self.steps_before(key).find_map(|open| open.begun.attempt.as_ref()) {
                     return Err(Rejection::Behind(attempt, first.id.clone()));
                 }
                 self.observable.parse(&self.interpreter, &observed)?;
                 let failure = (!done).then(|| "the operator says so".into());
-                self.conclude(index, Ending { failure, observed });
+                self.conclude(key, Ending { failure, observed });
             }
             OperatorInput::Stop { attempt } => {
-                let index = self.find_attempt(&attempt)?;
-                self.open[index].ask_to_stop();
+                let key = self.find_attempt(&attempt)?;
+                self.open[key].ask_to_stop();
             }
             OperatorInput::Add { object, facts } => self.add_object(object, &facts)?,
             OperatorInput::Remove { name } => self.remove_object(&name)?,
@@ -180,8 +179,8 @@ impl Arbiter {
 
     /// The step keeps its reservations until something settles it. So does the rest of its robot's queue, since a
     /// vehicle that is cut off finishes what it was granted.
-    pub(super) fn doubt(&mut self, index: usize, reason: String) {
-        let agent = self.open[index].begun.agent;
+    pub(super) fn doubt(&mut self, key: StepKey, reason: String) {
+        let agent = self.open[key].begun.agent;
         let mut doubted = Vec::new();
         for attempt in self.attempts_mut(agent).filter(|attempt| attempt.doubt.is_none()) {
             attempt.doubt = Some(reason.clone());
@@ -199,25 +198,24 @@ impl Arbiter {
     }
 
     /// The outcome of a robot's first open attempt is known.
-    pub(super) fn conclude(&mut self, index: usize, ending: Ending) {
-        match self.open[index].begun.stage {
+    pub(super) fn conclude(&mut self, key: StepKey, ending: Ending) {
+        match self.open[key].begun.stage {
             Stage::Running => {}
-            Stage::Queued => self.begin_queued(index),
-            Stage::Void if ending.failure.is_some() => return self.drop_void(index, &ending.observed),
+            Stage::Queued => self.begin_queued(key),
+            Stage::Void if ending.failure.is_some() => return self.drop_void(key, &ending.observed),
             // The vehicle has driven on, and what an executor has done has happened.
             Stage::Void => {
                 self.steps.disturbances += 1;
-                self.begin_queued(index);
+                self.begin_queued(key);
             }
         }
-        let begun = &mut self.open[index].begun;
-        let Some(attempt) = begun.attempt.take() else { return };
-        begun.observed = ending.observed;
+        let Some(attempt) = self.open.update(key, |begun| begun.attempt.take()) else { return };
+        self.open[key].begun.observed = ending.observed;
         self.steps.disturbances += u64::from(attempt.doubt.is_some());
         match ending.failure {
             Some(why) => {
                 self.steps.failed.push((attempt, Cause::Failed.reason(&why)));
-                self.abort(index, Cause::Failed, &why);
+                self.abort(key, Cause::Failed, &why);
             }
             None => self.end_finished(),
         }

@@ -7,9 +7,10 @@ use lamma_protocol::internal::{Ack, Cause, Payload, Readiness, Refusal, Request,
 use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Revision, Tick};
+use lamma_protocol::{AgentId, Revision};
 
 use super::Arbiter;
+use super::held::Held;
 use super::journal::Recording;
 use super::steps::BeginError;
 use crate::open_step::{Begun, OpenStep, ground_act};
@@ -19,16 +20,6 @@ use crate::reservation::Reservation;
 /// From so many held requests on, a change is followed by a rest of so many microseconds for each.
 const MANY_HELD: usize = 32;
 const RELEASE_PAUSE_US: u64 = 40;
-
-/// A request that has not been judged yet. It is not journalled: the robot repeats it.
-pub(super) struct Held {
-    pub request: Request,
-    session: Option<Session>,
-    /// The attempt that it is to follow, if it is asked for ahead.
-    after: Option<String>,
-    /// When its delay is over; `None` once it waits only for other steps.
-    pub due: Option<Tick>,
-}
 
 /// What a robot with an executor says beside its request.
 pub(super) struct FromLink {
@@ -52,7 +43,7 @@ impl Arbiter {
         *heard = Some(revision);
         let session = link.as_ref().map(|link| link.report.session);
         let after = link.as_ref().and_then(|link| link.after.clone());
-        let known = self.held.remove(&agent);
+        let known = self.held.remove(agent);
         if let Some(link) = link {
             self.executor_report(agent, link.report, link.readiness);
         }
@@ -67,10 +58,10 @@ impl Arbiter {
 
     /// Looks at the held requests after a change. In a large team with executors, the changes of a moment share one look.
     pub(super) fn release_soon(&mut self) {
-        if self.held.len() < MANY_HELD || self.executors.is_empty() {
+        if self.held.count() < MANY_HELD || self.executors.is_empty() {
             return self.release();
         }
-        self.release_at.get_or_insert(self.now.after_us(RELEASE_PAUSE_US * self.held.len() as u64));
+        self.release_at.get_or_insert(self.now.after_us(RELEASE_PAUSE_US * self.held.count() as u64));
     }
 
     /// Judges every held request that no longer has to wait.
@@ -78,9 +69,8 @@ impl Arbiter {
         self.release_at = None;
         loop {
             let version = self.version;
-            let due = self.held.iter().filter(|(_, held)| held.due.is_none_or(|at| at <= self.now));
-            for agent in due.map(|(agent, _)| *agent).collect::<Vec<_>>() {
-                if let Some(held) = self.held.remove(&agent).filter(|held| held.request.epoch >= self.epoch) {
+            for agent in self.held.due_at(self.now) {
+                if let Some(held) = self.held.remove(agent).filter(|held| held.request.epoch >= self.epoch) {
                     self.consider(agent, held);
                 }
             }
@@ -130,10 +120,9 @@ impl Arbiter {
             return false;
         }
         // A request is repeated while its step runs.
-        let is_same = |begun: &Begun| {
-            (begun.agent, begun.request.epoch, begun.request.step) == (agent, request.epoch, request.step)
-        };
-        if self.open.iter().any(|open| is_same(&open.begun)) {
+        let is_same =
+            |begun: &Begun| (begun.request.epoch, begun.request.step) == (request.epoch, request.step);
+        if self.steps_of(agent).any(|open| is_same(&open.begun)) {
             return true;
         }
         let (slot, clocked) = (request.slot, self.clocked_slot(request));
@@ -148,17 +137,15 @@ impl Arbiter {
             Some(_) => begun.on_clock,
             None => begun.request.epoch == self.epoch && slot.is_some_and(|slot| slot.start < begun.end),
         };
-        let others: Vec<&OpenStep> = self.open.iter().filter(|open| !is_meant(&open.begun)).collect();
-        if others.is_empty() {
+        if self.open.is_empty() {
             return false;
         }
-        let members = self.members_in(agent, &request.act);
-        if others.iter().any(|open| self.occupies(open, &members)) {
+        if self.steps_sharing_members(agent, &request.act).any(|open| !is_meant(&open.begun)) {
             return true;
         }
         self.timed.action(&ground_act(&request.act)).is_ok_and(|action| {
             let needed = Reservation::of(&self.timed, &self.state, &action);
-            others.iter().any(|open| open.conflicts_with(&needed))
+            self.open.clashing(&needed).any(|key| !is_meant(&self.open[key].begun))
         })
     }
 
@@ -168,12 +155,12 @@ impl Arbiter {
         std::iter::once(agent).chain(partners).collect()
     }
 
-    /// Whether an open step occupies one of these members.
-    pub(super) fn occupies(&self, open: &OpenStep, members: &[AgentId]) -> bool {
-        let is_named = |member: &AgentId| {
-            open.action.act().args.iter().skip(1).any(|arg| *arg == self.agents[member.index()].name)
-        };
-        members.contains(&open.begun.agent) || members.iter().any(is_named)
+    /// The open steps that occupy a member which this step needs.
+    pub(super) fn steps_sharing_members(&self, agent: AgentId, act: &Act) -> impl Iterator<Item = &OpenStep> {
+        let keys = self.members_in(agent, act).into_iter().flat_map(move |member| {
+            self.open.of_agent(member).chain(self.open.naming(self.agents[member.index()].name.clone()))
+        });
+        keys.map(move |key| &self.open[key])
     }
 
     /// Judges a request: the step begins, or is refused.

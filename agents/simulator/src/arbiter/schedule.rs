@@ -8,6 +8,7 @@ use lamma_protocol::timing::{Slot, Time};
 
 use super::Arbiter;
 use crate::observation::Observation;
+use crate::open_steps::StepKey;
 use crate::record;
 
 impl Arbiter {
@@ -48,40 +49,44 @@ impl Arbiter {
             }
             match (literal, end) {
                 (Some(_), _) => self.timed_literal(),
-                (None, Some((_, index))) if self.open[index].begun.attempt.is_none() => self.end(index),
+                (None, Some((_, key))) if self.open[key].begun.attempt.is_none() => self.end(key),
                 (None, _) => return,
             }
         }
     }
 
-    fn next_end(&self) -> Option<(Time, usize)> {
-        let clocked = self.open.iter().enumerate().filter(|(_, open)| open.begun.on_clock);
-        clocked.map(|(index, open)| (open.begun.end, index)).min()
+    fn next_end(&self) -> Option<(Time, StepKey)> {
+        self.open.on_clock().map(|key| (self.open[key].begun.end, key)).min()
     }
 
     /// Moves the clock. False if an invariant would not hold on the way; that step is then taken off the clock.
     fn pass_time(&mut self, to: Time) -> bool {
-        let running: Vec<usize> = (0..self.open.len()).filter(|&i| self.open[i].begun.on_clock).collect();
-        let Err((index, broken)) = self.flow(&running, self.steps.time, to) else {
+        let running = Vec::from_iter(self.open.on_clock());
+        let Err((key, broken)) = self.flow(&running, self.steps.time, to) else {
             self.steps.time = self.steps.time.max(to);
             return true;
         };
-        let begun = &mut self.open[index].begun;
+        let begun = &mut self.open[key].begun;
         if !self.executors.contains(&begun.agent) {
-            self.abort(index, Cause::Precondition, &broken.to_string());
+            self.abort(key, Cause::Precondition, &broken.to_string());
             return false;
         }
         // Only its executor can end a real step.
         begun.on_clock = false;
         match &mut begun.attempt {
             Some(attempt) => attempt.stop = true,
-            None => self.end(index),
+            None => self.end(key),
         }
         false
     }
 
     /// Applies the continuous effects of these open steps, unless the invariant of one of them fails on the way.
-    pub(super) fn flow(&mut self, steps: &[usize], from: Time, to: Time) -> Result<(), (usize, Violation)> {
+    pub(super) fn flow(
+        &mut self,
+        steps: &[StepKey],
+        from: Time,
+        to: Time,
+    ) -> Result<(), (StepKey, Violation)> {
         if to <= from {
             return Ok(());
         }
@@ -89,7 +94,7 @@ impl Arbiter {
             steps.iter().map(|&i| (&self.open[i].action, self.open[i].duration())).collect();
         if !running.iter().any(|(action, _)| action.is_continuous()) {
             let holds =
-                |&i: &usize| self.timed.invariant(&self.state, &self.open[i].action).map_err(|e| (i, e));
+                |&i: &StepKey| self.timed.invariant(&self.state, &self.open[i].action).map_err(|e| (i, e));
             steps.iter().try_for_each(holds)?;
         }
         let change = self.timed.advance(&mut self.state, &running, (to - from).units());

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::internal::{marked, marker};
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::interpreter::WorldState;
-use lamma_protocol::internal::{Ack, MonitorRecord, ObjectChanges};
+use lamma_protocol::internal::{Ack, MonitorRecord, ObjectChanges, Stage};
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
@@ -187,12 +187,13 @@ impl Arbiter {
         for begun in whole.open {
             let act = ground_act(&begun.request.act);
             let action = self.timed.action(&act).map_err(|e| format!("the step {act} is open: {e}"))?;
-            self.open.push(OpenStep { reserved: Reservation::default(), begun, action });
-            let index = self.open.len() - 1;
-            self.open[index].reserved = self.try_out(|arbiter, trial| {
-                arbiter.steps_before(index).for_each(|earlier| trial.finish(&arbiter.timed, earlier));
-                Reservation::of(&arbiter.timed, trial.state(), &arbiter.open[index].action)
+            let reserved = self.try_out(|arbiter, trial| {
+                if begun.stage != Stage::Running {
+                    arbiter.steps_of(begun.agent).for_each(|earlier| trial.finish(&arbiter.timed, earlier));
+                }
+                Reservation::of(&arbiter.timed, trial.state(), &action)
             });
+            self.open.push(OpenStep { begun, action, reserved });
         }
         self.clock.remember(whole.clock);
         self.restore_monitors(whole.monitors)?;

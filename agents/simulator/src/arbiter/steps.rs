@@ -1,5 +1,7 @@
 //! The life of a step: it begins, and then ends or is aborted. Durative actions and executors share it.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
 use lamma_planner::internal::Breach;
@@ -14,6 +16,7 @@ use thiserror::Error;
 
 use super::Arbiter;
 use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, ground_act};
+use crate::open_steps::StepKey;
 use crate::record;
 use crate::reservation::Reservation;
 use crate::trial::{self, Trial};
@@ -61,13 +64,13 @@ impl Arbiter {
         let duration = self.paces.duration(agent, planned);
         let reserved = Reservation::of(&self.timed, &self.state, &action);
         let end = start + Time::from_units(duration);
-        let holding = self.invariants_that_hold();
+        let holding = self.invariants_at_stake(&reserved);
         let change = self.try_out(|arbiter, trial| -> Result<Change, BeginError> {
             let change = arbiter.start_effects(trial, &action, planned, duration)?;
-            for &index in &holding {
+            for &key in &holding {
                 arbiter
                     .timed
-                    .invariant(trial.state(), &arbiter.open[index].action)
+                    .invariant(trial.state(), &arbiter.open[key].action)
                     .map_err(BeginError::Invariant)?;
             }
             arbiter.keeps_constraints(trial.state(), &change, start, !action.is_durative())?;
@@ -130,12 +133,12 @@ impl Arbiter {
         Ok(self.interpreter.duration(state, &self.interpreter.instantiate(&act)?)?)
     }
 
-    /// The running steps whose `over all` conditions hold, by index.
-    fn invariants_that_hold(&self) -> Vec<usize> {
+    /// The running steps whose `over all` conditions hold, and might not once a step with this reservation has begun.
+    fn invariants_at_stake(&self, reserved: &Reservation) -> BTreeSet<StepKey> {
         let holds = |open: &OpenStep| {
             open.begun.stage == Stage::Running && self.timed.invariant(&self.state, &open.action).is_ok()
         };
-        (0..self.open.len()).filter(|&index| holds(&self.open[index])).collect()
+        self.open.clashing(reserved).filter(|&key| holds(&self.open[key])).collect()
     }
 
     pub(super) fn new_attempt(
@@ -222,15 +225,15 @@ impl Arbiter {
 
     /// Applies the end effects of an open step. A simulated step whose conditions no longer hold is aborted; what an
     /// executor has done has happened, whatever the conditions say.
-    pub(super) fn end(&mut self, index: usize) {
-        let Begun { agent, reached, end, .. } = self.open[index].begun;
+    pub(super) fn end(&mut self, key: StepKey) {
+        let Begun { agent, reached, end, .. } = self.open[key].begun;
         let real = self.executors.contains(&agent);
-        if let (Err((_, broken)), false) = (self.flow(&[index], reached, end), real) {
-            return self.abort(index, Cause::Precondition, &broken.to_string());
+        if let (Err((_, broken)), false) = (self.flow(&[key], reached, end), real) {
+            return self.abort(key, Cause::Precondition, &broken.to_string());
         }
-        let open = &self.open[index];
+        let open = &self.open[key];
         if !real && let Err(broken) = self.may_end_now(open) {
-            return self.abort(index, Cause::Precondition, &broken.to_string());
+            return self.abort(key, Cause::Precondition, &broken.to_string());
         }
         let (action, moment, duration) = (&open.action, open.last_moment(), open.duration());
         let change = match real {
@@ -239,14 +242,15 @@ impl Arbiter {
         };
         let change = match change {
             Ok(change) => change,
-            Err(broken) => return self.abort(index, Cause::Precondition, &broken.to_string()),
+            Err(broken) => return self.abort(key, Cause::Precondition, &broken.to_string()),
         };
-        let OpenStep { begun, action, .. } = self.open.remove(index);
+        let OpenStep { begun, action, .. } = self.open.remove(key);
         self.commit(agent, &begun.request, (begun.start.units(), end.units()), &change);
         self.learn_effects(action.half(moment));
         if begun.awaited {
-            match self.open.iter_mut().find(|open| open.is_running_for(Some(agent))) {
-                Some(earlier) => earlier.begun.awaited = true,
+            let running = self.open.of_agent(agent).find(|&own| self.open[own].is_running_for(Some(agent)));
+            match running {
+                Some(earlier) => self.open[earlier].begun.awaited = true,
                 None => self.complete(agent, end.units()),
             }
         }
@@ -260,8 +264,8 @@ impl Arbiter {
     }
 
     /// Ends an open step without its end effects. Its start effects are undone; continuous effects so far stay.
-    pub(super) fn abort(&mut self, index: usize, cause: Cause, details: &str) {
-        let begun = self.open.remove(index).begun;
+    pub(super) fn abort(&mut self, key: StepKey, cause: Cause, details: &str) {
+        let begun = self.open.remove(key).begun;
         // An executor's failure that has changed nothing leaves the plan as valid as it was.
         let is_repeated = cause == Cause::Failed
             && begun.observed.is_empty()

@@ -44,7 +44,7 @@ impl Arbiter {
                 Blocker::Time
             };
         }
-        let Some(held) = self.held.get(&agent).filter(|held| held.request.epoch == self.epoch) else {
+        let Some(held) = self.held.get(agent).filter(|held| held.request.epoch == self.epoch) else {
             return Blocker::Nothing;
         };
         let waits = held.request.waits.clone();
@@ -69,10 +69,9 @@ impl Arbiter {
             Awaited::Begin(gate) => {
                 let is_it = |open: &OpenStep| {
                     let Request { epoch, step, .. } = open.begun.request;
-                    (epoch, open.begun.agent, step.next()) == (self.epoch, gate.agent, gate.done)
-                        && open.begun.stage == Stage::Running
+                    (epoch, step.next()) == (self.epoch, gate.done) && open.begun.stage == Stage::Running
                 };
-                self.is_open(gate) || self.open.iter().any(|open| is_it(open) && !open.is_in_doubt())
+                self.is_open(gate) || self.steps_of(gate.agent).any(|open| is_it(open) && !open.is_in_doubt())
             }
             Awaited::Literal(index) => self.time_unit_us.is_none() || index < self.steps.literals,
         }
@@ -108,20 +107,21 @@ impl Arbiter {
             let may_end = |open: &OpenStep| {
                 let (begun, is_closed) = (&open.begun, self.steps.draining.is_some());
                 !begun.on_clock
-                    && begun.attempt.is_none()
                     && (is_closed
                         || begun.request.epoch != self.epoch
                         || begun.request.waits.end.iter().all(|&awaited| self.has_happened(awaited)))
             };
-            let finished = self.open.iter().enumerate().filter(|(_, open)| may_end(open));
-            let Some((index, open)) = finished.min_by_key(|(_, open)| open.begun.end) else { break };
-            let waits = open.begun.request.waits.clone();
+            let finished = self.open.carried_out().filter(|&key| may_end(&self.open[key]));
+            let first = finished.min_by_key(|&key| self.open[key].begun.end);
+            let Some(key) = first else { break };
+            let waits = self.open[key].begun.request.waits.clone();
             self.bring_about(&waits.end);
-            self.end(index);
+            self.end(key);
         }
         // The literals that no step has needed belong to the state in which the plan ends.
-        let done: usize = self.progress.iter().map(|done| done.index()).sum();
-        if self.steps.planned.take_if(|planned| *planned == done).is_some() {
+        let done = || self.progress.iter().map(|done| done.index()).sum::<usize>();
+        if self.steps.planned.is_some_and(|planned| planned == done()) {
+            self.steps.planned = None;
             self.run_until(Some(self.time()));
         }
     }

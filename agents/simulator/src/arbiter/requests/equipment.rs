@@ -7,6 +7,7 @@ use lamma_structure::actions::needs_no_robot;
 
 use crate::arbiter::Arbiter;
 use crate::open_step::Begun;
+use crate::open_steps::StepKey;
 
 /// How often one step is repeated without a new epoch.
 const MOST_REPETITIONS: usize = 2;
@@ -44,15 +45,15 @@ impl Arbiter {
                 && self.is_channel(begun.agent)
                 && encloses_steps(begun.request.slot, &begun.request.waits)
         };
-        let envelopes =
-            Vec::from_iter((0..self.open.len()).filter(|&index| is_envelope(&self.open[index].begun)));
+        let mut envelopes = self.open.keys();
+        envelopes.retain(|&key| is_envelope(&self.open[key].begun));
         let step = (agent, request.step);
         let repetitions =
-            |&index: &usize| self.open[index].begun.repetitions.iter().filter(|it| **it == step).count();
+            |&key: &StepKey| self.open[key].begun.repetitions.iter().filter(|it| **it == step).count();
         let most = envelopes.iter().map(repetitions).max();
         let is_granted = request.epoch == self.epoch && most.is_some_and(|most| most < MOST_REPETITIONS);
         if is_granted {
-            envelopes.into_iter().for_each(|index| self.open[index].begun.repetitions.push(step));
+            envelopes.into_iter().for_each(|key| self.open[key].begun.repetitions.push(step));
         }
         is_granted
     }

@@ -1,0 +1,58 @@
+//! Requests that have not been judged yet. They are not journalled: the robots repeat them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_protocol::internal::Request;
+use lamma_protocol::status::Session;
+use lamma_protocol::{AgentId, Tick};
+
+pub(super) struct Held {
+    pub request: Request,
+    pub session: Option<Session>,
+    /// The attempt that it is to follow, if it is asked for ahead.
+    pub after: Option<String>,
+    /// When its delay is over; `None` once it waits only for other steps.
+    pub due: Option<Tick>,
+}
+
+/// At most one for each robot.
+#[derive(Default)]
+pub(super) struct HeldRequests {
+    requests: BTreeMap<AgentId, Held>,
+    delays: BTreeSet<(Tick, AgentId)>,
+}
+
+impl HeldRequests {
+    pub fn insert(&mut self, agent: AgentId, held: Held) {
+        self.remove(agent);
+        self.delays.extend(held.due.map(|due| (due, agent)));
+        self.requests.insert(agent, held);
+    }
+
+    pub fn remove(&mut self, agent: AgentId) -> Option<Held> {
+        let held = self.requests.remove(&agent)?;
+        if let Some(due) = held.due {
+            self.delays.remove(&(due, agent));
+        }
+        Some(held)
+    }
+
+    pub fn get(&self, agent: AgentId) -> Option<&Held> {
+        self.requests.get(&agent)
+    }
+
+    pub fn count(&self) -> usize {
+        self.requests.len()
+    }
+
+    /// When the first delay is over.
+    pub fn next_due(&self) -> Option<Tick> {
+        self.delays.first().map(|(due, _)| *due)
+    }
+
+    /// The robots whose request has no delay left.
+    pub fn due_at(&self, now: Tick) -> Vec<AgentId> {
+        let due = self.requests.iter().filter(|(_, held)| held.due.is_none_or(|at| at <= now));
+        due.map(|(agent, _)| *agent).collect()
+    }
+}

@@ -1,0 +1,187 @@
+//! The open steps, indexed so that a request costs what it touches and not what the team is doing.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Index, IndexMut};
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::internal::clash;
+use lamma_protocol::AgentId;
+
+use crate::open_step::{Begun, OpenStep};
+use crate::reservation::{HashedUse, Reservation};
+
+/// Stands for a step while it is open. A step that is opened later has a greater key.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct StepKey(u64);
+
+/// The steps that have each value, in their order.
+struct Lookup<T>(BTreeSet<(T, StepKey)>);
+
+impl<T> Default for Lookup<T> {
+    fn default() -> Self {
+        Lookup(BTreeSet::new())
+    }
+}
+
+impl<T: Ord + Clone> Lookup<T> {
+    fn set(&mut self, value: T, key: StepKey, is_listed: bool) {
+        if is_listed {
+            self.0.insert((value, key));
+        } else {
+            self.0.remove(&(value, key));
+        }
+    }
+
+    fn get(&self, value: T) -> impl DoubleEndedIterator<Item = StepKey> {
+        self.0.range((value.clone(), StepKey(0))..=(value, StepKey(u64::MAX))).map(|(_, key)| *key)
+    }
+}
+
+/// Steps that have begun, or are granted ahead, and have not ended. Every iterator gives them in the order in which
+/// they were opened, unless it says otherwise.
+///
+/// Only [`OpenSteps::update`] may take a step's attempt, change its undo or put it on the clock.
+#[derive(Default)]
+pub(crate) struct OpenSteps {
+    steps: BTreeMap<StepKey, Box<OpenStep>>,
+    next: StepKey,
+    by_agent: Lookup<AgentId>,
+    /// By the arguments after the first.
+    by_argument: Lookup<Name>,
+    by_use: Lookup<HashedUse>,
+    /// By the attempt's id, or `None` without one.
+    by_attempt: Lookup<Option<Name>>,
+    /// By the facts and numbers that an abort would take back.
+    by_undo: Lookup<Name>,
+    /// Some may have left the clock since.
+    clocked: BTreeSet<StepKey>,
+}
+
+impl OpenSteps {
+    pub fn push(&mut self, open: OpenStep) {
+        let key = self.next;
+        self.next.0 += 1;
+        self.list_action(key, &open, true);
+        self.list_state(key, &open.begun, true);
+        self.steps.insert(key, Box::new(open));
+    }
+
+    pub fn remove(&mut self, key: StepKey) -> OpenStep {
+        let open = self.steps.remove(&key).expect("the step is open");
+        self.list_action(key, &open, false);
+        self.list_state(key, &open.begun, false);
+        *open
+    }
+
+    pub fn update<T>(&mut self, key: StepKey, change: impl FnOnce(&mut Begun) -> T) -> T {
+        let mut open = self.steps.remove(&key).expect("the step is open");
+        self.list_state(key, &open.begun, false);
+        let result = change(&mut open.begun);
+        self.list_state(key, &open.begun, true);
+        self.steps.insert(key, open);
+        result
+    }
+
+    /// Adds to the indexes, or takes from them, what stays the same while the step is open.
+    fn list_action(&mut self, key: StepKey, open: &OpenStep, is_listed: bool) {
+        self.by_agent.set(open.begun.agent, key, is_listed);
+        for name in open.action.act().args.iter().skip(1) {
+            self.by_argument.set(name.clone(), key, is_listed);
+        }
+        for used in open.reserved.hashed() {
+            self.by_use.set(*used, key, is_listed);
+        }
+    }
+
+    /// The same for what may change.
+    fn list_state(&mut self, key: StepKey, begun: &Begun, is_listed: bool) {
+        self.by_attempt.set(begun.attempt.as_ref().map(|attempt| Name::new(&attempt.id)), key, is_listed);
+        for text in begun.undo.texts() {
+            self.by_undo.set(Name::new(text), key, is_listed);
+        }
+        if is_listed && begun.on_clock {
+            self.clocked.insert(key);
+        } else {
+            self.clocked.remove(&key);
+        }
+    }
+
+    /// No step takes back this fact or number any more.
+    pub fn keep_on_abort(&mut self, atom: &GroundAtom) {
+        if self.by_undo.0.is_empty() {
+            return;
+        }
+        let text = atom.to_string();
+        let keys = Vec::from_iter(self.by_undo.get(Name::new(&text)));
+        for key in keys {
+            self.update(key, |begun| begun.undo.forget(&text));
+        }
+    }
+
+    pub fn len(&self) -> usize {
+        self.steps.len()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.steps.is_empty()
+    }
+
+    pub fn keys(&self) -> Vec<StepKey> {
+        self.steps.keys().copied().collect()
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &OpenStep> {
+        self.steps.values().map(|open| &**open)
+    }
+
+    pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut OpenStep> {
+        self.steps.values_mut().map(|open| &mut **open)
+    }
+
+    pub fn with_keys(&self) -> impl Iterator<Item = (StepKey, &OpenStep)> {
+        self.steps.iter().map(|(key, open)| (*key, &**open))
+    }
+
+    pub fn of_agent(&self, agent: AgentId) -> impl DoubleEndedIterator<Item = StepKey> {
+        self.by_agent.get(agent)
+    }
+
+    /// Those that have this object among their arguments after the first.
+    pub fn naming(&self, name: Name) -> impl Iterator<Item = StepKey> {
+        self.by_argument.get(name)
+    }
+
+    pub fn with_attempt(&self, id: &str) -> Option<StepKey> {
+        self.by_attempt.get(Some(Name::new(id))).next()
+    }
+
+    /// Those that are simulated, or that their executor has ended.
+    pub fn carried_out(&self) -> impl Iterator<Item = StepKey> {
+        self.by_attempt.get(None)
+    }
+
+    pub fn on_clock(&self) -> impl Iterator<Item = StepKey> {
+        self.clocked.iter().copied().filter(move |key| self[*key].begun.on_clock)
+    }
+
+    /// Those beside which a step with this reservation must not run: in any order, and some more than once.
+    pub fn clashing(&self, needed: &Reservation) -> impl Iterator<Item = StepKey> {
+        let candidates = needed.rivals().flat_map(move |rival| self.by_use.get(rival));
+        candidates.filter(move |key| clash(&self[*key].reserved.uses, &needed.uses))
+    }
+}
+
+impl Index<StepKey> for OpenSteps {
+    type Output = OpenStep;
+
+    fn index(&self, key: StepKey) -> &OpenStep {
+        &self.steps[&key]
+    }
+}
+
+impl IndexMut<StepKey> for OpenSteps {
+    fn index_mut(&mut self, key: StepKey) -> &mut OpenStep {
+        self.steps.get_mut(&key).expect("the step is open")
+    }
+}
