@@ -5,6 +5,7 @@ mod cli;
 mod commands;
 mod console;
 mod doctor;
+mod heap;
 mod help;
 #[cfg(not(feature = "zenoh"))]
 mod network;
@@ -24,6 +25,12 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use cli::{Cli, Command, FaultCommand, Format};
+
+/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::heap::Heap;
+}
 
 /// For the benchmarks: the stages of planning to leave out. A team's processes inherit it.
 const WITHOUT: &str = "LAMMA_WITHOUT";

@@ -1,0 +1,88 @@
+//! The allocator: mimalloc in the coordinator and the simulator, and the system's in every other process.
+//!
+//! mimalloc saves a busy team CPU time, but each process that uses it holds more memory, and a team may have thousands
+//! of robots' processes. A block must go back to the allocator that it came from, so the choice is made before the
+//! first one, and without allocating.
+#![expect(unsafe_code, reason = "an allocator has no safe interface")]
+
+use std::alloc::{GlobalAlloc, Layout, System};
+use std::ffi::c_long;
+use std::sync::OnceLock;
+
+use mimalloc::MiMalloc;
+use mimalloc::sys::{mi_option_allow_thp, mi_option_arena_reserve};
+use rustix::fs::{Mode, OFlags};
+
+/// The address space that mimalloc takes at first. Its default of 1 GiB would crowd out shared memory under `ulimit -v`.
+const RESERVE_KIB: c_long = 128 << 10;
+
+/// Room for the program's path and its first argument.
+const COMMAND_LINE_BYTES: usize = 4200;
+
+/// The global allocator of the programs.
+pub struct Heap;
+
+#[inline]
+fn uses_mimalloc() -> bool {
+    static CHOICE: OnceLock<bool> = OnceLock::new();
+    *CHOICE.get_or_init(choose_mimalloc)
+}
+
+#[cold]
+fn choose_mimalloc() -> bool {
+    let mut line = [0_u8; COMMAND_LINE_BYTES];
+    let file = rustix::fs::open(c"/proc/self/cmdline", OFlags::RDONLY | OFlags::CLOEXEC, Mode::empty());
+    let length = file.and_then(|file| rustix::io::read(&file, &mut line[..])).unwrap_or(0);
+    let is_chosen = is_coordinator_or_simulator(&line[..length]);
+    if is_chosen {
+        // Huge pages would cost a small team megabytes. The crate's feature would forbid them to executors too.
+        mimalloc::option_set(mi_option_allow_thp, 0);
+        mimalloc::option_set(mi_option_arena_reserve, RESERVE_KIB);
+    }
+    is_chosen
+}
+
+/// Each argument of `command_line` ends with a zero byte.
+fn is_coordinator_or_simulator(command_line: &[u8]) -> bool {
+    let command = command_line.split(|byte| *byte == 0).nth(1).unwrap_or_default();
+    command == b"coordinator" || command == b"simulator"
+}
+
+// SAFETY: each call is passed on unchanged, and all calls of a process go to the same allocator.
+unsafe impl GlobalAlloc for Heap {
+    #[inline]
+    unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
+        unsafe { if uses_mimalloc() { MiMalloc.alloc(layout) } else { System.alloc(layout) } }
+    }
+
+    #[inline]
+    unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
+        unsafe { if uses_mimalloc() { MiMalloc.alloc_zeroed(layout) } else { System.alloc_zeroed(layout) } }
+    }
+
+    #[inline]
+    unsafe fn realloc(&self, block: *mut u8, layout: Layout, size: usize) -> *mut u8 {
+        unsafe {
+            if uses_mimalloc() {
+                MiMalloc.realloc(block, layout, size)
+            } else {
+                System.realloc(block, layout, size)
+            }
+        }
+    }
+
+    #[inline]
+    unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
+        unsafe {
+            if uses_mimalloc() { MiMalloc.dealloc(block, layout) } else { System.dealloc(block, layout) }
+        }
+    }
+}
+
+#[test]
+fn only_the_command_decides() {
+    assert!(is_coordinator_or_simulator(b"/usr/bin/lamma\0simulator\0--run-dir\0run\0"));
+    assert!(is_coordinator_or_simulator(b"lamma\0coordinator\0"));
+    assert!(!is_coordinator_or_simulator(b"lamma\0robot\0--run-dir\0simulator\0"));
+    assert!(!is_coordinator_or_simulator(b""));
+}
