@@ -40,7 +40,7 @@ pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
         if let Some(name) = &args.name {
             robot = robot.only_as(name);
         }
-        if seat.len() > 1 && spec.executors.is_empty() {
+        if seat.len() > 1 {
             robot = robot.keeping_no_frame();
         }
         robots.push((Node::Robot(agent), names[agent.index()].to_string(), robot));
