@@ -16,7 +16,17 @@ pub(crate) fn path(folder: &Path) -> PathBuf {
 
 /// `None` until a robot has been added or removed.
 pub(crate) fn read(folder: &Path) -> Option<Roster> {
-    serde_json::from_slice(&std::fs::read(path(folder)).ok()?).ok()
+    read_if_changed(folder, &mut Vec::new())
+}
+
+/// `None` also if the file is still `known`, which is brought up to date.
+pub(crate) fn read_if_changed(folder: &Path, known: &mut Vec<u8>) -> Option<Roster> {
+    let bytes = std::fs::read(path(folder)).ok()?;
+    if bytes == *known {
+        return None;
+    }
+    *known = bytes;
+    serde_json::from_slice(known.as_slice()).ok()
 }
 
 /// The robots that have slots of their own.

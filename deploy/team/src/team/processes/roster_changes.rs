@@ -28,6 +28,10 @@ pub(super) struct Followed {
     /// Killed processes that have not ended yet, with their slots.
     retiring: BTreeMap<String, u16>,
     next_look: Instant,
+    /// The file, as last read.
+    file: Vec<u8>,
+    /// `present` was `wanted` at the last look.
+    is_settled: bool,
 }
 
 impl Followed {
@@ -38,7 +42,15 @@ impl Followed {
         let mut present = roster::declared(spec);
         let wanted = roster::read(folder).unwrap_or_else(|| present.clone());
         present.retain(|slot, _| *slot < spec.first_slots());
-        Followed { wanted, present, kept, retiring: BTreeMap::new(), next_look: Instant::now() }
+        Followed {
+            wanted,
+            present,
+            kept,
+            retiring: BTreeMap::new(),
+            next_look: Instant::now(),
+            file: Vec::new(),
+            is_settled: false,
+        }
     }
 
     pub fn wants(&self, agent: AgentId) -> bool {
@@ -67,9 +79,12 @@ impl ProcessHost {
             return;
         };
         followed.next_look = Instant::now() + INTERVAL;
-        if let Some(wanted) = roster::read(&self.folder) {
-            followed.wanted = wanted;
+        match roster::read_if_changed(&self.folder, &mut followed.file) {
+            Some(wanted) => followed.wanted = wanted,
+            None if followed.is_settled => return,
+            None => {}
         }
+        followed.is_settled = followed.present == followed.wanted;
         for (slot, name) in difference(&followed.present, &followed.wanted) {
             self.dismiss(slot, &name);
         }
