@@ -187,7 +187,7 @@ impl Arbiter {
                 return Err(error);
             }
         };
-        let mut changes = self.objects.clone();
+        let mut changes = self.take_objects();
         let edit = robot.is_none().then(|| ObjectEdit::Added(object.clone()));
         changes.added.push(object);
         changes.robots.extend(robot);
@@ -249,15 +249,16 @@ impl Arbiter {
         if !self.interpreter.has_object(&name) {
             return Err(ObjectError::Unknown(text.into()));
         }
-        let mut changes = self.objects.clone();
+        let own = declared.objects.iter().filter(|object| object.name == name);
+        let own = Vec::from_iter(own.map(|object| object.name.to_string()));
+        self.change_interpreters(std::slice::from_ref(&name), &[])?;
+        let mut changes = self.take_objects();
         let added = changes.added.iter().find(|object| name == object.name.as_str());
-        let is_plain = !self.ids.contains_key(&name) && declared.objects.iter().all(|it| it.name != name);
+        let is_plain = !self.ids.contains_key(&name) && own.is_empty();
         let edit = added.filter(|_| is_plain).map(|object| ObjectEdit::Removed(object.name.clone()));
         changes.added.retain(|object| name != object.name.as_str());
         changes.robots.retain(|robot| name != robot.name.as_str());
-        let own = declared.objects.iter().filter(|object| object.name == name);
-        changes.removed.extend(own.map(|object| object.name.to_string()));
-        self.change_interpreters(std::slice::from_ref(&name), &[])?;
+        changes.removed.extend(own);
         self.steps.readiness.retain(|agent, _| self.agents[agent.index()].name != name);
         self.adopt(changes);
         let deleted =
@@ -289,6 +290,13 @@ impl Arbiter {
         }
         let mut steps = self.open.iter().map(|open| ground_act(&open.begun.request.act));
         steps.find(|act| act.args.contains(name)).map(|act| format!("the step {act} is open"))
+    }
+
+    /// The objects, to be changed and [adopted](Arbiter::adopt) at once. Only the robots, which that needs, stay behind.
+    fn take_objects(&mut self) -> ObjectChanges {
+        let changes = std::mem::take(&mut self.objects);
+        self.objects.robots.clone_from(&changes.robots);
+        changes
     }
 
     /// Takes over other objects, with a place in the roster for each robot. The interpreters know them already.
