@@ -9,6 +9,8 @@ use lamma_protocol::{AgentId, Awaits, Epoch, Frame, StepIndex};
 pub(crate) struct Execution {
     agent: AgentId,
     epoch: Epoch,
+    /// The index of the first of the `steps`. A robot that has restarted is not told those that it has done.
+    first: usize,
     steps: Vec<Step>,
     done: StepIndex,
     asked: Option<StepIndex>,
@@ -21,10 +23,11 @@ pub(crate) struct Execution {
 }
 
 impl Execution {
-    pub fn new(agent: AgentId, epoch: Epoch, steps: Vec<Step>) -> Self {
+    pub fn new(agent: AgentId, epoch: Epoch, first: usize, steps: Vec<Step>) -> Self {
         Execution {
             agent,
             epoch,
+            first,
             steps,
             done: StepIndex(0),
             asked: None,
@@ -35,23 +38,37 @@ impl Execution {
         }
     }
 
-    /// Takes a longer list of the same steps. True if there are new ones.
-    pub fn extend(&mut self, steps: Vec<Step>) -> bool {
-        let known = self.steps.len();
-        self.steps.extend(steps.into_iter().skip(known));
-        self.steps.len() > known
+    /// Takes the steps from the index `first` on, before which all are done. True if there are new ones.
+    pub fn extend(&mut self, first: usize, steps: Vec<Step>) -> bool {
+        let known = self.end();
+        if first > known {
+            self.first = first;
+            self.steps = steps;
+        } else {
+            self.steps.extend(steps.into_iter().skip(known - first));
+        }
+        self.end() > known
+    }
+
+    /// The index behind its last step.
+    fn end(&self) -> usize {
+        self.first + self.steps.len()
+    }
+
+    fn step(&self, index: StepIndex) -> Option<&Step> {
+        self.steps.get(index.index().checked_sub(self.first)?)
     }
 
     /// Checks the steps that are new. The first with an objection is refused when its turn comes, and never requested.
     pub fn check(&mut self, objection: impl Fn(&Act) -> Option<String>) {
-        let mut new = self.steps.iter().enumerate().skip(self.checked);
+        let mut new = (self.first..).zip(&self.steps).skip(self.checked.saturating_sub(self.first));
         self.rejected = self.rejected.take().or_else(|| {
             new.find_map(|(index, Step { act, .. })| {
                 let (step, details) = (StepIndex(index as u32), objection(act)?);
                 Some(Box::new(Refusal { step, act: act.clone(), cause: Cause::NotAllowed, details }))
             })
         });
-        self.checked = self.steps.len();
+        self.checked = self.end();
     }
 
     fn is_rejected(&self, index: StepIndex) -> bool {
@@ -71,7 +88,7 @@ impl Execution {
     }
 
     pub fn finished(&self) -> bool {
-        self.done.index() >= self.steps.len()
+        self.done.index() >= self.end()
     }
 
     /// Looks at the world: the frame shows both what was applied of ours and which gates are open. Gives
@@ -85,7 +102,8 @@ impl Execution {
             self.refused = self.rejected.as_deref().cloned();
             return None;
         }
-        let step = self.steps.get(self.done.index())?;
+        let position = self.done.index().checked_sub(self.first)?;
+        let step = self.steps.get(position)?;
         let closed = |step: &Step| step.gates.iter().find(|gate| !frame.open(**gate)).copied();
         if self.asked != Some(self.done) {
             self.closed = closed(step);
@@ -93,7 +111,7 @@ impl Execution {
                 return None;
             }
         }
-        let next = self.steps.get(self.done.next().index());
+        let next = self.steps.get(position + 1);
         self.closed = next.and_then(closed);
         (self.asked.replace(self.done) != Some(self.done)).then(|| self.request(step))
     }
@@ -114,13 +132,12 @@ impl Execution {
     /// The request that is waiting for an answer, to be said again.
     pub fn pending(&self) -> Option<Request> {
         let asked = self.asked.filter(|asked| *asked == self.done && self.refused.is_none())?;
-        self.steps.get(asked.index()).map(|step| self.request(step))
+        self.step(asked).map(|step| self.request(step))
     }
 
     /// The request for a step that follows an open one. The arbiter holds it until its gates are open.
     pub fn request_at(&self, index: StepIndex) -> Option<Request> {
-        let step =
-            self.steps.get(index.index()).filter(|_| self.refused.is_none() && !self.is_rejected(index))?;
+        let step = self.step(index).filter(|_| self.refused.is_none() && !self.is_rejected(index))?;
         Some(Request { step: index, ..self.request(step) })
     }
 

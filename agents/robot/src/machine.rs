@@ -166,13 +166,17 @@ impl Robot {
             Order::Stand => (Ordered::Stand, 0),
             Order::Plan(packages) => (Ordered::Plan, packages.len() as u32),
             Order::Execute(steps) => (Ordered::Execute, steps.len() as u32),
+            Order::Continue { first, steps } => {
+                (Ordered::Execute, first.0.saturating_add(steps.len() as u32))
+            }
             Order::Leave => (Ordered::Leave, 0),
         };
         let before = self.outputs.len();
         let new = match directive.order {
             Order::Stand => false,
             Order::Plan(packages) => self.plan(packages),
-            Order::Execute(steps) => self.execute(steps),
+            Order::Execute(steps) => self.execute(0, steps),
+            Order::Continue { first, steps } => self.execute(first.index(), steps),
             Order::Leave => self.leave(),
         };
         // An order said again is no news: a large team that answered each would keep its coordinator busy for ever.
@@ -240,9 +244,9 @@ impl Robot {
         self.next_job > first
     }
 
-    /// Begins to carry out the steps, or appends those that are new. True if that puts it to work: more steps for a robot
-    /// that has some left are no news for anybody.
-    fn execute(&mut self, steps: Vec<Step>) -> bool {
+    /// Begins to carry out the steps from the index `first` on, or appends those that are new. True if that puts it to work:
+    /// more steps for a robot that has some left are no news for anybody.
+    fn execute(&mut self, first: usize, steps: Vec<Step>) -> bool {
         let is_own =
             |name: &Name, step: &Step| step.act.args.first().is_some_and(|actor| *name == actor.as_str());
         if self.name.as_ref().is_some_and(|name| !steps.iter().all(|step| is_own(name, step))) {
@@ -253,11 +257,11 @@ impl Robot {
         self.plans.clear();
         let was_working = matches!(&self.phase, Phase::Executing(execution) if !execution.finished());
         if let Phase::Executing(execution) = &mut self.phase {
-            if !execution.extend(steps) {
+            if !execution.extend(first, steps) {
                 return false;
             }
         } else {
-            self.phase = Phase::Executing(Execution::new(self.config.id, self.epoch, steps));
+            self.phase = Phase::Executing(Execution::new(self.config.id, self.epoch, first, steps));
         }
         if let (true, Phase::Executing(execution), Ok(domain)) =
             (self.checks_steps, &mut self.phase, &self.config.domain)
@@ -438,12 +442,30 @@ mod tests {
         let step = |act| Step::new(act, Vec::new());
         for foreign in [Act::new("weld", ["ada", "lamp"]), Act::new("light", ["ada"])] {
             let mut execution =
-                Execution::new(AgentId(0), Epoch(1), vec![step(Act::new("LIGHT--ada", ["ada", "lamp"]))]);
+                Execution::new(AgentId(0), Epoch(1), 0, vec![step(Act::new("LIGHT--ada", ["ada", "lamp"]))]);
             execution.check(|act| objection(&domain, act));
-            execution.extend(vec![step(foreign.clone()); 2]);
+            execution.extend(0, vec![step(foreign.clone()); 2]);
             execution.check(|act| objection(&domain, act));
             assert!(execution.request_at(StepIndex(0)).is_some());
             assert!(execution.request_at(StepIndex(1)).is_none(), "{foreign}");
         }
+    }
+
+    #[test]
+    fn steps_keep_their_indices_when_those_before_them_are_left_out() {
+        let steps = |indices: std::ops::Range<u32>| {
+            Vec::from_iter(indices.map(|index| Step::new(Act::new("go", [index]), Vec::new())))
+        };
+        let known = |execution: &Execution| {
+            let requests = (0..12).filter_map(|index| execution.request_at(StepIndex(index)));
+            let own = requests.filter(|request| request.act == Act::new("go", [request.step.0]));
+            Vec::from_iter(own.map(|request| request.step.0))
+        };
+        let mut execution = Execution::new(AgentId(0), Epoch(1), 2, steps(2..4));
+        assert!(!execution.extend(3, steps(3..4)));
+        assert!(execution.extend(3, steps(3..6)));
+        assert_eq!(known(&execution), [2, 3, 4, 5]);
+        assert!(execution.extend(8, steps(8..10)));
+        assert_eq!(known(&execution), [8, 9]);
     }
 }

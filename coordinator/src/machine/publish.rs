@@ -199,7 +199,7 @@ impl Coordinator {
             self.fleet.view.status().attempts.iter().filter(|_| matches!(self.phase, Phase::Dispatching(_)));
         let working = BTreeSet::from_iter(attempts.map(|attempt| attempt.agent));
         let is_needed = |(agent, said): &(AgentId, &Directive)| {
-            !working.contains(agent) || !matches!(said.order, Order::Execute(_))
+            !working.contains(agent) || !matches!(said.order, Order::Execute(_) | Order::Continue { .. })
         };
         let due = self.outbox.directives.due_by_ref(self.now).filter(is_needed);
         self.outbox.outputs.extend(due.map(|(agent, d)| Payload::Directive(agent, d.clone()).publish()));

@@ -50,6 +50,13 @@ pub enum Order {
     Execute(Vec<Step>),
     /// The run is over.
     Leave,
+    /// [`Order::Execute`] without the start of the list, which a frame has shown to be done.
+    Continue {
+        /// How many steps are left out.
+        first: StepIndex,
+        /// The others.
+        steps: Vec<Step>,
+    },
 }
 
 /// A robot asks for a step.
@@ -232,6 +239,17 @@ pub(crate) mod tests {
             assert_eq!(codec::decode(&packets::encode(&packet).unwrap()), Ok(envelope));
             assert_eq!(packets::decode(packet.payload.topic(), &released), Ok(packet));
         }
+    }
+
+    #[test]
+    fn steps_keep_their_positions_in_an_envelope() {
+        let steps = vec![Step::new(Act::new("go", ["r1", "a"]), Vec::new())];
+        let order = Order::Continue { first: StepIndex(2), steps };
+        let directive = Directive { epoch: Epoch(3), order };
+        let released = crate::message::Directive::from(directive.clone());
+        let crate::message::Order::Execute(all) = &released.order else { panic!("{released:?}") };
+        assert_eq!(Vec::from_iter(all.iter().map(|step| step.act.action.as_str())), ["", "", "go"]);
+        assert_eq!(Directive::from(released), directive);
     }
 
     #[test]

@@ -6,7 +6,7 @@ use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::internal::Order;
 use lamma_protocol::message::{Act, Package, PlanResult};
 use lamma_protocol::record::{Entry, Gate, Plan, PlannedStep};
-use lamma_protocol::{AgentId, Epoch, PackageId};
+use lamma_protocol::{AgentId, Epoch, PackageId, StepIndex};
 
 use super::Service;
 use crate::auction::Addressed;
@@ -111,12 +111,21 @@ impl Service {
         }
     }
 
-    /// Tells robots all their steps of this epoch. That also withdraws their calls for bids.
+    /// Tells robots their steps that are not done. That also withdraws their calls for bids.
     pub fn repeat_steps(&mut self, agents: BTreeSet<AgentId>) {
         for agent in agents {
             let Phase::Dispatching(handed_out) = &self.core.phase else { return };
-            let steps = handed_out.steps.get(agent.index()).cloned().unwrap_or_default();
-            self.core.direct(agent, Order::Execute(steps));
+            let all = handed_out.steps.get(agent.index()).map_or(&[][..], Vec::as_slice);
+            let done =
+                if self.view().epoch() == self.epoch() { self.view().progress(agent).index() } else { 0 };
+            // One step stays, by which a robot can tell that the directive is for another one in its slot.
+            let first = done.min(all.len().saturating_sub(1));
+            let steps = all[first..].to_vec();
+            let order = match first {
+                0 => Order::Execute(steps),
+                _ => Order::Continue { first: StepIndex(first as u32), steps },
+            };
+            self.core.direct(agent, order);
         }
     }
 

@@ -35,7 +35,7 @@ use goal_record::GoalRecord;
 use invariants::Invariants;
 use situation::{horizon, situation};
 
-/// A robot is always told all its steps of the epoch. With this many, the next epoch is opened.
+/// The steps of an epoch are kept until it ends. When a robot has this many, the next one is opened.
 const STEPS_PER_EPOCH: usize = 128;
 /// The same while a whole plan runs, which would have to be made again.
 const STEPS_BESIDE_WHOLE_PLAN: usize = 1024;

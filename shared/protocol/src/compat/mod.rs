@@ -6,6 +6,7 @@
 //! |---|---|
 //! | a paused robot | listed twice in [`Command::lost`] |
 //! | a step's time slot, and what it waits for | JSON in trailing arguments of its [`Act`] |
+//! | the steps that a directive leaves out | steps with an empty action |
 //! | the cause of a refusal | a prefix of its reason |
 //! | operator input | JSON in the one package of a directive on [`Topic::Grant`] |
 //! | an executor's report | JSON in a trailing argument of an [`Act`] |

@@ -3,9 +3,13 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::cause::Cause;
+use crate::id::StepIndex;
 use crate::message::{self, RefusalKind};
 use crate::waits::Waits;
 use crate::wire::{self, Refusal, Request, Step};
+
+/// Far more steps than a robot has in an epoch. It bounds what a wrong count in a message can allocate.
+const MOST_LEFT_OUT: usize = 1 << 20;
 
 /// The binary wire has a type's own fields, and text has its released form, so that stored files stay as they are.
 macro_rules! released_in_text {
@@ -106,24 +110,48 @@ impl From<Refusal> for message::Refusal {
     }
 }
 
-/// Converts the messages that carry steps or refusals, from the types of one module to those of the other.
+#[doc(hidden)]
+impl From<wire::Directive> for message::Directive {
+    fn from(directive: wire::Directive) -> Self {
+        let execute = |first: usize, steps: Vec<Step>| {
+            let left_out = Step::new(message::Act { action: String::new(), args: Vec::new() }, Vec::new());
+            let all = std::iter::repeat_n(left_out, first).chain(steps);
+            message::Order::Execute(all.map(message::Step::from).collect())
+        };
+        let order = match directive.order {
+            wire::Order::Stand => message::Order::Stand,
+            wire::Order::Plan(packages) => message::Order::Plan(packages),
+            wire::Order::Execute(steps) => execute(0, steps),
+            wire::Order::Continue { first, steps } => execute(first.index().min(MOST_LEFT_OUT), steps),
+            wire::Order::Leave => message::Order::Leave,
+        };
+        Self { epoch: directive.epoch, order }
+    }
+}
+
+#[doc(hidden)]
+impl From<message::Directive> for wire::Directive {
+    fn from(directive: message::Directive) -> Self {
+        let order = match directive.order {
+            message::Order::Stand => wire::Order::Stand,
+            message::Order::Plan(packages) => wire::Order::Plan(packages),
+            message::Order::Execute(all) => {
+                let first = all.iter().take_while(|step| step.act.action.is_empty()).count();
+                let steps = all.into_iter().skip(first).map(Step::from).collect();
+                match first {
+                    0 => wire::Order::Execute(steps),
+                    _ => wire::Order::Continue { first: StepIndex(first as u32), steps },
+                }
+            }
+            message::Order::Leave => wire::Order::Leave,
+        };
+        Self { epoch: directive.epoch, order }
+    }
+}
+
+/// Converts the messages that carry refusals, from the types of one module to those of the other.
 macro_rules! convert_messages {
     ($from:ident => $to:ident) => {
-        #[doc(hidden)]
-        impl From<$from::Directive> for $to::Directive {
-            fn from(directive: $from::Directive) -> Self {
-                let order = match directive.order {
-                    $from::Order::Stand => $to::Order::Stand,
-                    $from::Order::Plan(packages) => $to::Order::Plan(packages),
-                    $from::Order::Execute(steps) => {
-                        $to::Order::Execute(steps.into_iter().map(Into::into).collect())
-                    }
-                    $from::Order::Leave => $to::Order::Leave,
-                };
-                Self { epoch: directive.epoch, order }
-            }
-        }
-
         #[doc(hidden)]
         impl From<$from::Ack> for $to::Ack {
             fn from(ack: $from::Ack) -> Self {
@@ -151,7 +179,7 @@ convert_messages!(wire => message);
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::id::{Epoch, StepIndex};
+    use crate::id::Epoch;
     use crate::message::Act;
     use crate::timing::{Slot, Time};
     use crate::waits::Awaited;

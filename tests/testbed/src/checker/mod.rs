@@ -122,6 +122,9 @@ impl<'a> Checker<'a> {
                 let same = known == steps;
                 self.must(same, "ONE-PLAN", || format!("{agent:?} is told other steps in {epoch:?}"));
             }
+            Order::Continue { .. } => {
+                self.violated("ONE-PLAN", format!("{agent:?} is told a part of its steps in {epoch:?}"));
+            }
             Order::Plan(_) | Order::Stand | Order::Leave => {}
         }
     }
