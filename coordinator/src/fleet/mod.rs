@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::multi_agent::Part;
-use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::internal::{AddedRobot, OperatorInput};
 use lamma_protocol::message::Share;
 use lamma_protocol::{AgentId, Epoch, Revision, StepIndex, Tick};
 
@@ -20,6 +20,15 @@ use crate::fleet::world_view::WorldView;
 use crate::team::Team;
 use members::Members;
 use tempo::Tempo;
+
+/// How the present team differs from the declared one, apart from the added objects.
+#[derive(Debug)]
+pub(crate) struct Followed {
+    pub removed: BTreeSet<String>,
+    pub robots: Vec<AddedRobot>,
+    /// The position of the first added object among the team's.
+    pub first_added: usize,
+}
 
 /// The coordinator's state that belongs to no mission.
 #[derive(Debug)]
@@ -36,6 +45,7 @@ pub(crate) struct Fleet {
     pub seen_at: Tick,
     /// The team as the world's files declare it and the names of its objects, once these have changed.
     pub declared: Option<(Arc<Team>, BTreeSet<Name>)>,
+    pub followed: Option<Followed>,
     /// The epoch last requested from the arbiter.
     pub epoch: Epoch,
     /// The members that this request named as lost.
@@ -77,6 +87,7 @@ impl Fleet {
             view: WorldView::default(),
             seen_at: Tick(0),
             declared: None,
+            followed: None,
             epoch: Epoch(0),
             granted_lost: Vec::new(),
             carries_over: false,

@@ -7,14 +7,70 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Init, TypedName};
 use lamma_planner::interpreter::InterpretError;
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::internal::{Object, is_channel};
 
+use crate::fleet::Followed;
 use crate::machine::Coordinator;
 use crate::team::{Member, Team};
 
+/// Changes among the added objects, such as the loads of a stream of orders.
+struct Edits {
+    /// The position of the first added object among the team's.
+    first_added: usize,
+    removed: Vec<Name>,
+    added: Vec<TypedName>,
+}
+
 impl Coordinator {
     pub(super) fn follow_objects(&mut self) {
-        let Some(changes) = self.fleet.view.objects() else { return };
+        let followed = match self.object_edits() {
+            Some(edits) => self.edit_objects(edits),
+            None => self.rebuild_team(),
+        };
+        if let Err(error) = followed {
+            self.fault(format!("the simulator's objects do not fit the domain: {error}"));
+        }
+    }
+
+    /// The changes since the last call, if they concern neither a robot nor a declared object.
+    fn object_edits(&self) -> Option<Edits> {
+        let (changes, followed) = (self.fleet.view.objects()?, self.fleet.followed.as_ref()?);
+        if followed.removed != changes.removed || followed.robots != changes.robots {
+            return None;
+        }
+        let team = &self.config.team;
+        let is_same = |own: &TypedName, new: &Object| {
+            own.name.as_str() == new.name && own.types.iter().map(Name::as_str).eq([new.object_type.as_str()])
+        };
+        let mut after = changes.added.iter().peekable();
+        let mut removed = Vec::new();
+        for own in team.objects.get(followed.first_added..)? {
+            if after.next_if(|new| is_same(own, new)).is_none() {
+                removed.push(own.name.clone());
+            }
+        }
+        let added = Vec::from_iter(after.map(|object| TypedName::new(&object.name, &object.object_type)));
+        let is_member = |name: &Name| team.member(name).is_some();
+        if removed.iter().any(is_member) || added.iter().any(|object| is_member(&object.name)) {
+            return None;
+        }
+        Some(Edits { first_added: followed.first_added, removed, added })
+    }
+
+    /// The team is copied only while a worker has it too.
+    fn edit_objects(&mut self, Edits { first_added, removed, added }: Edits) -> Result<(), InterpretError> {
+        let domain = self.config.team.domain.clone();
+        self.edit_interpreters(&domain, &removed, &added)?;
+        let removed = BTreeSet::from_iter(removed);
+        let objects = &mut Arc::make_mut(&mut self.config.team).objects;
+        let earlier = objects.split_off(first_added);
+        objects.extend(earlier.into_iter().filter(|object| !removed.contains(&object.name)).chain(added));
+        Ok(())
+    }
+
+    /// Makes the team from the declared one and all changes.
+    fn rebuild_team(&mut self) -> Result<(), InterpretError> {
+        let Some(changes) = self.fleet.view.objects() else { return Ok(()) };
         let (declared, own) = self.fleet.declared.get_or_insert_with(|| {
             let team = &self.config.team;
             let objects = team.objects.iter().chain(&team.domain.constants);
@@ -23,6 +79,11 @@ impl Coordinator {
         let removed: BTreeSet<Name> = changes.removed.iter().map(Name::new).collect();
         let mut team = Team { members: self.config.team.members.clone(), ..Team::clone(declared) };
         team.objects.retain(|object| !removed.contains(&object.name));
+        let followed = Followed {
+            removed: changes.removed.clone(),
+            robots: changes.robots.clone(),
+            first_added: team.objects.len(),
+        };
         team.objects
             .extend(changes.added.iter().map(|object| TypedName::new(&object.name, &object.object_type)));
         team.numbers.retain(|(Init::Fact(atom) | Init::Value(atom, _))| {
@@ -44,9 +105,8 @@ impl Coordinator {
             let member = Member { name: Name::new(&robot.name), domain: domain_with(&team, &robot.skills) };
             team.members[robot.agent.index()] = member;
         }
-        if let Err(error) = self.change_interpreters(&team) {
-            return self.fault(format!("the simulator's objects do not fit the domain: {error}"));
-        }
+        self.change_interpreters(&team)?;
+        self.fleet.followed = Some(followed);
 
         let places =
             (0..).map(AgentId).zip(&team.members).filter(|(agent, _)| !team.is_channel(agent.index()));
@@ -60,6 +120,7 @@ impl Coordinator {
         if has_grown {
             self.interrupt();
         }
+        Ok(())
     }
 
     /// Tells the interpreters how the objects of `team` differ from the present ones. New objects come last.
@@ -68,9 +129,18 @@ impl Coordinator {
         let gone = self.config.team.objects.iter().filter(|object| after.next_if_eq(object).is_none());
         let removed = Vec::from_iter(gone.map(|object| object.name.clone()));
         let added = Vec::from_iter(after.cloned());
-        self.interpreter.change_objects(&team.domain, &removed, &added)?;
+        self.edit_interpreters(&team.domain, &removed, &added)
+    }
+
+    fn edit_interpreters(
+        &mut self,
+        domain: &Domain,
+        removed: &[Name],
+        added: &[TypedName],
+    ) -> Result<(), InterpretError> {
+        self.interpreter.change_objects(domain, removed, added)?;
         match self.timed.get_mut() {
-            Some(Some(timed)) => timed.change_objects(&team.domain, &removed, &added),
+            Some(Some(timed)) => timed.change_objects(domain, removed, added),
             _ => Ok(()),
         }
     }

@@ -195,10 +195,10 @@ impl Decomposer {
         Ok(words)
     }
 
-    /// The first job may begin a moment before the port has passed the team on.
+    /// A job may begin a moment before the port has passed the team on.
     fn present_team(&self) -> Result<Arc<Team>, Failure> {
         for _ in 0..1_000 {
-            if let Some(team) = self.present.lock().unwrap_or_else(PoisonError::into_inner).clone() {
+            if let Some(team) = self.present.lock().unwrap_or_else(PoisonError::into_inner).upgrade() {
                 return Ok(team);
             }
             std::thread::sleep(Duration::from_millis(10));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 use std::task::Waker;
 use std::time::{Duration, Instant};
 
@@ -29,8 +29,9 @@ const MIN_FREE_MIB: u64 = 16;
 /// How often the disk is looked at for the missions that recur: as often as they may.
 const STORAGE_POLL: Duration = Duration::from_millis(100);
 
-/// The team with its present objects, for the thread that reads instructions.
-pub(super) type Present = Arc<Mutex<Option<Arc<Team>>>>;
+/// The team with its present objects, for the thread that reads instructions. With a strong reference the coordinator
+/// would have to copy the team for each new object. A change voids this one until the next flush.
+pub(super) type Present = Arc<Mutex<Weak<Team>>>;
 
 pub(super) struct ControlPort {
     present: Present,
@@ -77,12 +78,14 @@ impl ControlPort {
     fn follow_objects(&mut self, machine: &Standing) {
         let Some(team) = internal::team(machine) else { return };
         let mut present = self.present.lock().unwrap_or_else(PoisonError::into_inner);
-        if present.as_ref().is_some_and(|known| Arc::ptr_eq(known, team)) {
+        if std::ptr::eq(present.as_ptr(), Arc::as_ptr(team)) {
             return;
         }
-        *present = Some(team.clone());
-        let roster = robots::roster_of(team, &internal::robots(machine));
-        if roster != self.roster {
+        *present = Arc::downgrade(team);
+        let agents = internal::robots(machine);
+        let named = agents.iter().map(|agent| (agent.0, team.members[agent.index()].name.as_str()));
+        if named.ne(self.roster.iter().map(|(slot, name)| (*slot, name.as_str()))) {
+            let roster = robots::roster_of(team, &agents);
             match robots::publish(self.team.path(), team, &roster) {
                 Ok(()) => self.roster = roster,
                 Err(failure) => tracing::error!("robots' processes are not started or ended: {failure}"),
