@@ -1,22 +1,29 @@
 //! The coordinator's copy of the arbiter's fact table. Only facts that are new are parsed, and the set of those that hold
 //! is kept up to date, since a standing team gets a new table for each object that comes or goes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::internal::marked;
-use lamma_pddl::parse_ground_atom;
+use lamma_pddl::{Name, parse_ground_atom};
+use lamma_planner::WorldState;
 
 #[derive(Debug, Default)]
 pub(super) struct FactTable {
     /// By bit, each with its text as the arbiter has written it.
     entries: Vec<(String, Entry)>,
-    holding: BTreeSet<GroundAtom>,
+    /// The entries that hold, as in a frame. A new frame is compared with them word by word.
+    bits: Vec<u64>,
+    /// The facts that hold. Its numbers are those that it was last shared with.
+    state: Arc<WorldState>,
     /// The hidden facts that nobody has seen.
     unknown: BTreeSet<GroundAtom>,
+    /// By predicate: how often one of its facts has come to hold, or ceased to.
+    changes: BTreeMap<Name, u64>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug)]
 struct Entry {
     fact: Option<GroundAtom>,
     /// Its bit says that the fact is unknown.
@@ -42,7 +49,18 @@ impl FactTable {
     }
 
     pub fn holding(&self) -> &BTreeSet<GroundAtom> {
-        &self.holding
+        &self.state.facts
+    }
+
+    /// What holds, with these numbers. The facts are copied only if they change while the result is kept.
+    pub fn share(&mut self, values: BTreeMap<GroundAtom, f64>) -> Arc<WorldState> {
+        Arc::make_mut(&mut self.state).values = values;
+        self.state.clone()
+    }
+
+    /// Rises whenever other facts of a predicate hold.
+    pub fn changes_of(&self, predicate: &Name) -> u64 {
+        self.changes.get(predicate).copied().unwrap_or(0)
     }
 
     pub fn unknown(&self) -> &BTreeSet<GroundAtom> {
@@ -57,35 +75,52 @@ impl FactTable {
 
     /// Takes a table in which the facts have other bits.
     pub fn renumber(&mut self, texts: Vec<String>) {
-        let mut old = std::mem::take(&mut self.entries);
-        old.sort_by(|a, b| a.0.cmp(&b.0));
-        for text in texts {
-            let entry = match old.binary_search_by(|(known, _)| known.cmp(&text)) {
-                Ok(at) => std::mem::take(&mut old[at].1),
-                Err(_) => Entry::new(&text),
-            };
+        let mut old: HashMap<String, Entry> = std::mem::take(&mut self.entries).into_iter().collect();
+        self.bits = vec![0; texts.len().div_ceil(64)];
+        for (bit, text) in texts.into_iter().enumerate() {
+            let entry = old.remove(&text).unwrap_or_else(|| Entry::new(&text));
+            self.bits[bit / 64] |= u64::from(entry.holds) << (bit % 64);
             self.entries.push((text, entry));
         }
-        for (_, gone) in old.iter().filter(|(_, gone)| gone.holds) {
-            let facts = if gone.is_marker { &mut self.unknown } else { &mut self.holding };
-            if let Some(fact) = &gone.fact {
-                facts.remove(fact);
+        // Their order makes no difference.
+        for gone in old.into_values().filter(|gone| gone.holds) {
+            self.note(Entry { holds: false, ..gone });
+        }
+    }
+
+    /// Takes the bits of a frame.
+    pub fn follow(&mut self, words: &[u64]) {
+        self.bits.resize(self.entries.len().div_ceil(64), 0);
+        for index in 0..self.bits.len() {
+            let mut flipped = self.bits[index] ^ words.get(index).copied().unwrap_or(0);
+            while flipped != 0 {
+                self.flip(64 * index + flipped.trailing_zeros() as usize);
+                flipped &= flipped - 1;
             }
         }
     }
 
-    /// Takes the bits that are set in a frame, in ascending order.
-    pub fn follow(&mut self, bits: impl Iterator<Item = u32>) {
-        let mut bits = bits.peekable();
-        for (bit, (_, entry)) in (0..).zip(&mut self.entries) {
-            let holds = bits.next_if_eq(&bit).is_some();
-            let held = std::mem::replace(&mut entry.holds, holds);
-            let facts = if entry.is_marker { &mut self.unknown } else { &mut self.holding };
-            match &entry.fact {
-                Some(fact) if holds && !held => drop(facts.insert(fact.clone())),
-                Some(fact) if held && !holds => drop(facts.remove(fact)),
-                _ => {}
-            }
+    fn flip(&mut self, bit: usize) {
+        let Some((_, entry)) = self.entries.get_mut(bit) else { return };
+        entry.holds = !entry.holds;
+        self.bits[bit / 64] ^= 1 << (bit % 64);
+        let entry = entry.clone();
+        self.note(entry);
+    }
+
+    /// Brings the sets up to date with an entry whose bit has changed.
+    fn note(&mut self, Entry { fact, is_marker, holds }: Entry) {
+        let Some(fact) = fact else { return };
+        let facts = if is_marker {
+            &mut self.unknown
+        } else {
+            *self.changes.entry(fact.predicate.clone()).or_default() += 1;
+            &mut Arc::make_mut(&mut self.state).facts
+        };
+        if holds {
+            facts.insert(fact);
+        } else {
+            facts.remove(&fact);
         }
     }
 }
@@ -100,14 +135,15 @@ mod tests {
         let holding = |table: &FactTable| Vec::from_iter(table.holding().iter().map(ToString::to_string));
         let mut table = FactTable::default();
         table.extend(0, &texts("abc"));
-        table.follow([0, 2].into_iter());
+        table.follow(&[0b101]);
         assert_eq!(holding(&table), texts("ac"));
         table.extend(4, &texts("e"));
         table.extend(2, &texts("cd"));
-        table.follow([1, 2, 3].into_iter());
+        table.follow(&[0b1110]);
         assert_eq!(holding(&table), texts("bcd"));
         table.renumber(texts("edb"));
-        table.follow([0, 1].into_iter());
+        table.follow(&[0b11]);
         assert_eq!(holding(&table), texts("de"));
+        assert_eq!(table.changes_of(&Name::new("at")), 8);
     }
 }

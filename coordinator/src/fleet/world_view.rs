@@ -1,9 +1,10 @@
 //! The world as the coordinator sees it: the arbiter's vocabulary and the newest frame.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use lamma_pddl::ast::{Decimal, GroundAtom, Init};
-use lamma_pddl::parse_ground_atom;
+use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::WorldState;
 use lamma_protocol::internal::{Awaited, ObjectChanges, Refusal, Step, UNRANKED};
 use lamma_protocol::status::Attempt;
@@ -88,7 +89,7 @@ impl WorldView {
             self.table.extend((frame.facts() as usize).saturating_sub(new_facts.len()), new_facts);
         }
         if self.is_readable() {
-            self.table.follow(frame.true_facts());
+            self.table.follow(frame.bits());
         }
     }
 
@@ -119,12 +120,25 @@ impl WorldView {
 
     /// Facts and numbers, once the vocabulary covers the frame. Numbers that never changed come from `team`.
     pub fn world_state(&self, team: &Team) -> Option<WorldState> {
-        let mut state = team.state(self.state()?);
+        Some(WorldState { facts: self.state()?, values: self.values(team) })
+    }
+
+    /// The same without a copy of the facts, for a reader that is done before the next frame.
+    pub fn shared_state(&mut self, team: &Team) -> Option<Arc<WorldState>> {
+        let values = self.is_readable().then(|| self.values(team))?;
+        Some(self.table.share(values))
+    }
+
+    fn values(&self, team: &Team) -> BTreeMap<GroundAtom, f64> {
+        let mut values = team.state(BTreeSet::new()).values;
         let changed = self.status.numbers.iter();
-        state
-            .values
-            .extend(changed.filter_map(|(term, value)| Some((parse_ground_atom(term).ok()?, *value))));
-        Some(state)
+        values.extend(changed.filter_map(|(term, value)| Some((parse_ground_atom(term).ok()?, *value))));
+        values
+    }
+
+    /// Rises whenever other facts of a predicate hold.
+    pub fn changes_of(&self, predicate: &Name) -> u64 {
+        self.table.changes_of(predicate)
     }
 
     /// Time, numbers and open attempts of the newest frame.

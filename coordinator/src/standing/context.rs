@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::GroundCondition;
 use lamma_planner::interpreter::InterpretError;
@@ -88,8 +89,9 @@ impl Context {
     pub fn list_outages(&mut self) {
         let Context { core, robots, progress, closures, unavailable, vocabulary, missions, .. } = self;
         if let Some(facts) = core.view().facts() {
-            closures
-                .follow(facts, core.view().status().disturbances, |name| core.interpreter().has_object(name));
+            let view = core.view();
+            let exists = |name: &Name| core.interpreter().has_object(name);
+            closures.follow(facts, view.status().disturbances, |name| view.changes_of(name), exists);
         }
         let sources =
             Sources { core, robots, progress, closures, missions, place_types: &vocabulary.place_types };

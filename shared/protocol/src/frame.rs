@@ -205,7 +205,9 @@ impl<'a> Frame<'a> {
         self.words
     }
 
-    fn bits(&self) -> &'a [u64] {
+    /// The words with one bit for each fact, lowest bit first.
+    #[doc(hidden)]
+    pub fn bits(&self) -> &'a [u64] {
         let start = FIXED + 2 * self.agents;
         &self.words[start..start + bit_words(self.facts)]
     }

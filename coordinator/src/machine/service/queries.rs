@@ -127,7 +127,12 @@ impl Service {
         self.view().world_state(self.team())
     }
 
-    /// The same after the steps that were carried over from earlier epochs.
+    /// The same without a copy of the facts, for a reader that is done before the next frame.
+    pub fn shared_state(&mut self) -> Option<Arc<WorldState>> {
+        self.core.fleet.view.shared_state(&self.core.config.team)
+    }
+
+    /// The state after the steps that were carried over from earlier epochs.
     pub fn expected_state(&self) -> Option<WorldState> {
         self.core.expected_state()
     }

@@ -47,7 +47,7 @@ impl IdleRobots {
         if !(cx.settings.idle.is_some() || has_batteries) || !is_due || cx.stopping.is_some() {
             return;
         }
-        let Some(state) = cx.core.world_state() else { return };
+        let Some(state) = cx.core.shared_state() else { return };
         *self = IdleRobots { looked_at: cx.now(), version };
         apply_idle_rule(cx, &state);
         for agent in cx.agents().into_iter().filter(|_| has_batteries) {

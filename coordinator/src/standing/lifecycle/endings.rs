@@ -23,7 +23,7 @@ pub(crate) fn complete_reached(cx: &mut Context, mut keys: BTreeSet<Key>) -> Opt
     if keys.is_empty() {
         return Some(());
     }
-    let state = cx.core.world_state()?;
+    let state = cx.core.shared_state()?;
     for key in keys {
         let goal = cx.missions.get(key)?.understanding.as_ref()?.final_goal();
         if !cx.core.holds_despite_open_steps(&state, &goal) {

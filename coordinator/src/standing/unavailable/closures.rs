@@ -24,6 +24,8 @@ pub(crate) struct Closures {
     /// Their facts as they were last seen, and the arbiter's count of disturbances then.
     facts: BTreeSet<GroundAtom>,
     disturbances: Option<u64>,
+    /// How often their facts had changed by then.
+    changes: Option<u64>,
     /// The literals that have held, and no longer do.
     closed: BTreeSet<Literal>,
     /// How often a move has become possible.
@@ -60,10 +62,12 @@ impl Closures {
     }
 
     /// Takes note of what has been observed since the last call. A fact about an object that no longer `exists` closes nothing.
+    /// `changes_of` counts the changes among a predicate's facts.
     pub fn follow(
         &mut self,
         facts: &BTreeSet<GroundAtom>,
         disturbances: u64,
+        changes_of: impl Fn(&Name) -> u64,
         exists: impl Fn(&Name) -> bool,
     ) {
         let before = self.disturbances.replace(disturbances);
@@ -71,7 +75,13 @@ impl Closures {
             return;
         }
         let is_watched = |fact: &&GroundAtom| self.predicates.contains_key(&fact.predicate);
-        let changed = Vec::from_iter(facts.symmetric_difference(&self.facts).filter(is_watched).cloned());
+        // Most observations are of loads, and leave the many facts of the map as they are.
+        let changes = Some(self.predicates.keys().map(changes_of).sum::<u64>());
+        let mut changed = Vec::new();
+        if changes != self.changes {
+            changed.extend(facts.symmetric_difference(&self.facts).filter(is_watched).cloned());
+        }
+        self.changes = changes;
         for atom in changed {
             let holds = facts.contains(&atom);
             if holds {
@@ -154,7 +164,7 @@ mod tests {
 
     fn see(closures: &mut Closures, count: u64, facts: &str) -> Vec<String> {
         let facts = facts.split(',').map(|fact| parse_ground_atom(fact).unwrap()).collect();
-        closures.follow(&facts, count, |name| *name != "gone");
+        closures.follow(&facts, count, |_| count, |name| *name != "gone");
         closures.closed().map(|literal| closures.words(literal, |_| true)).collect()
     }
 
