@@ -243,8 +243,11 @@ impl Dispatcher {
         } else {
             let index = self.by_place(jobs);
             for (column, release) in releases.iter().enumerate() {
-                let near =
-                    self.jobs_near(&index, release.robot, release.place, |job, way| cost(release, job, way));
+                // The only job that a robot can do may be anywhere.
+                let places = self.roadmap.places();
+                let near = self.jobs_near(&index, release.robot, release.place, places, |job, way| {
+                    cost(release, job, way)
+                });
                 pairs.extend(
                     near.into_iter()
                         .filter_map(|(job, cost)| Some(((jobs.binary_search(&job).ok()?, column), cost))),

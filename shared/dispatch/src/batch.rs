@@ -6,7 +6,7 @@ use crate::dispatcher::{Dispatcher, Prospect};
 use crate::floor::Floor;
 use crate::ids::{JobId, RobotId};
 use crate::job::{Purpose, Visit};
-use crate::nearby::JobsByPlace;
+use crate::nearby::{JobsByPlace, Way};
 use crate::roadmap::Time;
 use crate::robot::{Duty, Robot};
 
@@ -16,6 +16,9 @@ const WORTH: Time = 0.6;
 const MOST_REFUSALS: usize = 3;
 /// Longer agendas get no further job.
 const MOST_VISITS: usize = 24;
+/// Jobs are looked for among so many places around the robot and each of its stops. One that lies farther along its way is
+/// found as it gets nearer.
+const MOST_PLACES: usize = 512;
 
 /// An agenda with one more job.
 struct Insertion {
@@ -60,13 +63,12 @@ impl Dispatcher {
         let tier = self.tier_of(robot);
         let places =
             BTreeSet::from_iter(robot.agenda.iter().map(|visit| visit.stop.place).chain([robot.place]));
-        let allowed = |job, _| self.jobs[&job].allows(id).then_some(0.0);
-        let near = places
-            .into_iter()
-            .flat_map(|place| self.jobs_near(index, id, place, allowed))
-            .map(|(job, _)| job);
-        let is_open = |job: &JobId| Some(self.jobs[job].tier()) >= tier && !self.is_taken_along(*job);
-        let jobs = BTreeSet::from_iter(near).into_iter().filter(is_open);
+        let cost = |job: JobId, _: Option<Way>| {
+            let entry = &self.jobs[&job];
+            (entry.allows(id) && Some(entry.tier()) >= tier && !self.is_taken_along(job)).then_some(0.0)
+        };
+        let near = places.into_iter().flat_map(|place| self.jobs_near(index, id, place, MOST_PLACES, cost));
+        let jobs = BTreeSet::from_iter(near.map(|(job, _)| job)).into_iter();
         let mut insertions = Vec::from_iter(jobs.filter_map(|job| self.insertion(robot, job)));
         insertions.sort_by(|a, b| a.share.total_cmp(&b.share));
         let mut best = insertions.into_iter().take(MOST_REFUSALS);

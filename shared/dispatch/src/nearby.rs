@@ -49,11 +49,13 @@ impl Dispatcher {
     }
 
     /// The jobs that a robot is nearest to from a place, of those that have a `cost`, with that cost. One may come twice.
+    /// The search ends after `most_places`, or at the last place that has a job.
     pub(crate) fn jobs_near(
         &self,
         index: &JobsByPlace,
         id: RobotId,
         from: Option<Place>,
+        most_places: usize,
         cost: impl Fn(JobId, Option<Way>) -> Option<Time>,
     ) -> Vec<(JobId, Time)> {
         let robot = &self.robots[id.0];
@@ -64,9 +66,17 @@ impl Dispatcher {
         }
         let most = near.len() + NEAREST;
         let mut search = Dijkstra::new(self.roadmap.places(), from);
-        while let Some((place, time)) = search.settle().filter(|_| near.len() < most) {
-            let here = index.placed.get(&place).into_iter().flatten();
-            near.extend(here.filter_map(|&job| Some((job, cost(job, Some((place, time)))?))).take(NEAREST));
+        let mut unseen = index.placed.len();
+        for _ in 0..most_places {
+            let Some((place, time)) = search.settle() else { break };
+            if let Some(here) = index.placed.get(&place) {
+                let priced = here.iter().filter_map(|&job| Some((job, cost(job, Some((place, time)))?)));
+                near.extend(priced.take(NEAREST));
+                unseen -= 1;
+            }
+            if near.len() >= most || unseen == 0 {
+                break;
+            }
             for link in self.roadmap.moves(robot.graph, place) {
                 search.relax(link.to, time + link.duration);
             }
