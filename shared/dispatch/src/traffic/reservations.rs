@@ -30,7 +30,7 @@ fn reservations_of(roadmap: &Roadmap, id: RobotId, robot: &Robot) -> Vec<(Resour
     let Some((first, last)) = robot.place.zip(robot.last_place()) else { return Vec::new() };
     let reservation = |from, until| Reservation { robot: Some(id), from, until, rests: false };
     let mut open = Vec::from_iter(roadmap.resources(first).iter().map(|&it| (it, Time::NEG_INFINITY)));
-    let mut all = Vec::new();
+    let mut all = Vec::with_capacity(open.len() + robot.route.steps.len());
     for step in &robot.route.steps {
         let Some(link) = step.link() else { continue };
         open.extend(roadmap.taken(link).map(|resource| (resource, step.start)));

@@ -33,6 +33,8 @@ const GREED: f64 = 1.0 + 1.0 / 64.0;
 /// The states that one search may expand: for each pose at each place, and at least and at most.
 const EXPANSIONS_PER_PLACE: usize = 8;
 const EXPANSIONS: (usize, usize) = (4_000, 100_000);
+/// A search begins with memory for so many nodes, which spares short ones the copying.
+const USUAL_NODES: usize = 512;
 
 pub(super) struct Query<'a> {
     pub robot: RobotId,
@@ -87,6 +89,8 @@ struct Search<'a> {
     looked_at: Vec<u32>,
     availabilities: Vec<Availability>,
     intervals: Vec<Interval>,
+    /// Memory for the times at which one place is full.
+    full: Vec<Interval>,
     /// By interval, stage and pose: the earliest time with which it has been expanded.
     expanded: Vec<Time>,
     nodes: Vec<Node>,
@@ -104,11 +108,12 @@ impl Dispatcher {
             robot,
             estimates: self.estimates(robot, query.goals),
             looked_at: vec![0; self.roadmap.places()],
-            availabilities: Vec::new(),
-            intervals: Vec::new(),
-            expanded: Vec::new(),
-            nodes: Vec::new(),
-            open: BinaryHeap::new(),
+            availabilities: Vec::with_capacity(USUAL_NODES),
+            intervals: Vec::with_capacity(USUAL_NODES),
+            full: Vec::new(),
+            expanded: Vec::with_capacity(USUAL_NODES),
+            nodes: Vec::with_capacity(USUAL_NODES),
+            open: BinaryHeap::with_capacity(USUAL_NODES),
         };
         search.run()
     }
@@ -192,19 +197,19 @@ impl Search<'_> {
         let Dispatcher { roadmap, traffic, .. } = self.dispatcher;
         let id = self.query.robot;
         let mut availability = Availability::default();
-        let mut full = Vec::new();
+        self.full.clear();
         for &resource in roadmap.resources(place) {
-            traffic.reservations.full_times(roadmap, resource, id, false, &mut full);
+            traffic.reservations.full_times(roadmap, resource, id, false, &mut self.full);
             let prices = traffic.reservations.resting(resource, id).map(self.query.price_of);
             if let Some(price) = prices.reduce(Time::max) {
                 availability.price = availability.price.max(price);
                 traffic.reservations.full_times(roadmap, resource, id, true, &mut availability.contested);
             }
         }
-        full.sort_unstable_by(|a, b| a.0.total_cmp(&b.0));
+        self.full.sort_unstable_by(|a, b| a.0.total_cmp(&b.0));
         let first = self.intervals.len();
         let mut free_from = self.robot.ready;
-        for (from, until) in full.into_iter().chain([(Time::INFINITY, Time::INFINITY)]) {
+        for (from, until) in self.full.iter().copied().chain([(Time::INFINITY, Time::INFINITY)]) {
             if free_from < from {
                 self.intervals.push((free_from, from));
             }

@@ -99,7 +99,8 @@ impl Dispatcher {
             let early = robot.route.steps.iter().take_while(|step| step.start <= latest);
             steps.extend(early.enumerate().map(|(index, step)| (step.start.to_bits(), id, index)));
         }
-        steps.sort_unstable();
+        // Stable, so that equal times keep the order of the robots. Most times are shared, which makes this sort fast.
+        steps.sort_by_key(|&(start, ..)| start);
         steps.into_iter().map(|(_, id, index)| (id, index)).collect()
     }
 
