@@ -221,7 +221,12 @@ impl Dispatcher {
         self.follow(floor);
         let mut idle_rounds = 0;
         for round in 0..MOST_ROUNDS {
-            if round == 0 || self.robots.len() < LARGE_TEAM || self.traffic.routed_at.is_none() {
+            let is_fresh = round == 0 || self.robots.len() < LARGE_TEAM;
+            // The rounds of a large team share one effort, unless all its robots stand.
+            if is_fresh || idle_rounds > 0 {
+                self.traffic.renew_effort();
+            }
+            if is_fresh || self.traffic.routed_at.is_none() {
                 self.plan(floor);
             }
             if self.commit(floor, horizon) {

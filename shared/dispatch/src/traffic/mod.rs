@@ -26,6 +26,9 @@ use crate::route::Step;
 
 /// Once a place has been entered so often, all counts are halved, so that they follow the recent traffic.
 const MOST_ENTRIES: u32 = 256;
+/// After so many states in one call, the robots that have routes get their steps before the others get routes. With more, a
+/// large team sets out sooner, and its caller answers requests later.
+const EFFORT_PER_CALL: usize = 200_000;
 
 /// A committed step that has not ended.
 #[derive(Debug)]
@@ -47,6 +50,8 @@ pub(crate) struct Traffic {
     /// The states that searches may still expand to improve routes, and the time up to which that has been granted.
     credit: f64,
     credited_at: Time,
+    /// The states that searches have expanded since [`Traffic::renew_effort`].
+    effort: usize,
     /// In the order of their commitment.
     pending: Vec<Pending>,
     reservations: Reservations,
@@ -62,11 +67,24 @@ impl Traffic {
             routed_at: None,
             credit: f64::INFINITY,
             credited_at: 0.0,
+            effort: 0,
             pending: Vec::new(),
             reservations: Reservations::default(),
             entries: vec![0; roadmap.places()],
             most_entries: 1,
         }
+    }
+
+    fn is_out_of_effort(&self) -> bool {
+        self.effort > EFFORT_PER_CALL
+    }
+
+    /// Lets searches go on, also for the robots that had to wait for that.
+    pub fn renew_effort(&mut self) {
+        if self.is_out_of_effort() {
+            self.routed_at = None;
+        }
+        self.effort = 0;
     }
 
     fn count_entry(&mut self, place: Place) {

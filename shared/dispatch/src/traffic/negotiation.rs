@@ -128,6 +128,7 @@ impl Dispatcher {
     fn conclude(&mut self, negotiation: Negotiation, initiator: RobotId, is_kept: bool) {
         let job = self.robots[initiator.0].goals.first().map(|visit| visit.job);
         self.traffic.credit -= negotiation.effort.get() as f64;
+        self.traffic.effort += negotiation.effort.get();
         for (id, member) in negotiation.members {
             if !is_kept {
                 self.set_route(id, member.before);

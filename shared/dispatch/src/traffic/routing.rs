@@ -32,8 +32,6 @@ const MOST_RIVALS: usize = 4;
 /// are found but not improved: a large team then loses a little to traffic, and not much more by waiting for its steps.
 const CREDIT_PER_MOVE: f64 = 40_000.0;
 const MOST_CREDIT: f64 = 3.0 * CREDIT_PER_MOVE;
-/// After so many states in one call, the robots that have routes get their steps before the others get routes.
-const EFFORT_PER_CALL: f64 = 400_000.0;
 
 impl Dispatcher {
     /// Retiming goes through every step, so it is not done each time that one ends.
@@ -65,10 +63,9 @@ impl Dispatcher {
         let moves =
             (traffic.now - std::mem::replace(&mut traffic.credited_at, traffic.now)) / self.roadmap.step;
         traffic.credit = (traffic.credit.max(0.0) + CREDIT_PER_MOVE * moves).min(MOST_CREDIT);
-        let least_credit = traffic.credit - EFFORT_PER_CALL;
         for id in order {
             let robot = &self.robots[id.0];
-            if self.traffic.credit < least_credit && self.robots.iter().any(|it| !it.route.steps.is_empty()) {
+            if self.traffic.is_out_of_effort() && self.robots.iter().any(|it| !it.route.steps.is_empty()) {
                 break;
             } else if robot.review_at <= self.traffic.now
                 || is_quiet && robot.lacks_route() && !robot.is_refused
