@@ -311,8 +311,12 @@ impl RollingPlan {
 
     /// The missions that have no job left, and no step but those of robots that make way for a job.
     pub fn spent(&self) -> Vec<MissionKey> {
-        let open = BTreeSet::from_iter(self.jobs.values().map(|job| job.mission).chain(self.moving()));
-        self.missions().filter(|mission| !open.contains(mission)).collect()
+        let with_jobs = BTreeSet::from_iter(self.jobs.values().map(|job| job.mission));
+        let mut spent = BTreeSet::from_iter(self.missions().filter(|mission| !with_jobs.contains(mission)));
+        for mission in self.owners_of_steps() {
+            spent.remove(&mission);
+        }
+        spent.into_iter().collect()
     }
 
     /// The missions that the dispatcher does not get on with, each with what is in its way if that is known. Unless the jobs
@@ -459,10 +463,15 @@ impl RollingPlan {
 
     /// The missions that have steps of their own pending.
     pub fn moving(&self) -> BTreeSet<MissionKey> {
-        let is_own = |step: &&Committed| {
+        self.owners_of_steps().collect()
+    }
+
+    /// The same with repetitions.
+    fn owners_of_steps(&self) -> impl Iterator<Item = MissionKey> {
+        let is_own = move |step: &&Committed| {
             step.kind != Kind::MakingWay || step.mission.is_some_and(|it| self.whole.contains_key(&it))
         };
-        self.pending().filter(is_own).filter_map(|step| step.mission).collect()
+        self.pending().filter(is_own).filter_map(|step| step.mission)
     }
 
     /// How many jobs have no robot.

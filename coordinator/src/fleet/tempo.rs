@@ -82,20 +82,22 @@ impl Tempo {
     /// Takes the attempts of a new frame.
     pub fn follow(&mut self, status: &Status, now: Tick) {
         let open = BTreeMap::from_iter(status.attempts.iter().map(|it| ((it.agent, it.id.as_str()), it)));
-        let mut has_news = false;
-        for (agent, running) in std::mem::take(&mut self.running) {
+        let mut ended = Vec::new();
+        self.running.retain(|&agent, running| {
             let is_it = |attempt: &&Attempt| attempt.agent == agent && attempt.id == running.attempt.id;
             let has_failed = status.failed.iter().any(|(attempt, _)| is_it(&attempt));
             match open.get(&(agent, running.attempt.id.as_str())) {
-                Some(attempt) if attempt.doubt.is_none() => drop(self.running.insert(agent, running)),
-                None if !has_failed => {
-                    self.ended(&running.attempt, running.elapsed_us(now));
-                    has_news = true;
+                Some(attempt) => attempt.doubt.is_none(),
+                None => {
+                    ended.extend((!has_failed).then(|| (running.attempt.clone(), running.elapsed_us(now))));
+                    false
                 }
-                Some(_) | None => {}
             }
+        });
+        for (attempt, took_us) in &ended {
+            self.ended(attempt, *took_us);
         }
-        if has_news {
+        if !ended.is_empty() {
             self.usual_rate = median(self.rates.values().flatten().copied().collect());
         }
         let goes_on = |attempt: &&Attempt| attempt.doubt.is_none() && status.stage(attempt) != Stage::Void;

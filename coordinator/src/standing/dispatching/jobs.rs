@@ -82,9 +82,12 @@ impl Dispatching {
 
     /// Starts an enquiry, if there is a mission to bid for or a map to survey.
     pub(super) fn enquire(&mut self, cx: &mut Context) {
-        if self.enquiries.is_running() || !std::mem::take(&mut self.has_news) {
+        let is_due = self.has_news || self.collects_until.is_some_and(|until| until <= cx.now());
+        if self.enquiries.is_running() || !is_due {
             return;
         }
+        self.has_news = false;
+        self.collects_until = None;
         let survey = self.current_survey(cx);
         // On a new map, blocked missions may have become possible.
         let retries = survey.is_none();
@@ -99,8 +102,8 @@ impl Dispatching {
         if missions.is_empty() && survey.is_some() {
             return;
         }
-        if survey.is_some() && self.may_collect_more(cx, &missions) {
-            self.has_news = true;
+        if let Some(until) = survey.as_ref().and_then(|_| self.end_of_collecting(cx, &missions)) {
+            self.collects_until = Some(until);
             return;
         }
         let keys = Vec::from_iter(missions.iter().map(|mission| mission.key));
@@ -129,7 +132,8 @@ impl Dispatching {
         self.enquiries.start(cx, keys, Enquiry { request, missions: owners, plans, survey });
     }
 
-    fn may_collect_more(&self, cx: &Context, missions: &[&Mission]) -> bool {
+    /// Until when these missions may wait for further ones; `None` if they are to be bid for now.
+    fn end_of_collecting(&self, cx: &Context, missions: &[&Mission]) -> Option<Tick> {
         let is_plain = |it: &&Mission| {
             !it.is_chore()
                 && !it.history.has_had_jobs
@@ -139,10 +143,9 @@ impl Dispatching {
         let step_us =
             cx.core.tempo().usual().map_or(1e3 * cx.core.durations().step_ms as f64, |it| it.step_us);
         let waiting = self.plan.as_ref().map_or(0, RollingPlan::waiting_jobs);
-        missions.len() < MOST_MISSIONS.min(waiting / WAITING_PER_NEW)
-            && missions.iter().all(is_plain)
-            && cx.now()
-                < self.enquired_at.after_us(LONGEST_COLLECTING_US.min((COLLECTING_STEPS * step_us) as u64))
+        let until = self.enquired_at.after_us(LONGEST_COLLECTING_US.min((COLLECTING_STEPS * step_us) as u64));
+        let are_few = missions.len() < MOST_MISSIONS.min(waiting / WAITING_PER_NEW);
+        (are_few && missions.iter().all(is_plain) && cx.now() < until).then_some(until)
     }
 
     /// Drops the running enquiry. It may have been making a survey, so the next one makes its own.

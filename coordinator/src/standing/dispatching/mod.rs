@@ -65,6 +65,8 @@ pub(super) struct Dispatching {
     seen: Seen,
     reviewed_at: Tick,
     enquired_at: Tick,
+    /// When the missions that are being collected are bid for, even without news.
+    collects_until: Option<Tick>,
     pacing: Pacing,
 }
 
