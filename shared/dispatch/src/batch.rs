@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::dispatcher::{Dispatcher, Prospect};
+use crate::dispatcher::{Dispatcher, LARGE_TEAM, Prospect};
 use crate::floor::Floor;
 use crate::ids::{JobId, RobotId};
 use crate::job::{Purpose, Visit};
@@ -71,8 +71,13 @@ impl Dispatcher {
         let jobs = BTreeSet::from_iter(near.map(|(job, _)| job)).into_iter();
         let mut insertions = Vec::from_iter(jobs.filter_map(|job| self.insertion(robot, job)));
         insertions.sort_by(|a, b| a.share.total_cmp(&b.share));
-        let mut best = insertions.into_iter().take(MOST_REFUSALS);
+        let tried = insertions.len().min(MOST_REFUSALS);
+        let mut best = insertions.into_iter().take(tried);
         let Some(Insertion { job, agenda, .. }) = best.find(|it| floor.can_do(id, &it.agenda)) else {
+            // One waiting job whose first stop needs no room makes every robot seem to have some, and search at each assignment.
+            if self.robots.len() >= LARGE_TEAM {
+                self.robots[id.0].refusals += tried;
+            }
             return false;
         };
         if let Some(other) = self.jobs.get_mut(&job).and_then(|entry| entry.robot.replace(id)) {

@@ -16,7 +16,7 @@ const REASSIGN_STEPS: u64 = 4;
 /// After changes they are assigned at most so often while each robot takes one step.
 const ASSIGNMENTS_PER_STEP: u64 = 4;
 /// From so many robots on, the matching is only repaired between those times, and routes are looked at once for each call.
-const LARGE_TEAM: usize = 128;
+pub(crate) const LARGE_TEAM: usize = 128;
 /// A job with so many setbacks is stalled.
 const MOST_SETBACKS: usize = 6;
 /// Rounds without a step before robots that all stand count as stalled. In each, a job may go to another robot.
