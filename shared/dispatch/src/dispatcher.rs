@@ -16,7 +16,7 @@ const REASSIGN_STEPS: u64 = 4;
 /// After changes they are assigned at most so often while each robot takes one step.
 const ASSIGNMENTS_PER_STEP: u64 = 4;
 /// From so many robots on, the matching is only repaired between those times, and routes are looked at once for each call.
-const LARGE_TEAM: usize = 128;
+pub(crate) const LARGE_TEAM: usize = 128;
 /// A job with so many setbacks is stalled.
 const MOST_SETBACKS: usize = 6;
 /// Rounds without a step before robots that all stand count as stalled. In each, a job may go to another robot.
@@ -221,7 +221,12 @@ impl Dispatcher {
         self.follow(floor);
         let mut idle_rounds = 0;
         for round in 0..MOST_ROUNDS {
-            if round == 0 || self.robots.len() < LARGE_TEAM || self.traffic.routed_at.is_none() {
+            let is_fresh = round == 0 || self.robots.len() < LARGE_TEAM;
+            // The rounds of a large team share one effort, unless all its robots stand.
+            if is_fresh || idle_rounds > 0 {
+                self.traffic.renew_effort();
+            }
+            if is_fresh || self.traffic.routed_at.is_none() {
                 self.plan(floor);
             }
             if self.commit(floor, horizon) {
