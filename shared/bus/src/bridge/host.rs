@@ -192,7 +192,11 @@ impl Bridge {
     /// What `node` has heard, if it was said on this host and `node` is the first for whom it is to be carried.
     fn heard_here(&self, node: Node, received: Arrival<'_>) -> Option<(Topic, Content)> {
         let (topic, content) = match received {
-            Arrival::Message(topic, packet) => (topic, Content::Bytes(encode(&packet).ok()?)),
+            Arrival::Message(topic, packet) => {
+                let bytes =
+                    encode(&packet).inspect_err(|error| tracing::warn!(%topic, "not sent on: {error}"));
+                (topic, Content::Bytes(bytes.ok()?))
+            }
             Arrival::Frame(frame) => (Topic::Frame, Content::Words(frame.words().to_vec())),
             Arrival::PeerHint(_) => return None,
         };

@@ -7,15 +7,17 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use lamma_protocol::Topic;
+use lamma_protocol::{Topic, codec};
 
 use super::Parcel;
-use super::parcel::{MAX_PARCEL_BYTES, OVERHEAD_BYTES};
+use super::parcel::{MAX_PARCEL_BYTES, OVERHEAD_BYTES, ParcelError};
 use crate::content::Content;
 
 /// How soon a parcel that is not acknowledged is followed by another, and how seldom in the end.
 const FIRST_REPEAT: Duration = Duration::from_millis(100);
 const LAST_REPEAT: Duration = Duration::from_secs(1);
+/// Levels go together up to this size, and a larger one goes alone. A slow link drops long parcels more often.
+const BATCH_BYTES: usize = codec::MAX_MESSAGE_BYTES;
 
 /// One end of a link between two hosts.
 #[derive(Debug)]
@@ -51,8 +53,13 @@ impl Link {
         }
     }
 
-    /// Something was said here. Saying the same again changes nothing.
+    /// Something was said here. Saying the same again changes nothing. What no parcel has room for is logged and dropped, since it
+    /// would hold up all that follows.
     pub fn put(&mut self, topic: Topic, content: Content) {
+        let bytes = 2 * OVERHEAD_BYTES + size(&content);
+        if bytes > MAX_PARCEL_BYTES {
+            return tracing::warn!(%topic, "not sent to the other host: {}", ParcelError::TooLarge(bytes));
+        }
         if self.levels.get(&topic).is_some_and(|(_, old)| *old == content) {
             return;
         }
@@ -97,7 +104,7 @@ impl Link {
             return None;
         }
         self.owes_ack = false;
-        let (mut levels, mut upto) = (Vec::new(), self.acked);
+        let (mut levels, mut upto) = (Vec::<(Topic, Content)>::new(), self.acked);
         if news && !waiting {
             let mut new =
                 Vec::from_iter(self.levels.iter().filter(|(_, (version, _))| *version > self.acked));
@@ -106,11 +113,19 @@ impl Link {
             let mut bytes = OVERHEAD_BYTES;
             for (topic, (version, content)) in new {
                 bytes += OVERHEAD_BYTES + size(content);
-                if bytes > MAX_PARCEL_BYTES {
+                if bytes > BATCH_BYTES && !levels.is_empty() {
                     break;
                 }
                 levels.push((*topic, content.clone()));
                 upto = *version;
+            }
+            let slows_down = self.pause < LAST_REPEAT && self.pause * 2 >= LAST_REPEAT;
+            if let [(topic, content)] = &levels[..]
+                && size(content) > BATCH_BYTES
+                && slows_down
+                && self.peer != 0
+            {
+                tracing::warn!(%topic, "the other host has not received {} bytes: is the link too slow?", size(content));
             }
             self.again = Some(now + self.pause);
             self.pause = (self.pause * 2).min(LAST_REPEAT);
@@ -227,9 +242,9 @@ mod tests {
     #[test]
     fn the_largest_messages_cross_one_after_another() {
         let (mut near, mut far, now) = (Link::new(1), Link::new(2), Instant::now());
-        let topics = [Topic::Outcome, Topic::Grant];
+        let topics = [Topic::Outcome, Topic::Vocabulary, Topic::Grant];
         for topic in topics {
-            far.put(topic, Content::Bytes(vec![0; lamma_protocol::codec::MAX_MESSAGE_BYTES]));
+            far.put(topic, Content::Bytes(vec![0; codec::max_bytes(topic)]));
         }
         for topic in topics {
             let parcel =
@@ -237,6 +252,14 @@ mod tests {
             assert_eq!(Vec::from_iter(near.receive(parcel).into_iter().map(|(topic, _)| topic)), [topic]);
             far.receive(near.poll(now).expect("an acknowledgement"));
         }
+    }
+
+    #[test]
+    fn what_is_too_large_does_not_hold_up_what_follows() {
+        let mut link = Link::new(1);
+        link.put(Topic::Vocabulary, Content::Bytes(vec![0; MAX_PARCEL_BYTES]));
+        link.put(Topic::Grant, bytes(1));
+        assert_eq!(link.poll(Instant::now()).expect("news").levels, [(Topic::Grant, bytes(1))]);
     }
 
     #[test]

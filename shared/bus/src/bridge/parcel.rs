@@ -17,8 +17,9 @@ const HEAD: [u8; 8] = *b"LAMMPRC\x01";
 /// What the layout adds to the content of a level, and to the levels of a parcel, at most.
 pub(super) const OVERHEAD_BYTES: usize = 64;
 
-/// The largest parcel, in bytes: it has room for the largest message.
-pub const MAX_PARCEL_BYTES: usize = codec::MAX_MESSAGE_BYTES + 2 * OVERHEAD_BYTES;
+/// The largest parcel, in bytes: it has room for the largest message, which is the list of facts.
+pub const MAX_PARCEL_BYTES: usize = codec::MAX_FACT_TABLE_BYTES + 2 * OVERHEAD_BYTES;
+const _: () = assert!(codec::MAX_MESSAGE_BYTES <= codec::MAX_FACT_TABLE_BYTES);
 
 /// See [`Link`](super::Link) for what the numbers mean.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -91,8 +91,8 @@ pub struct Join {
     pub patience: Duration,
 }
 
-/// The largest message that is put together from its parts: ours with some room for Zenoh's own head.
-const LARGEST: usize = codec::MAX_MESSAGE_BYTES + (64 << 10);
+/// The largest message that is put together from its parts: a bridge's list of facts, with some room for the heads.
+const LARGEST: usize = codec::MAX_FACT_TABLE_BYTES + (64 << 10);
 
 /// From this size on a message is large: the queue of a link may well have no room for all its parts at once.
 pub(super) const LARGE: usize = 256 << 10;

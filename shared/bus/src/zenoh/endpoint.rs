@@ -142,7 +142,7 @@ impl Endpoint {
         let large = payload.len() >= config::LARGE;
         // A TLS router has one thread and cannot send while it routes, so it drops what exceeds a link's queue.
         let may_be_dropped = large && self.join.identity.is_some();
-        // No router takes more at once.
+        // So long a message would seldom get through a router whole.
         let is_beyond_router = payload.len() > codec::MAX_MESSAGE_BYTES;
         let in_parts = (may_be_dropped || is_beyond_router).then_some(0);
         let same = |said: &Said| said.large == large;
