@@ -103,7 +103,10 @@ pub(crate) fn solve(
         .filter_map(|graph| graph.battery.as_ref())
         .any(|b| !b.refills.is_empty());
     let keeps_routes = has_kept && !catalogue.analysis.has_hidden_state;
-    let mut settings = Settings { keeps_routes, keeps_reserve: has_chargers, interleaves: true };
+    let counts_turns =
+        (0..catalogue.analysis.map.graphs.len()).any(|graph| catalogue.analysis.map.turns_use_energy(graph));
+    let mut settings =
+        Settings { keeps_routes, keeps_reserve: has_chargers, interleaves: true, counts_turns };
     let jobs = catalogue.recipes.iter().filter(|recipes| !recipes.is_empty()).count();
     let is_worth_it = catalogue.analysis.map.has_traffic()
         && jobs >= LEAST_RESTARTED_JOBS
@@ -127,6 +130,9 @@ pub(crate) fn solve(
             Settings { keeps_routes: true, .. } => Settings { keeps_routes: false, ..settings },
             Settings { interleaves: true, .. } if has_failed => Settings { interleaves: false, ..settings },
             Settings { keeps_reserve: true, .. } => Settings { keeps_reserve: false, ..settings },
+            Settings { counts_turns: true, .. } if !has_failed || failure != Unfit::NoRoutes => {
+                Settings { counts_turns: false, ..settings }
+            }
             Settings { .. } => break,
         };
     }

@@ -27,6 +27,8 @@ pub(super) struct Settings {
     pub keeps_reserve: bool,
     /// A robot may work on several jobs at once.
     pub interleaves: bool,
+    /// The energy of a way includes its turns, from the worst pose.
+    pub counts_turns: bool,
 }
 
 /// What the robots are to do beside the jobs.
@@ -286,13 +288,17 @@ impl<'a> Translator<'a> {
             }
         }
         let pairs = self.sites.iter().flat_map(|to| self.sites.iter().map(move |from| (from, to)));
+        let cells = if self.settings.counts_turns { map.cells() } else { Vec::new() };
+        let poses = if self.settings.counts_turns { map.pose_graph(graph, &cells) } else { None };
         for (&to, &target) in self.sites.iter().filter(|_| !map.graphs[graph].edges.is_empty()) {
+            let least = poses.as_ref().map(|poses| poses.least_charge(cells[to.0], |_| 0.0));
             let way_from = paths.to(graph, to);
             for (&from, &origin) in &self.sites {
+                let with_turns = least.as_ref().and_then(|least| least.in_worst_pose(cells[from.0]));
                 let leg = way_from(from).map(|way| Leg {
                     time: way.time,
                     cost: way.cost,
-                    energy: way.energy,
+                    energy: with_turns.map_or(way.energy, |energy| energy.max(way.energy)),
                     journey: None,
                 });
                 *network.leg_mut(origin, target) = leg.unwrap_or(Leg::IMPOSSIBLE);

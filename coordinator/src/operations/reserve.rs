@@ -56,12 +56,14 @@ impl Reserves {
         let is_binding = is_online && map.is_mobile(robot) && slack >= -TOLERANCE;
         let mut reserve = Reserve { is_binding, ..Reserve::default() };
         let mut wanted = Vec::from_iter(ending.iter().filter_map(|lot| least_charge(analysis, lot, robot)));
-        if is_binding && map.has_traffic() {
+        // Making way takes turns too, so a robot without spare charge could hardly ever do it.
+        if map.has_traffic() && (is_binding || map.turns_use_energy(map.graph_of[robot])) {
             let edges = &map.graph(robot).edges;
             reserve.spare =
                 SPARE_MOVES * edges.iter().map(|edge| edge.energy).sum::<f64>() / edges.len() as f64;
             // One that has been pushed aside too often could soon not make way any more.
-            wanted.extend((slack < reserve.spare / 2.0).then_some(charge + reserve.spare / 2.0));
+            wanted
+                .extend((is_binding && slack < reserve.spare / 2.0).then_some(charge + reserve.spare / 2.0));
         }
         // A level that is out of reach is left to the sale of its lot, which says why.
         wanted.retain(|&level| {

@@ -94,6 +94,12 @@ pub fn distances<E: Iterator<Item = (usize, f64)>>(
     search.distances
 }
 
+/// A distance in half the memory, which is still a lower bound.
+pub fn round_down(exact: f64) -> f32 {
+    let rounded = exact as f32;
+    if f64::from(rounded) > exact { rounded.next_down() } else { rounded }
+}
+
 #[test]
 fn the_nearest_root_counts_and_a_detour_may_be_shorter() {
     let edges = [vec![(1, 5.0), (2, 1.0)], vec![(3, 4.0)], vec![(1, -1.0)], vec![], vec![(3, 2.0)], vec![]];

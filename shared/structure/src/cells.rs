@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_roadmap::{self as roadmap, Turn, Turns, UNLIMITED};
+use lamma_roadmap::{self as roadmap, PoseGraph, Turn, Turns, UNLIMITED};
 
 use crate::clock::Time;
 use crate::ids::Place;
@@ -75,6 +75,23 @@ impl Map {
             energy: edge.energy,
         });
         edges.iter().zip(moves).filter(|(_, it)| it.from != it.to)
+    }
+
+    /// Whether a turn on a graph uses the battery.
+    pub fn turns_use_energy(&self, graph: usize) -> bool {
+        let mut turns = self.graphs[graph].edges.iter().flat_map(|edge| edge.turns.iter().flatten());
+        turns.any(|turn| turn.energy > 0.0)
+    }
+
+    /// The moves of a graph from each pose; `None` if no turn uses the battery.
+    pub fn pose_graph(&self, graph: usize, cells: &[roadmap::Place]) -> Option<PoseGraph> {
+        if !self.turns_use_energy(graph) {
+            return None;
+        }
+        let mut own =
+            roadmap::Graph::new(cells.len(), self.moves(graph, cells, |ticks| ticks).map(|(_, it)| it));
+        own.turns = self.turns(graph, |ticks| ticks);
+        PoseGraph::new(&own, cells.len())
     }
 
     /// By edge of a graph: the turns before it. Empty if no move needs a pose.

@@ -1,7 +1,9 @@
 //! Distances to the places that are stops or ends, by Dijkstra's algorithm on the reversed graph.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::rc::Rc;
+
+use lamma_roadmap::{distances, round_down};
 
 use crate::action::Link;
 use crate::work::Work;
@@ -53,8 +55,6 @@ impl<'a> Distances<'a> {
 struct Reversed {
     /// By target: each link's origin and length.
     origins: Vec<Vec<(usize, f64)>>,
-    /// With links of one length, breadth-first search is enough.
-    uniform: bool,
 }
 
 impl Reversed {
@@ -68,33 +68,10 @@ impl Reversed {
             };
             origins[link.to].push((link.from, length));
         }
-        let mut lengths = origins.iter().flatten().map(|&(_, length)| length);
-        let first = lengths.next();
-        let uniform = lengths.all(|length| Some(length) == first);
-        Reversed { origins, uniform }
+        Reversed { origins }
     }
 
     fn distances_to(&self, target: usize) -> Vec<f64> {
-        let count = self.origins.len();
-        if !self.uniform {
-            return lamma_roadmap::distances(count, [target], |place| self.origins[place].iter().copied());
-        }
-        let mut distances = vec![f64::INFINITY; count];
-        distances[target] = 0.0;
-        let mut queue = VecDeque::from([target]);
-        while let Some(place) = queue.pop_front() {
-            for &(origin, length) in &self.origins[place] {
-                if distances[place] + length < distances[origin] {
-                    distances[origin] = distances[place] + length;
-                    queue.push_back(origin);
-                }
-            }
-        }
-        distances
+        distances(self.origins.len(), [target], |place| self.origins[place].iter().copied())
     }
-}
-
-fn round_down(exact: f64) -> f32 {
-    let rounded = exact as f32;
-    if f64::from(rounded) > exact { rounded.next_down() } else { rounded }
 }

@@ -1,8 +1,10 @@
 //! The legs of a robot's work, with the distances and the charge that each needs.
 
+use lamma_roadmap::{LeastCharge, Pose, PoseGraph};
+
 use crate::action::{Action, FOREVER, Kind, Link, State};
 use crate::distances::{Distances, Metric, Table};
-use crate::problem::{ANY_POSE, Objective, Robot, StopId, Time};
+use crate::problem::{ANY_POSE, Objective, Robot, Stop, StopId, Time};
 use crate::work::Work;
 
 /// Absorbs rounding in sums of energies.
@@ -19,6 +21,8 @@ pub(crate) struct Leg {
     energy: Table,
     /// The charge needed on arrival, to get to the next refill or the end.
     reserve: f64,
+    /// Where turns use energy: the charge for this leg and the later ones, with their turns.
+    with_turns: Option<LeastCharge>,
     /// The least cost of the legs after it.
     pub later_cost: f64,
     /// The stops that list this leg's stop in their `after`.
@@ -37,8 +41,27 @@ impl Leg {
 
     /// Whether the path and the charge suffice to go on from `state`.
     pub fn is_feasible(&self, state: &State) -> bool {
+        self.is_feasible_without_turns(state)
+            && state.charge + CHARGE_TOLERANCE >= self.charge_with_turns(state.place, state.pose)
+    }
+
+    fn charge_with_turns(&self, place: usize, pose: Pose) -> f64 {
+        self.with_turns.as_ref().map_or(0.0, |least| least.at(place, pose))
+    }
+
+    fn is_feasible_without_turns(&self, state: &State) -> bool {
         self.time.from(state.place).is_finite()
             && state.charge + CHARGE_TOLERANCE >= self.energy.from(state.place) + self.reserve
+    }
+}
+
+/// The charge needed on arriving at a stop in a pose, for the stop and the legs after it.
+fn charge_on_arrival(stop: &Stop, next: &Leg, pose: Pose) -> f64 {
+    let onward = next.charge_with_turns(stop.exit, if stop.exit == stop.place { pose } else { ANY_POSE });
+    match stop.refill {
+        Some(charge) if charge + CHARGE_TOLERANCE < onward => f64::INFINITY,
+        Some(_) => stop.energy,
+        None => stop.energy + onward,
     }
 }
 
@@ -47,13 +70,22 @@ pub(crate) fn legs_of(
     robot: &Robot,
     objective: Objective,
     distances: &mut Distances,
+    poses: Option<&PoseGraph>,
     work: &Work,
 ) -> Vec<Leg> {
     let has_battery = robot.charge != f64::INFINITY || robot.stops.iter().any(|stop| stop.refill.is_some());
     let mut legs: Vec<Leg> = Vec::new();
     for index in (0..=robot.stops.len()).rev() {
         let stop = robot.stops.get(index);
-        let mut table = |metric| match stop.map(|stop| stop.place).or(robot.end) {
+        let target = stop.map(|stop| stop.place).or(robot.end);
+        let with_turns = poses.filter(|_| has_battery).zip(target).map(|(poses, target)| {
+            work.spend(poses.size());
+            let later = stop.zip(legs.last());
+            poses.least_charge(target, |pose| {
+                later.map_or(0.0, |(stop, next)| charge_on_arrival(stop, next, pose))
+            })
+        });
+        let mut table = |metric| match target {
             // Without a battery, a table of energies would cost a search and decide nothing.
             Some(target) if has_battery || metric != Metric::Energy => {
                 distances.to(robot.graph, metric, target, work)
@@ -83,6 +115,7 @@ pub(crate) fn legs_of(
             cost: table(if objective == Objective::Cost { Metric::Cost } else { Metric::Time }),
             energy: table(Metric::Energy),
             reserve,
+            with_turns,
             later_cost,
             successors: Vec::new(),
         });
@@ -93,12 +126,15 @@ pub(crate) fn legs_of(
 
 pub(crate) fn is_feasible_alone(robot: &Robot, legs: &[Leg]) -> bool {
     let mut state = State::initial(robot);
-    legs.iter().all(|leg| {
-        let feasible = leg.is_feasible(&state);
-        state.charge -= leg.energy.from(state.place);
-        if let Some(link) = &leg.stop {
-            state = state.after(&Action { link, start: 0 });
-        }
-        feasible
-    })
+    // The first leg's charge with turns covers all legs. The poses at the later ones are not known here.
+    let can_turn = legs.first().is_none_or(|leg| leg.is_feasible(&state));
+    can_turn
+        && legs.iter().all(|leg| {
+            let feasible = leg.is_feasible_without_turns(&state);
+            state.charge -= leg.energy.from(state.place);
+            if let Some(link) = &leg.stop {
+                state = state.after(&Action { link, start: 0 });
+            }
+            feasible
+        })
 }

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use lamma_roadmap::turn_from;
+use lamma_roadmap::{Pose, PoseGraph, Turn, turn_from};
 
 use crate::action::{Kind, Link, State};
 use crate::critical_path::{self, Timing};
 use crate::distances::Distances;
 use crate::leg::{Leg, is_feasible_alone, legs_of};
-use crate::problem::{ANY_POSE, Graph, NoRoutes, Objective, Place, Problem, Robot, StopId, UNLIMITED};
+use crate::problem::{ANY_POSE, Graph, NoRoutes, Objective, Place, Problem, Robot, StopId, Time, UNLIMITED};
 use crate::work::Work;
 
 pub(crate) struct Model<'p> {
@@ -52,12 +52,13 @@ impl<'p> Model<'p> {
         }
 
         let mut distances = Distances::new(&graphs, places);
+        let poses = Vec::from_iter(problem.graphs.iter().map(|graph| PoseGraph::new(graph, places)));
         let mut legs = Vec::new();
         for (index, robot) in problem.robots.iter().enumerate() {
             if work.was_cancelled() {
                 return Err(NoRoutes::Cancelled);
             }
-            let own = legs_of(robot, problem.objective, &mut distances, work);
+            let own = legs_of(robot, problem.objective, &mut distances, poses[robot.graph].as_ref(), work);
             let rides_are_open = robot.stops.iter().all(|stop| stop.exit == stop.place || open[stop.exit]);
             if !rides_are_open || !is_feasible_alone(robot, &own) {
                 return Err(NoRoutes::Unreachable { robot: index });
@@ -177,16 +178,21 @@ fn links(problem: &Problem, open: &[bool]) -> (Vec<Vec<Vec<Link>>>, usize) {
     (graphs, lanes.len())
 }
 
+fn turns_before<'g>(graph: &'g Graph, link: &Link) -> &'g [Option<Turn<Time>>] {
+    match link.kind {
+        Kind::Move { edge } => graph.turns_before(&graph.edges[link.from][edge]),
+        Kind::Stop { .. } => &[],
+    }
+}
+
 /// By origin and pose: the links of a graph, each with the turn before it. Empty if no move needs a pose.
 fn turned((graph, links): (&Graph, &Vec<Vec<Link>>), objective: Objective) -> Vec<Vec<Vec<Link>>> {
     let at_origin = |links: &Vec<Link>| {
-        let mut by_pose: Vec<Vec<Link>> = Vec::new();
+        let poses = links.iter().map(|link| turns_before(graph, link).len()).max().unwrap_or(0);
+        let mut by_pose: Vec<Vec<Link>> = vec![Vec::new(); poses];
         for link in links {
-            let Kind::Move { edge } = link.kind else { continue };
-            let turns = graph.turns_before(&graph.edges[link.from][edge]);
-            by_pose.resize_with(by_pose.len().max(turns.len()), Vec::new);
-            for (own, turn) in by_pose.iter_mut().zip(turns) {
-                own.extend(turn.map(|turn| Link {
+            for (pose, own) in by_pose.iter_mut().enumerate() {
+                own.extend(turn_from(turns_before(graph, link), pose as Pose).map(|turn| Link {
                     turning: turn.duration,
                     arrival: Some(turn.arrival),
                     cost: link.cost

@@ -2,6 +2,8 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use lamma_roadmap::{Turn, Turns};
+
 use super::builders::{robot, solve, stop, undirected};
 use super::checker::check;
 use crate::{NoRoutes, Objective, Place, Problem, Robot, Stop, StopId, UNLIMITED, route};
@@ -119,4 +121,27 @@ fn a_search_ends_at_the_first_poll_that_cancels_it() {
     let cancelled = || polls.fetch_add(1, Ordering::Relaxed) == 3;
     assert_eq!(route(&hopeless, EFFORT, &cancelled), Err(NoRoutes::Cancelled));
     assert_eq!(polls.into_inner(), 4);
+}
+
+/// The line, on which each move that leads away from place 0 needs a turn with this energy, and the others need no pose.
+fn line_with_turns(energy: f64, robot: Robot) -> Problem {
+    let mut problem = undirected(&LINE, vec![Robot { pose: 0, ..robot }]);
+    let graph = &mut problem.graphs[0];
+    graph.edges.iter_mut().flatten().for_each(|edge| edge.id = usize::from(edge.to > edge.from));
+    let turn: Turn<i64> = Turn { duration: 1, cost: 0.0, energy, arrival: 0 };
+    graph.turns = vec![Turns::default(), Turns::from([Some(turn)])];
+    problem
+}
+
+#[test]
+fn a_move_that_needs_no_pose_stays_open_beside_one_that_does() {
+    assert_eq!(makespan(&line_with_turns(0.0, robot(2, Some(0)))), 2);
+}
+
+#[test]
+fn the_charge_has_to_last_for_the_turns_of_later_legs() {
+    let with =
+        |charge: f64| line_with_turns(1.0, Robot { stops: vec![stop(1)], charge, ..robot(0, Some(3)) });
+    assert_eq!(solve(&with(6.0), EFFORT).map(|routes| routes.steps[0].len()), Ok(4));
+    assert_eq!(solve(&with(5.0), EFFORT), Err(NoRoutes::Unreachable { robot: 0 }));
 }
