@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Term};
+use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Term, TypedName};
 use lamma_planner::{GroundAct, WorldState};
 
 use crate::world::{World, fillers};
@@ -130,7 +130,9 @@ impl<'a> Join<'a> {
             bindings = self.pattern(patterns.remove(next), bindings)?;
         }
         for conjunct in conjuncts {
-            if let Condition::Or(parts) = conjunct
+            if let Condition::Exists(variables, body) = conjunct {
+                bindings = self.exists(variables, body, bindings);
+            } else if let Condition::Or(parts) = conjunct
                 && parts.iter().all(|part| part.conjuncts().iter().any(|atom| self.joinable(atom).is_some()))
             {
                 let each = parts
@@ -141,6 +143,25 @@ impl<'a> Join<'a> {
             }
         }
         Some(bindings)
+    }
+
+    /// Binds the parameters that only a quantified condition names. They would otherwise take every value of their type.
+    fn exists(&self, variables: &[TypedName], body: &Condition, bindings: Vec<Binding>) -> Vec<Binding> {
+        let own = &self.action.params;
+        let is_bound = bindings.iter().flatten().all(Option::is_some);
+        let shadows = variables.iter().any(|variable| own.iter().any(|param| param.name == variable.name));
+        if is_bound || shadows {
+            return bindings;
+        }
+        let params = own.iter().chain(variables).cloned().collect();
+        let action = Action { params, ..self.action.clone() };
+        let join = Join { action: &action, ..*self };
+        let mut longer = bindings.clone();
+        longer.iter_mut().for_each(|binding| binding.resize(action.params.len(), None));
+        // The variables may multiply the bindings beyond the limit.
+        let Some(mut joined) = join.condition(body, longer) else { return bindings };
+        joined.iter_mut().for_each(|binding| binding.truncate(own.len()));
+        BTreeSet::from_iter(joined).into_iter().collect()
     }
 
     fn joinable(&self, condition: &'a Condition) -> Option<Pattern<'a>> {

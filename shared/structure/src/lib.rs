@@ -38,6 +38,7 @@ mod subjects;
 #[cfg(test)]
 mod tests;
 mod transitions;
+mod turn_needs;
 mod turns;
 mod unfit;
 mod unknown;

@@ -16,6 +16,7 @@ use crate::ids::{Place, RobotId};
 use crate::map::{Edge, Graph, Map};
 use crate::objective::Objective;
 use crate::posture_rule::{Posture, Rule};
+use crate::turn_needs::TurnNeeds;
 use crate::turns::{Grounding, OnTheSpot, Poses};
 use crate::world::{World, facts_about, personal, requirements};
 
@@ -37,6 +38,36 @@ fn leads_to(changes: &Changes, from: usize, to: usize) -> bool {
     seen.contains(&to)
 }
 
+/// A step on the spot from some pose.
+struct Candidate {
+    turn: Turn<Time>,
+    action: Name,
+    /// The number of the posture afterwards.
+    after: usize,
+    /// Its needs that may fail.
+    doubtful: Vec<Literal>,
+}
+
+impl Candidate {
+    /// The turn that a route can rely on: this one, or the slower of two for opposite cases, such as empty and loaded.
+    fn reliable(&self, all: &[Candidate], needs: &TurnNeeds<'_>) -> Option<Turn<Time>> {
+        let [need] = &self.doubtful[..] else { return self.doubtful.is_empty().then_some(self.turn) };
+        let is_alternative = |other: &&Candidate| {
+            other.turn.arrival == self.turn.arrival
+                && matches!(&other.doubtful[..], [own] if needs.are_alternatives(need, own))
+        };
+        let other = all.iter().find(is_alternative)?.turn;
+        Some(if other.duration > self.turn.duration { other } else { self.turn })
+    }
+
+    /// Whether two differ only in the objects that their doubtful needs name, such as the load that is carried.
+    fn is_like(&self, other: &Candidate) -> bool {
+        !self.doubtful.is_empty()
+            && !other.doubtful.is_empty()
+            && (&self.action, self.turn.arrival) == (&other.action, other.turn.arrival)
+    }
+}
+
 /// Finds the poses that robots can get into, from those that they have.
 struct Exploration<'a> {
     map: &'a Map,
@@ -52,6 +83,8 @@ struct Exploration<'a> {
     by_moves: Changes,
     /// By action: the cells in which it is possible, and its changes.
     by_turns: BTreeMap<Name, (BTreeSet<usize>, Changes)>,
+    /// The changes of the turns that routes leave out, since their needs may fail.
+    left_out: Changes,
 }
 
 impl Exploration<'_> {
@@ -84,17 +117,37 @@ impl Exploration<'_> {
         Some(pose)
     }
 
-    fn run(&mut self, moves: &[Vec<&Edge>]) -> Option<()> {
+    /// The steps on the spot from a stance. `None` if its cell has too many poses.
+    fn candidates(&mut self, (place, posture): Stance, needs: &mut TurnNeeds<'_>) -> Option<Vec<Candidate>> {
+        self.poses.ground_at(self.grounding, &self.map.places[place], &self.postures[posture]);
+        let steps = self.poses.steps_at(&self.map.places[place], &self.postures[posture]).into_iter();
+        let steps = steps.map(|it| {
+            let turn = Turn { duration: it.time, cost: it.cost, energy: it.energy, arrival: ANY_POSE };
+            (it.rule, it.to, turn, it.act.action.clone(), needs.doubtful(&it.needs))
+        });
+        let mut candidates: Vec<Candidate> = Vec::new();
+        for (rule, to, turn, action, doubtful) in Vec::from_iter(steps) {
+            let Some(after) = self.after(rule, posture) else { continue };
+            let arrival = self.pose((to.unwrap_or(place), after))?;
+            let candidate = Candidate { turn: Turn { arrival, ..turn }, action, after, doubtful };
+            if !candidates.iter().any(|known| known.is_like(&candidate)) {
+                candidates.push(candidate);
+            }
+        }
+        Some(candidates)
+    }
+
+    fn run(&mut self, moves: &[Vec<&Edge>], needs: &mut TurnNeeds<'_>) -> Option<()> {
         while let Some(((place, posture), pose)) = self.open.pop_front() {
-            self.poses.ground_at(self.grounding, &self.map.places[place], &self.postures[posture]);
-            let steps = self.poses.steps_at(&self.map.places[place], &self.postures[posture]).into_iter();
-            let steps = steps.map(|it| (it.rule, it.to, it.time, it.cost, it.energy, it.act.action.clone()));
-            for (rule, to, duration, cost, energy, action) in Vec::from_iter(steps) {
-                let Some(after) = self.after(rule, posture) else { continue };
-                let (cells, changes) = self.by_turns.entry(action).or_default();
+            let candidates = self.candidates((place, posture), needs)?;
+            for candidate in &candidates {
+                let Some(turn) = candidate.reliable(&candidates, needs) else {
+                    self.left_out.insert((posture, candidate.after));
+                    continue;
+                };
+                let (cells, changes) = self.by_turns.entry(candidate.action.clone()).or_default();
                 cells.insert(self.cells[place]);
-                changes.insert((posture, after));
-                let turn = Turn { duration, cost, energy, arrival: self.pose((to.unwrap_or(place), after))? };
+                changes.insert((posture, candidate.after));
                 self.found[self.cells[place]][usize::from(pose)].1.push(turn);
             }
             for edge in &moves[place] {
@@ -104,7 +157,17 @@ impl Exploration<'_> {
                 }
             }
         }
-        self.can_undo_moves().then_some(())
+        (self.can_undo_moves() && self.can_do_without_left_out()).then_some(())
+    }
+
+    /// Whether other steps lead to the postures that the turns which are left out lead to.
+    fn can_do_without_left_out(&self) -> bool {
+        let by_turns = self.by_turns.values().flat_map(|(_, changes)| changes);
+        let changes = Changes::from_iter(by_turns.chain(&self.by_moves).copied());
+        // A turn that keeps the posture changes a heading within the place.
+        self.left_out.iter().all(|&(before, after)| {
+            if before == after { !self.by_turns.is_empty() } else { leads_to(&changes, before, after) }
+        })
     }
 
     /// Whether a robot gets its posture back after a move, without a place of a rare kind. What moves use up, such as fuel that
@@ -156,7 +219,8 @@ impl Exploration<'_> {
 }
 
 impl Map {
-    /// Gives each move its turns. `None` if some cell has too many poses, or if moves use a posture up.
+    /// Gives each move its turns. `None` if some cell has too many poses, if moves use a posture up, or if robots
+    /// depend on turns whose needs may fail.
     pub(crate) fn find_poses(&mut self, world: &World<'_>, objective: &Objective) -> Option<()> {
         let cells = self.cells();
         (0..self.graphs.len()).try_for_each(|number| {
@@ -180,7 +244,7 @@ impl Map {
     ) -> Option<()> {
         let mut poses = Arc::unwrap_or_clone(std::mem::take(&mut graph.poses));
         poses.by_place = vec![Vec::new(); cells.len()];
-        let mut moves = vec![Vec::new(); cells.len()];
+        let mut moves: Vec<Vec<&Edge>> = vec![Vec::new(); cells.len()];
         for edge in &graph.edges {
             if cells[edge.from] != cells[edge.to] {
                 moves[edge.from].push(edge);
@@ -190,7 +254,7 @@ impl Map {
             let step = OnTheSpot {
                 act: edge.act.clone(),
                 rule,
-                needs: Vec::new(),
+                needs: edge.restrictions.clone(),
                 to: Some(to),
                 time,
                 cost,
@@ -212,15 +276,24 @@ impl Map {
             open,
             by_moves,
             by_turns,
+            left_out: Changes::new(),
+        };
+        let mut needs = TurnNeeds {
+            world,
+            roles: &self.roles,
+            robots: Vec::new(),
+            moves: moves.iter().flatten().map(|&edge| &edge.act).collect(),
+            judged: BTreeMap::new(),
         };
         for (robot, own) in RobotId::each(&world.robots).filter(|(robot, _)| self.graph_of[*robot] == number)
         {
+            needs.robots.push(&own.name);
             let posture = exploration.number(Posture::of(&self.roles.postures, &own.name, world.state));
             if let Some(start) = self.starts[robot] {
                 exploration.pose((start, posture))?;
             }
         }
-        exploration.run(&moves)?;
+        exploration.run(&moves, &mut needs)?;
         let mut quickest = (usize::MAX, Vec::new());
         for edge in graph.edges.iter_mut().filter(|edge| cells[edge.from] != cells[edge.to]) {
             if quickest.0 != cells[edge.from] {

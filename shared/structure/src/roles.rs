@@ -164,6 +164,11 @@ impl Roles {
         !(self.added.contains(predicate) && self.deleted.contains(predicate) || self.postures.has(predicate))
     }
 
+    /// Whether some action gives a fact of this predicate this value for good.
+    pub(crate) fn can_make(&self, predicate: &Name, value: bool) -> bool {
+        if value { self.added.contains(predicate) } else { self.deleted.contains(predicate) }
+    }
+
     /// Whether a conjunct of a move's precondition quantifies over positions: "no robot is at the target".
     pub(crate) fn asks_for_room(&self, world: &World<'_>, condition: &Condition) -> bool {
         let is_position = |atom: &Atom| self.positions.contains_key(&atom.predicate);

@@ -26,7 +26,7 @@ const COMPARED_RULES: usize = 64;
 pub(crate) struct OnTheSpot {
     pub act: GroundAct,
     pub rule: usize,
-    /// What else it needs of its robot, such as carrying nothing. The facts are anonymous.
+    /// What else it needs, such as that its robot carries nothing. The facts are anonymous.
     pub needs: Vec<Literal>,
     /// The place afterwards, if it is another one.
     pub to: Option<Place>,
@@ -83,7 +83,7 @@ impl Poses {
         let is_other = |Literal { atom, .. }: &&Literal| {
             let is_derived = world.domain.axioms.iter().any(|axiom| axiom.head.name == atom.predicate);
             let is_pose = roles.locates(atom, robot) || roles.postures.has(&atom.predicate);
-            atom.args.contains(robot) && !is_pose && !is_derived
+            !is_pose && !is_derived
         };
         let others = requirements(&action.precondition).into_iter().filter(is_other);
         let step = OnTheSpot {

@@ -53,16 +53,51 @@ fn a_robot_turns_only_if_no_alternative_holds() {
     assert_eq!(turns_until(&world, &["(faces r1 west)", "(carries r1 tote1)"]), Some(2));
 }
 
+/// The pattern with a further action for turning, which has these parameters and needs, and takes no time.
+fn with_turn(mut world: lamma_world::World, parameters: &str, need: &str) -> lamma_world::World {
+    world.task.domain.actions.extend(actions(&format!(
+        "(:action spin :parameters (?r - robot ?g ?h - heading {parameters})
+           :precondition (and (faces ?r ?g) (beside ?g ?h) {need})
+           :effect (and (not (faces ?r ?g)) (faces ?r ?h)))"
+    )));
+    world.task.agents.iter_mut().for_each(|agent| agent.actions.extend([Name::new("spin")]));
+    world
+}
+
+const TURN_IF_EMPTY: &str = "(:action turn :parameters (?r - robot ?g ?h - heading)
+    :precondition (and (faces ?r ?g) (beside ?g ?h) (empty ?r))
+    :effect (and (not (faces ?r ?g)) (faces ?r ?h)))";
+
 #[test]
-fn a_turn_may_need_something_else_of_its_robot() {
-    let mut world = turning_with(
-        "(:action turn :parameters (?r - robot ?g ?h - heading)
-           :precondition (and (faces ?r ?g) (beside ?g ?h) (empty ?r))
-           :effect (and (not (faces ?r ?g)) (faces ?r ?h)))",
-    );
+fn a_route_does_not_rely_on_a_turn_whose_need_may_fail() {
+    let map = structure_of(&with_turn(load("turning"), "", "(empty ?r)")).unwrap().map;
+    let slowest = edge(&map, "a1", "a2").turns.iter().flatten().map(|turn| turn.duration).max();
+    assert_eq!(slowest, Some(2_002));
+}
+
+#[test]
+fn a_heading_is_no_posture_unless_robots_can_turn_with_and_without_a_load() {
+    assert_eq!(postures(&turning_with(TURN_IF_EMPTY)), [""; 0]);
+    let mut world = with_turn(turning_with(TURN_IF_EMPTY), "?t - tote", "(carries ?r ?t)");
+    assert_eq!(postures(&world), ["faces"]);
     assert_eq!(turns_until(&world, &["(faces r1 north)"]), Some(1));
     world.task.init.retain(|it| *it != Init::Fact(parse_ground_atom("(empty r1)").unwrap()));
     assert_eq!(turns_until(&world, &["(faces r1 north)"]), None);
+}
+
+#[test]
+fn a_quantified_condition_binds_the_places_of_a_move() {
+    let world = turning_with(
+        "(:action drive :parameters (?r - robot ?from ?to - place)
+           :precondition (and (robot-at ?r ?from) (exists (?h - heading) (and (faces ?r ?h) (lane ?from ?to ?h))))
+           :effect (and (not (robot-at ?r ?from)) (robot-at ?r ?to)))",
+    );
+    let acts = analyse(&world, |world| {
+        let action = world.action(&Name::new("drive")).unwrap();
+        let join = Join { world, action, state: None, positions: &Default::default(), most: 100 };
+        join.acts_of(&Name::new("r1")).map(|acts| acts.len())
+    });
+    assert_eq!(acts, Some(14));
 }
 
 #[test]
