@@ -16,7 +16,7 @@ use super::bidding::exchange::Stage;
 use super::bidding::market::{BidRecord, Market};
 use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Unfit,
-    Whereabouts, crews, solve,
+    Whereabouts, crews, solve, tolerated_states,
 };
 use crate::plan::request::{KeptStep, LeftOut, Scope};
 use crate::plan::uncertainty::Uncertainty;
@@ -145,9 +145,8 @@ pub(super) async fn preview(market: &Market<'_>, lots: &[usize]) -> Preview {
     let mut tender = Tender::new(market, &analysis, &goals);
     let unscheduled =
         tender.collect(&[]).await.err().or_else(|| tender.unscheduled(&tender.without_recipe()));
-    let is_scheduled = |unfit: &&lamma_structure::Unfit| {
-        matches!(unfit, lamma_structure::Unfit::SecondState { .. }) && analysis.map.has_traffic()
-    };
+    let tolerated = tolerated_states(&analysis, &goals);
+    let is_scheduled = |unfit: &&lamma_structure::Unfit| matches!(unfit, lamma_structure::Unfit::SecondState { predicate, .. } if tolerated.contains(predicate));
     let actions = analysis.map.roles.unfit.iter().filter(|it| !is_scheduled(it)).cloned().map(Unfit::Action);
     Preview {
         findings: [analysis.findings(&analysis.world), tender.catalogue.findings()].concat(),

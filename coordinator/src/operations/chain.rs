@@ -12,6 +12,7 @@ use lamma_structure::{Place, RobotId, compared};
 use super::analysis::{Analysis, Goal};
 use super::outline::Excerpt;
 use super::sandbox::{Delta, Sandbox};
+use super::setups::tolerated_states;
 use super::unfit::Unfit;
 
 /// What a robot does for a job, apart from getting there.
@@ -189,7 +190,7 @@ pub(super) fn holds(analysis: &Analysis<'_>, steps: &[&Replayed]) -> Vec<Hold> {
 /// Cuts a chain where its robot is as free as before, and either waits for another robot or has no way to go.
 ///
 /// It fails if a robot is left changed, with another tool for example: then jobs depend on their order in a way that the
-/// scheduler does not know. In traffic the router is worth more than that, and the set-ups are mended afterwards. The `carrier` holds the job's object at the start.
+/// scheduler does not know. The [`tolerated_states`] are the exception. The `carrier` holds the job's object at the start.
 pub(super) fn parts(
     analysis: &Analysis<'_>,
     goal: &Goal,
@@ -238,9 +239,13 @@ pub(super) fn parts(
         }
     }
     let is_named = |robot: RobotId| goal.lot.objects.contains(analysis.name(robot));
-    let left =
-        open.iter().filter(|(robot, _)| !is_named(**robot)).find_map(|(_, (_, changed))| changed.first());
-    let Some(&atom) = left.filter(|_| !analysis.map.has_traffic()) else { return Ok(parts) };
+    let unnamed = open.iter().filter(|(robot, _)| !is_named(**robot));
+    let mut left = Vec::from_iter(unnamed.flat_map(|(_, (_, changed))| changed.iter().copied()));
+    if !left.is_empty() {
+        let tolerated = tolerated_states(analysis, std::slice::from_ref(goal));
+        left.retain(|atom| !tolerated.contains(&atom.predicate));
+    }
+    let Some(&atom) = left.first() else { return Ok(parts) };
     let cause = steps.iter().rfind(|step| step.deltas.iter().any(|delta| delta.atom == *atom));
     Err(Unfit::RobotLeftChanged { action: action_of(cause), predicate: atom.predicate.clone() })
 }

@@ -39,6 +39,7 @@ pub(crate) use outline::Excerpt;
 pub(crate) use problem::{Frame, makespan_weight};
 pub(crate) use reserve::{Reserves, lacks_reserve_in_traffic, stranding};
 pub(crate) use sandbox::{FULL, like};
+pub(crate) use setups::tolerated_states;
 pub(crate) use survey::Survey;
 pub(crate) use unfit::Unfit;
 pub(crate) use whereabouts::Whereabouts;

@@ -56,6 +56,38 @@ fn setup_actions<'a>(analysis: &Analysis<'a>, goals: &[Goal]) -> (Vec<&'a Action
     (actions, predicates)
 }
 
+/// The predicates of a robot's state that a job may leave changed: those that set-ups mend, and those that only advance with the
+/// goals, such as its next errand. Without traffic there are none, since insertion also groups the jobs by their set-ups.
+pub(crate) fn tolerated_states(analysis: &Analysis<'_>, goals: &[Goal]) -> BTreeSet<Name> {
+    let map = &analysis.map;
+    if !map.has_traffic() {
+        return BTreeSet::new();
+    }
+    let wanted = goals.iter().flat_map(|goal| goal.lot.ground.literals());
+    let wanted = BTreeSet::from_iter(wanted.map(|literal| &literal.atom.predicate));
+    let is_wanted = |predicate: &Name| wanted.contains(predicate);
+    let advances = |state: &&Name| {
+        let actions = analysis.world.domain.actions.iter();
+        let mut writers = actions.filter(|action| adds(action, |predicate| predicate == *state));
+        writers.all(|action| adds(action, is_wanted))
+    };
+    let mut states = BTreeSet::from_iter(map.roles.switched.iter().filter(advances).cloned());
+    states.extend(setup_actions(analysis, goals).1.into_iter().cloned());
+    // Set-ups are found for stops, and not for moves.
+    for restriction in map.graphs.iter().flat_map(|graph| &graph.edges).flat_map(|edge| &edge.restrictions) {
+        states.remove(&restriction.atom.predicate);
+    }
+    states
+}
+
+fn adds(action: &Action, is_meant: impl Fn(&Name) -> bool) -> bool {
+    action
+        .effect
+        .leaves()
+        .into_iter()
+        .any(|effect| matches!(effect, Effect::Add(atom) if is_meant(&atom.predicate)))
+}
+
 /// One robot's set-ups.
 struct Mender<'a, 'p> {
     analysis: &'a Analysis<'a>,
@@ -190,8 +222,11 @@ pub(super) fn with_setups(
     paths: &mut Paths<'_>,
     mut stops: Vec<Vec<Stop>>,
 ) -> Vec<Vec<Stop>> {
+    if !analysis.map.has_traffic() {
+        return stops;
+    }
     let (actions, predicates) = setup_actions(analysis, goals);
-    for robot in analysis.all_robots().filter(|_| !actions.is_empty() && analysis.map.has_traffic()) {
+    for robot in analysis.all_robots().filter(|_| !actions.is_empty()) {
         let mut mender = Mender { analysis, paths, robot, actions: &actions, predicates: &predicates };
         let Some((mended, positions)) = mender.mend(&stops[robot]) else { continue };
         stops[robot] = mended;
