@@ -13,7 +13,7 @@ use lamma_structure::{Paths, Place, RobotId};
 use super::analysis::{Analysis, Eligible, Goal};
 use super::chain::{Chain, Hold, Part, Replayed, Work, action_of, holds, parts, replay};
 use super::demands::{Capacities, Demands, Meter};
-use super::sandbox::Sandbox;
+use super::sandbox::{Sandbox, is_ruled_out};
 use super::unfit::Unfit;
 
 /// Instances that are tried for one step, and modes of a subjob for one group.
@@ -235,6 +235,13 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         let mut modes = Vec::new();
         for robots in groups {
             let robot = if robots.binary_search(&part.robot).is_ok() { part.robot } else { robots[0] };
+            // Where each robot has jobs of its own, the others would first try the earlier steps on theirs.
+            if let [_, .., Work::Act(last)] = work[..]
+                && !subjob.is_joint
+                && is_ruled_out(self.analysis, last, robot, |arg| self.goal.lot.objects.contains(arg))
+            {
+                continue;
+            }
             let meter = Meter {
                 analysis: self.analysis,
                 goal: self.goal,

@@ -2,7 +2,7 @@
 //!
 //! What matters is a guess. A job without a bid is offered again with a wider excerpt, and at last with the whole world.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_bidding::internal::{Outline, Way};
 use lamma_pddl::Name;
@@ -189,14 +189,13 @@ impl<'a> Index<'a> {
         let mut anchors = view.places();
         if let Some(&(robot, at)) = mobile.first() {
             anchors.extend(anchors.is_empty().then_some(at));
-            view.show_landmarks(paths, map.graph_of[robot], &anchors, NEAREST * breadth);
+            view.show_landmarks(paths, map.graph_of[robot], &anchors, breadth);
         }
         view.shown.extend(mobile.iter().flat_map(|&(_, at)| map.objects(at)));
         if is_wide && map.places.len() <= MOST_PLACES {
             view.shown.extend(&analysis.places);
         }
-        let mut places = view.places();
-        places.truncate(MOST_PLACES);
+        let places = view.places_for(goal.lot.objects.iter());
         let mut ways = Vec::new();
         let mut origins_of_ways = Vec::new();
         let mut targets = Vec::new();
@@ -325,8 +324,37 @@ impl<'v> View<'v> {
             .collect()
     }
 
+    /// The places that ways are given for. If there are too many, those stay that the fewest facts link to these objects.
+    fn places_for(&self, objects: impl Iterator<Item = &'v Name>) -> Vec<Place> {
+        let analysis = self.index.analysis;
+        let mut places = self.places();
+        if places.len() <= MOST_PLACES {
+            return places;
+        }
+        let mut open: VecDeque<(&Name, usize)> = objects.map(|object| (object, 0)).collect();
+        let mut links: BTreeMap<&Name, usize> = open.iter().copied().collect();
+        while let Some((object, count)) = open.pop_front() {
+            for arg in self.atoms(object, |_| true).into_iter().flat_map(|atom| &atom.args) {
+                if self.shown.contains(arg) && !links.contains_key(arg) {
+                    links.insert(arg, count + 1);
+                    open.extend(analysis.is_thing(arg).then_some((arg, count + 1)));
+                }
+            }
+        }
+        places.sort_by_key(|&place| {
+            analysis
+                .map
+                .objects(place)
+                .filter_map(|object| links.get(object).copied())
+                .min()
+                .unwrap_or(usize::MAX)
+        });
+        places.truncate(MOST_PLACES);
+        places
+    }
+
     /// Shows the nearest landmarks of each sort that an anchor lacks, and the places from which it can be worked on.
-    fn show_landmarks(&mut self, paths: &mut Paths<'_>, graph: usize, anchors: &[Place], count: usize) {
+    fn show_landmarks(&mut self, paths: &mut Paths<'_>, graph: usize, anchors: &[Place], breadth: usize) {
         let index = self.index;
         let analysis = self.index.analysis;
         for &anchor in anchors {
@@ -336,9 +364,15 @@ impl<'v> View<'v> {
                     .iter()
                     .filter_map(|&(place, fact)| Some((way_from(place)?.time, fact)))
                     .collect();
+                // What most places of a large map have, such as the spot that a pose is on, is not worth a detour. Each
+                // neighbour would bring its own places along, and the ways grow with their square.
+                let is_common = landmarks.len() > MOST_PLACES.max(analysis.map.places.len() / 2);
+                if is_common && breadth == 1 && near.iter().any(|(time, _)| *time == 0) {
+                    near.retain(|(time, _)| *time == 0);
+                }
                 near.sort_by_key(|(time, _)| *time);
                 let is_here = near.first().is_some_and(|(time, fact)| *time == 0 && fact.args.len() == 1);
-                let wanted = if is_here { 1 } else { count };
+                let wanted = if is_here { 1 } else { NEAREST * breadth };
                 for arg in near.iter().take(wanted).flat_map(|(_, fact)| &fact.args) {
                     self.show(arg);
                 }

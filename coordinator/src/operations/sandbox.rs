@@ -211,7 +211,23 @@ pub(super) fn instances(
     like(world, state, &own, &positions, |arg| fixed(arg) || analysis.model.member(arg).is_some())
 }
 
-/// The same for an act with its actor, where facts of the `positions` are not asked for.
+/// Whether static facts alone leave a robot no act like `act` in which the `fixed` objects stay.
+pub(super) fn is_ruled_out(
+    analysis: &Analysis<'_>,
+    act: &GroundAct,
+    robot: RobotId,
+    fixed: impl Fn(&Name) -> bool,
+) -> bool {
+    let world = &analysis.world;
+    let Some(action) = world.action(&act.action) else { return false };
+    let stays = |arg: &Name| fixed(arg) || analysis.model.member(arg).is_some();
+    let binding = analysis.by(act, robot).args.into_iter().map(|arg| stays(&arg).then_some(arg)).collect();
+    let join =
+        Join { world, action, state: None, positions: &analysis.map.roles.positions, most: MOST_INSTANCES };
+    join.extend(binding).is_some_and(|bindings| bindings.is_empty())
+}
+
+/// The same as [`instances`] for an act with its actor, where facts of the `positions` are not asked for.
 pub(crate) fn like(
     world: &World<'_>,
     state: &WorldState,

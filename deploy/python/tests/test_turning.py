@@ -2,6 +2,7 @@
 
 import json
 import os
+import subprocess
 import sys
 from pathlib import Path
 
@@ -27,9 +28,22 @@ class Solving(InFolder):
                 # This raises unless the validator accepts the plan and confirms its makespan.
                 lamma.price(world, solved)
                 plan = solved.result["plan"]
-                # The manual names this form as one that the scheduler may miss.
-                if not encoding.startswith("lattice"):
-                    self.assertEqual((plan["allocator"], plan["declined"]), ("scheduler", []))
+                self.assertEqual((plan["allocator"], plan["declined"]), ("scheduler", []))
+
+    def test_show_names_a_state_that_no_setup_mends(self):
+        def shown(world):
+            line = [os.environ.get("LAMMA", "lamma"), "show", f"--world={world}"]
+            done = subprocess.run(line, capture_output=True, text=True, check=True, timeout=HANG)
+            return " ".join(done.stdout.split())
+
+        reason = "`change` changes `holds`, a state of its robot"
+        encode("plain+tool", SITE).write(Path("tool"))
+        self.assertNotIn(reason, shown("tool"))
+        # A change that also marks the tool as used is more than a set-up.
+        domain = Path("tool/domain.pddl")
+        text = domain.read_text().replace("(:predicates", "(:predicates (used ?t - tool)")
+        domain.write_text(text.replace("(holds ?r ?u)", "(holds ?r ?u) (used ?u)"))
+        self.assertIn(reason, shown("tool"))
 
 
 class Dispatching(InFolder):
