@@ -3,6 +3,7 @@
 pub(super) mod allocator;
 pub(super) mod allocators;
 pub(super) mod attempts;
+mod bottleneck;
 pub(super) mod improver;
 pub(super) mod insertion;
 pub(super) mod prospects;

@@ -2,14 +2,15 @@
 
 use std::sync::OnceLock;
 
+use super::bottleneck;
 use crate::plan::Plan;
 use crate::plan::task::DecomposedTask;
 use crate::proof::bound::critical_path::critical_path;
 
 /// Below this share of the time at work, a team stands idle.
 pub(super) const IDLE_TEAM: f64 = 0.35;
-/// A plan of so many times the critical path is far above it. A lower value starts more full searches that gain nothing,
-/// since the critical path knows of no bottleneck.
+/// A plan of so many times the critical path, or the load of its bottleneck, is far above it. A lower value starts more
+/// full searches that gain nothing.
 const FAR_ABOVE: f64 = 2.0;
 /// A plan within this multiple is not worth a search: the rest is the thousandths between its steps.
 const AT_THE_BOUND: f64 = 1.01;
@@ -42,11 +43,12 @@ impl<'w, 'a> Prospects<'w, 'a> {
         self.task.model.objective.is_makespan() && plan.makespan() <= AT_THE_BOUND * self.bound()
     }
 
-    /// Whether a plan is far above the critical path while robots stand idle.
+    /// Whether a plan is far above the critical path while robots stand idle, and no bottleneck explains that.
     pub fn is_poor(&self, plan: &Plan) -> bool {
         self.task.model.objective.is_makespan()
             && self.utilisation(plan) < IDLE_TEAM
             && self.critical_path().is_some_and(|bound| bound > 0.0 && plan.makespan() > FAR_ABOVE * bound)
+            && plan.makespan() > FAR_ABOVE * bottleneck::load(self.task, plan)
     }
 
     /// The share of the time in which the robots work, of as many as there are trips.
