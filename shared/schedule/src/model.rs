@@ -1,9 +1,11 @@
 //! The problem with its operations, modes and subjobs numbered in flat lists.
 
+use std::cell::RefCell;
 use std::ops::Range;
 
 use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 use crate::problem::{Network, Operation, OperationId, Problem, Time};
+use crate::recharging::Cache;
 
 pub(crate) struct Model<'a> {
     pub problem: &'a Problem,
@@ -17,6 +19,7 @@ pub(crate) struct Model<'a> {
     pub is_coupled: bool,
     /// For each robot: its initial route.
     pub initial: Vec<Vec<usize>>,
+    pub recharging: RefCell<Cache>,
 }
 
 pub(crate) struct FlatOperation {
@@ -71,6 +74,7 @@ impl<'a> Model<'a> {
             steps: 0,
             is_coupled: false,
             initial: Vec::new(),
+            recharging: RefCell::default(),
         };
         for (job, spec) in JobId::each(&problem.jobs) {
             let recipes: Vec<_> =

@@ -2,6 +2,8 @@
 //! other beats in both time and charge (the fixed-route vehicle charging problem: Montoya et al., "The electric vehicle
 //! routing problem with nonlinear charging function", Transp. Res. B 103, 2017).
 
+use std::collections::HashMap;
+
 use crate::ids::{RobotId, Site};
 use crate::model::{Model, Outcome, resolve};
 use crate::problem::{Charger, NEVER, Network, Operation, Time};
@@ -14,6 +16,22 @@ const NEAREST: usize = 3;
 const MOST_REPEATS: usize = 64;
 /// Energies are single-precision sums.
 const TOLERANCE: f64 = 1e-6;
+/// The cache is emptied once its routes have so many operations in all, which takes a few megabytes. An entry counts as
+/// some more.
+const CACHED_OPERATIONS: usize = 1 << 19;
+const ENTRY_SIZE: usize = 16;
+/// Room for the recharges that are tried before one operation, so that the lists seldom grow.
+const USUAL_RECHARGES: usize = MOST_LABELS * NEAREST;
+
+/// The outcome of a route with its recharging; `None` if it is impossible.
+type Planned = Option<(Outcome, Vec<Recharge>)>;
+
+/// The routes that have been planned, by robot. A search comes back to the same ones again and again.
+#[derive(Default)]
+pub(crate) struct Cache {
+    routes: Vec<HashMap<Vec<usize>, Planned>>,
+    size: usize,
+}
 
 /// A stay at a charger.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -66,7 +84,8 @@ impl Label {
     fn refill(self, charger: &Charger) -> Option<Label> {
         let charge = charger.charge.at(self.charge);
         (self.charge <= charger.most_charge && charge > self.charge + TOLERANCE).then(|| Label {
-            time: self.time + (charger.duration.at(self.charge).round() as Time).max(1),
+            // `round` would be a call into the C library.
+            time: self.time + ((charger.duration.at(self.charge) + 0.5) as Time).max(1),
             cost: self.cost + charger.cost,
             charge,
             ..self
@@ -89,20 +108,38 @@ fn to_charger(network: &Network, at: Site) -> f64 {
 }
 
 /// The best recharging for a route, with at most two chargers between two operations.
-pub(crate) fn plan(
-    model: &Model<'_>,
-    robot: RobotId,
-    operations: &[usize],
-) -> Option<(Outcome, Vec<Recharge>)> {
+pub(crate) fn plan(model: &Model<'_>, robot: RobotId, operations: &[usize]) -> Planned {
+    let mut cache = model.recharging.borrow_mut();
+    if let Some(known) = cache.routes.get(robot.0).and_then(|routes| routes.get(operations)) {
+        return known.clone();
+    }
+    if cache.size >= CACHED_OPERATIONS {
+        *cache = Cache::default();
+    }
+    let planned = label_route(model, robot, operations);
+    cache.size += operations.len() + ENTRY_SIZE;
+    cache.routes.resize_with(model.problem.robots.len(), HashMap::new);
+    cache.routes[robot.0].insert(operations.to_vec(), planned.clone());
+    planned
+}
+
+fn label_route(model: &Model<'_>, robot: RobotId, operations: &[usize]) -> Planned {
     let network = model.network(robot);
     let spec = &model.problem.robots[robot];
     let value = |label: &Label| label.cost + model.problem.makespan_weight * label.time as f64;
     let end = Operation { latest: spec.horizon, ..Operation::at(spec.end, 0) };
     let first_spare = spec.spare.min(spec.charge - to_charger(network, spec.start));
-    let mut search = Search { network, history: Vec::new(), spare: spec.spare, first_spare };
-    let mut labels =
-        vec![Label { at: spec.start, time: spec.ready, cost: 0.0, charge: spec.charge, last: None }];
-    let mut next: Vec<Label> = Vec::new();
+    let mut search = Search {
+        network,
+        history: Vec::with_capacity(USUAL_RECHARGES * (operations.len() + 1)),
+        spare: spec.spare,
+        first_spare,
+        leg: None,
+        detours: Vec::with_capacity(network.chargers.len()),
+    };
+    let mut labels: Vec<Label> = Vec::with_capacity(MOST_LABELS + USUAL_RECHARGES);
+    let mut next: Vec<Label> = Vec::with_capacity(MOST_LABELS + USUAL_RECHARGES);
+    labels.push(Label { at: spec.start, time: spec.ready, cost: 0.0, charge: spec.charge, last: None });
     for before in 0..=operations.len() {
         let operation = operations.get(before).map_or(&end, |&number| &model.operations[number].spec);
         let arrives = |label: &Label| {
@@ -113,14 +150,16 @@ pub(crate) fn plan(
         let direct = labels.len();
         let mut ready = labels;
         search.recharge(&mut ready, 0, before, operation.site);
-        next.extend(ready.iter().filter_map(arrives));
+        for label in ready.iter().filter_map(arrives) {
+            add_unless_beaten(&mut next, label, value);
+        }
         if next.is_empty() {
             let once = ready.len();
             search.recharge(&mut ready, direct, before, operation.site);
-            next.extend(ready[once..].iter().filter_map(arrives));
+            for label in ready[once..].iter().filter_map(arrives) {
+                add_unless_beaten(&mut next, label, value);
+            }
         }
-        next.sort_by(|a, b| value(a).total_cmp(&value(b)).then(b.charge.total_cmp(&a.charge)));
-        next.dedup_by(|later, earlier| later.charge <= earlier.charge);
         if next.len() > MOST_LABELS {
             next.drain(MOST_LABELS - 1..next.len() - 1);
         }
@@ -135,6 +174,17 @@ pub(crate) fn plan(
     Some((Outcome { end: best.time, cost: best.cost }, recharges))
 }
 
+/// Keeps the labels that no other beats in both value and charge, in ascending order of both.
+fn add_unless_beaten(labels: &mut Vec<Label>, new: Label, value: impl Fn(&Label) -> f64) {
+    let own = value(&new);
+    if labels.iter().any(|other| other.charge >= new.charge && value(other) <= own) {
+        return;
+    }
+    labels.retain(|other| other.charge > new.charge || value(other) < own);
+    let position = labels.iter().take_while(|other| other.charge < new.charge).count();
+    labels.insert(position, new);
+}
+
 struct Search<'a> {
     network: &'a Network,
     /// Every recharge that was tried, with the one before it.
@@ -142,19 +192,32 @@ struct Search<'a> {
     /// The least charge on arrival at a charger, and at the first one: the robot may have less to spare by now.
     spare: f64,
     first_spare: f64,
+    /// The latest leg, and its time by way of each charger, the shortest first. Most labels of an operation share it.
+    leg: Option<(Site, Site)>,
+    detours: Vec<(Time, usize)>,
 }
 
 impl Search<'_> {
     /// Adds the labels that those from `first` on become at a charger on the way to `target`.
     fn recharge(&mut self, labels: &mut Vec<Label>, first: usize, before: usize, target: Site) {
+        let network = self.network;
         for at in first..labels.len() {
             let label = labels[at];
-            for (number, arrived) in self.nearest(&label, target).into_iter().flatten() {
-                let charger = &self.network.chargers[number];
-                let refills = std::iter::successors(arrived.refill(charger), |label| label.refill(charger));
-                let mut refills = refills.take(MOST_REPEATS).zip(1_usize..).peekable();
-                while let Some((full, repeats)) = refills.next() {
-                    if repeats.is_power_of_two() || refills.peek().is_none() {
+            self.rank_chargers(label.at, target);
+            let spare = if label.last.is_some() { self.spare } else { self.first_spare };
+            let within_reach = self.detours.iter().filter_map(|&(_, number)| {
+                let charger = &network.chargers[number];
+                let arrived = label.travel(network, charger.site)?;
+                let keeps_spare = spare <= 0.0 || arrived.charge + TOLERANCE >= spare;
+                (keeps_spare && arrived.charge <= charger.most_charge).then_some((number, arrived))
+            });
+            for (number, arrived) in within_reach.take(NEAREST) {
+                let charger = &network.chargers[number];
+                let mut refilled = arrived.refill(charger);
+                for repeats in 1..=MOST_REPEATS {
+                    let Some(full) = refilled else { break };
+                    refilled = full.refill(charger);
+                    if repeats.is_power_of_two() || repeats == MOST_REPEATS || refilled.is_none() {
                         let duration = full.time - arrived.time;
                         let stay =
                             Recharge { before, charger: number, repeats, duration, charge: full.charge };
@@ -166,25 +229,17 @@ impl Search<'_> {
         }
     }
 
-    /// The chargers within reach that make the shortest detours, with the arrival there.
-    fn nearest(&self, label: &Label, target: Site) -> [Option<(usize, Label)>; NEAREST] {
-        let mut best = [(Time::MAX, None); NEAREST];
-        let spare = if label.last.is_some() { self.spare } else { self.first_spare };
-        for (number, charger) in self.network.chargers.iter().enumerate() {
-            let Some(arrived) = label.travel(self.network, charger.site) else { continue };
-            if spare > 0.0 && arrived.charge + TOLERANCE < spare {
-                continue;
-            }
-            let time = arrived.time + Time::from(self.network.leg(arrived.at, target).time);
-            if let Some(rank) = best
-                .iter()
-                .position(|(other, _)| time < *other)
-                .filter(|_| arrived.charge <= charger.most_charge)
-            {
-                best[rank..].rotate_right(1);
-                best[rank] = (time, Some((number, arrived)));
-            }
+    fn rank_chargers(&mut self, from: Site, to: Site) {
+        if self.leg.replace((from, to)) == Some((from, to)) {
+            return;
         }
-        best.map(|(_, charger)| charger)
+        let network = self.network;
+        self.detours.clear();
+        for (number, charger) in network.chargers.iter().enumerate() {
+            let there = network.leg(from, charger.site);
+            let onward = network.leg(resolve(charger.site, from), to);
+            self.detours.push((Time::from(there.time) + Time::from(onward.time), number));
+        }
+        self.detours.sort_unstable();
     }
 }
