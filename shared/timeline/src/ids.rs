@@ -72,14 +72,6 @@ impl<I: Id, T> Table<I, T> {
         (0..self.values.len()).map(I::new)
     }
 
-    /// Keeps its memory.
-    pub fn copy_from(&mut self, other: &Self)
-    where
-        T: Copy,
-    {
-        self.values.clone_from(&other.values);
-    }
-
     pub fn values(&self) -> std::slice::Iter<'_, T> {
         self.values.iter()
     }

@@ -7,7 +7,7 @@ use std::collections::BinaryHeap;
 use super::state::State;
 use crate::ground::condition::Condition;
 use crate::ground::relaxation::{Direction, Node, Relaxation, Source};
-use crate::ids::{Map, NodeId, RuleId, Table};
+use crate::ids::{Id, Map, NodeId, RuleId, Table};
 use crate::value::{NEVER, Ticks};
 
 /// A sum of work counts shared parts many times, so it is cut off.
@@ -27,13 +27,36 @@ pub(super) struct Label {
     pub rank: u32,
 }
 
-/// All that most looks at a rule need, close together in memory.
+/// All that a run needs of a rule, close together in memory.
 #[derive(Clone, Copy)]
-struct Counter {
-    open_needs: u32,
+struct PackedRule {
     head: NodeId,
+    /// Where its needs begin and end in [`Exploration::needs`].
+    first_need: u32,
+    end_of_needs: u32,
+    /// Whether it depends on the present values that the rule reaches its head.
+    is_approach: bool,
+    delay: Ticks,
     /// Its delay and its work.
     cost: Ticks,
+}
+
+/// A key and a node in one number, which compares without a branch.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Queued(i128);
+
+impl Queued {
+    fn new(key: Ticks, node: NodeId) -> Self {
+        Queued((i128::from(key) << 32) + node.index() as i128)
+    }
+
+    fn key(self) -> Ticks {
+        (self.0 >> 32) as Ticks
+    }
+
+    fn node(self) -> NodeId {
+        NodeId::new(self.0 as u32 as usize)
+    }
 }
 
 pub(super) struct Exploration {
@@ -44,21 +67,34 @@ pub(super) struct Exploration {
     releases: Table<RuleId, Ticks>,
     /// The stocks that a further supply has not made hold sooner, each with its time.
     pub supplied: Map<NodeId, Ticks>,
-    /// The nodes that were given at the start of the last run, and the counters without them.
+    rules: Table<RuleId, PackedRule>,
+    needs: Vec<NodeId>,
+    /// The nodes that were given at the start of the last run, and how many other needs each rule has.
     is_given: Table<NodeId, bool>,
-    first_counters: Table<RuleId, Counter>,
-    counters: Table<RuleId, Counter>,
-    queue: BinaryHeap<Reverse<(Ticks, NodeId)>>,
+    first_open_needs: Vec<u32>,
+    open_needs: Vec<u32>,
+    /// Room for the rules whose last need has just been reached, and for one more.
+    ready: Vec<RuleId>,
+    queue: BinaryHeap<Reverse<Queued>>,
 }
 
 impl Exploration {
     /// `work` tells what each rule's step counts as.
     pub fn new(graph: &Relaxation, work: impl Fn(RuleId) -> Ticks) -> Self {
-        let counters = graph.rules.iter().map(|(id, rule)| Counter {
-            open_needs: rule.needs.len() as u32,
-            head: rule.head,
-            cost: rule.delay + work(id),
-        });
+        let mut rules: Table<RuleId, PackedRule> = Table::default();
+        let mut needs: Vec<NodeId> = Vec::new();
+        for (id, rule) in graph.rules.iter() {
+            let first_need = needs.len() as u32;
+            needs.extend_from_slice(&rule.needs);
+            rules.push(PackedRule {
+                head: rule.head,
+                first_need,
+                end_of_needs: needs.len() as u32,
+                is_approach: matches!(rule.source, Source::Approach(..)),
+                delay: rule.delay,
+                cost: rule.delay + work(id),
+            });
+        }
         Exploration {
             labels: graph
                 .nodes
@@ -69,8 +105,11 @@ impl Exploration {
             releases: graph.rules.ids().map(|_| 0).collect(),
             supplied: Map::default(),
             is_given: graph.nodes.ids().map(|_| false).collect(),
-            first_counters: counters.collect(),
-            counters: Table::default(),
+            rules,
+            needs,
+            first_open_needs: graph.rules.values().map(|rule| rule.needs.len() as u32).collect(),
+            open_needs: Vec::new(),
+            ready: vec![RuleId::default(); graph.rules.len() + 1],
             queue: BinaryHeap::new(),
         }
     }
@@ -80,11 +119,11 @@ impl Exploration {
     }
 
     pub fn work(&self, graph: &Relaxation, rule: RuleId) -> Ticks {
-        self.first_counters[rule].cost - graph.rules[rule].delay
+        self.rules[rule].cost - graph.rules[rule].delay
     }
 
     pub fn add_work(&mut self, rule: RuleId, work: Ticks) {
-        self.first_counters[rule].cost += work;
+        self.rules[rule].cost += work;
     }
 
     pub fn release(&self, rule: RuleId) -> Ticks {
@@ -134,61 +173,81 @@ impl Exploration {
             self.labels[node] = Label { time: since, work: 0, supporter: None, rank: 0 };
             self.keys[node] = if is_given { FINAL } else { since };
             if since < NEVER && !is_given {
-                self.queue.push(Reverse((since, node)));
+                self.queue.push(Reverse(Queued::new(since, node)));
             }
             if std::mem::replace(&mut self.is_given[node], is_given) != is_given {
                 for &rule in &graph.users[node] {
-                    let count = &mut self.first_counters[rule].open_needs;
+                    let count = &mut self.first_open_needs[rule.index()];
                     *count = if is_given { *count - 1 } else { *count + 1 };
                 }
             }
         }
-        self.counters.copy_from(&self.first_counters);
+        self.open_needs.clone_from(&self.first_open_needs);
         let mut effort = (graph.nodes.len() + graph.rules.len()) / 4;
-        for rule in graph.rules.ids() {
-            if self.counters[rule].open_needs == 0 {
-                effort += self.follow(state, rule, 0);
-            }
-        }
+        let count = without_open_needs(&self.open_needs, &mut self.ready);
+        effort += self.follow_ready(state, count, 0);
         let mut rank = 0;
-        while let Some(Reverse((key, node))) = self.queue.pop() {
+        while let Some(Reverse(queued)) = self.queue.pop() {
+            let node = queued.node();
             if std::mem::replace(&mut self.keys[node], FINAL) == FINAL {
                 continue;
             }
             rank += 1;
             self.labels[node].rank = rank;
             effort += 16 + graph.users[node].len() / 2;
-            for &rule in &graph.users[node] {
-                self.counters[rule].open_needs -= 1;
-                if self.counters[rule].open_needs == 0 {
-                    effort += self.follow(state, rule, key);
-                }
-            }
+            let count = count_down(&graph.users[node], &mut self.open_needs, &mut self.ready);
+            effort += self.follow_ready(state, count, queued.key());
         }
         state.model.ground.effort += effort as u64 / 12 + 1;
     }
 
-    /// Offers a rule's head the label from its needs, of which the last has this key. Returns the effort.
-    #[inline]
-    fn follow(&mut self, state: &State<'_>, id: RuleId, last_key: Ticks) -> usize {
-        let Counter { head, cost, .. } = self.counters[id];
-        if last_key + cost >= self.keys[head] {
-            return 1;
+    /// Offers the heads of the first `count` ready rules the labels from their needs, of which the last has this key.
+    /// Returns the effort.
+    fn follow_ready(&mut self, state: &State<'_>, count: usize, last_key: Ticks) -> usize {
+        let mut effort = count;
+        for &id in &self.ready[..count] {
+            let rule = self.rules[id];
+            if last_key + rule.cost >= self.keys[rule.head] {
+                continue;
+            }
+            effort += 5;
+            let (mut time, mut work) = (self.releases[id], rule.cost - rule.delay);
+            for &need in &self.needs[rule.first_need as usize..rule.end_of_needs as usize] {
+                time = time.max(self.labels[need].time);
+                work += self.labels[need].work;
+            }
+            let (time, work) = (time + rule.delay, work.min(MOST_WORK));
+            if time + work < self.keys[rule.head] && (!rule.is_approach || helps(state, id)) {
+                self.labels[rule.head] = Label { time, work, supporter: Some(id), rank: 0 };
+                self.keys[rule.head] = time + work;
+                self.queue.push(Reverse(Queued::new(time + work, rule.head)));
+            }
         }
-        let rule = &state.graph.rules[id];
-        let (mut time, mut work) = (self.releases[id], cost - rule.delay);
-        for &need in &rule.needs {
-            time = time.max(self.labels[need].time);
-            work += self.labels[need].work;
-        }
-        let (time, work) = (time + rule.delay, work.min(MOST_WORK));
-        if time + work < self.keys[head] && helps(state, id) {
-            self.labels[head] = Label { time, work, supporter: Some(id), rank: 0 };
-            self.keys[head] = time + work;
-            self.queue.push(Reverse((time + work, head)));
-        }
-        6
+        effort
     }
+}
+
+/// Writes the rules that need nothing more to the front of `ready`, and returns their number.
+fn without_open_needs(open_needs: &[u32], ready: &mut [RuleId]) -> usize {
+    let mut count = 0;
+    for (index, &open) in open_needs.iter().enumerate() {
+        // Each rule is written and only some are kept, since a branch here is too often mispredicted.
+        ready[count] = RuleId::new(index);
+        count += usize::from(open == 0);
+    }
+    count
+}
+
+/// The same for the users of a node that has been reached, which then have one open need less.
+fn count_down(users: &[RuleId], open_needs: &mut [u32], ready: &mut [RuleId]) -> usize {
+    let mut count = 0;
+    for &rule in users {
+        let open = &mut open_needs[rule.index()];
+        *open -= 1;
+        ready[count] = rule;
+        count += usize::from(*open == 0);
+    }
+    count
 }
 
 /// Whether a node asks for enough of a shared number. A further supply may make it hold sooner than it does.
