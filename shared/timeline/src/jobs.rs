@@ -135,7 +135,10 @@ pub(crate) fn cut(task: &Task, ground: &mut Grounder) -> Table<JobId, Job> {
 }
 
 fn jobs_of(ground: &mut Grounder, goal: &Condition, penalty: Option<f64>) -> Vec<Job> {
-    let parts = goal.conjuncts().to_vec();
+    let mut parts = goal.conjuncts().to_vec();
+    for part in &mut parts {
+        order_alternatives(ground, part);
+    }
     if let Some(penalty) = penalty {
         let parts = ordered(ground, parts);
         return vec![Job { penalty: Some(ground.cost(penalty)), ..job(ground, parts) }];
@@ -198,10 +201,45 @@ fn premises(ground: &mut Grounder, part: &Condition) -> Vec<VariableId> {
     }))
 }
 
-/// What is done to a thing comes before where it ends up.
+/// The other facts that come about with a fact, whichever step adds it.
+fn by_products(ground: &mut Grounder, part: &Condition) -> Vec<Fluent> {
+    let Some(fact) = fact_of(part) else { return Vec::new() };
+    let changers = ground.sample_changers(fact, true);
+    common(changers.iter().map(|operator| {
+        let adds = operator.writes.iter().filter(|write| write.change == Change::ADD);
+        adds.map(|write| write.fluent).filter(|&fluent| fluent != fact).collect()
+    }))
+}
+
+/// What is done to a thing comes before where it ends up. A by-product of another part comes last: if putting an item
+/// down anywhere marks it as delivered, a search for that mark would choose the wrong place.
 fn ordered(ground: &mut Grounder, mut parts: Vec<Condition>) -> Vec<Condition> {
-    parts.sort_by_cached_key(|part| premises(ground, part).is_empty());
+    if parts.len() < 2 {
+        return parts;
+    }
+    let incidental = Vec::from_iter(parts.iter().flat_map(|part| by_products(ground, part)));
+    parts.sort_by_cached_key(|part| {
+        let is_incidental = fact_of(part).is_some_and(|fact| incidental.contains(&fact));
+        (is_incidental, premises(ground, part).is_empty())
+    });
     parts
+}
+
+/// Orders the conjunctions in a disjunction like the first of them. They mostly come from one `exists`, and are too many
+/// to look at each.
+fn order_alternatives(ground: &mut Grounder, condition: &mut Condition) {
+    let Condition::Any(alternatives) = condition else { return };
+    let Some(first) = alternatives.iter().find(|it| matches!(it, Condition::All(_))) else { return };
+    let first = ordered(ground, first.conjuncts().to_vec());
+    let symbol = |part: &Condition| match part {
+        Condition::Within(fluent, _) => Some(ground.fluents[*fluent].symbol),
+        _ => None,
+    };
+    for alternative in alternatives {
+        if let Condition::All(parts) = alternative {
+            parts.sort_by_key(|part| first.iter().position(|other| symbol(other) == symbol(part)));
+        }
+    }
 }
 
 /// Parts stay together if one prescribes a variable that the other has to change.
@@ -221,7 +259,7 @@ fn grouped(ground: &mut Grounder, parts: Vec<Condition>) -> Vec<Vec<Condition>> 
         groups[group].push(part);
     }
     groups.retain(|group| !group.is_empty());
-    groups.into_iter().map(|group| if group.len() > 1 { ordered(ground, group) } else { group }).collect()
+    groups.into_iter().map(|group| ordered(ground, group)).collect()
 }
 
 /// Into how many jobs a numeric goal is split, and what each adds. `None` unless it takes several steps.
