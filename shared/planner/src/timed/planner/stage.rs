@@ -28,6 +28,9 @@ const WORK: u64 = 10_000_000;
 /// Anytime search ends after so many runs without a better plan.
 const MAX_IDLE_RUNS: u32 = 60;
 
+/// A search that has to gain early ends after one such run at each temperature.
+const FEW_IDLE_RUNS: u32 = TEMPERATURES.len() as u32;
+
 /// A run has gained something if it brings the objective below this share.
 const EARLY_GAIN: f64 = 0.995;
 
@@ -51,7 +54,7 @@ pub struct Improving<'a> {
     pub acts: &'a [GroundAct],
     /// What the runs of local search may spend together.
     pub work: u64,
-    /// Whether the search ends unless its first run gains something.
+    /// Whether the search ends unless its first run gains something, and after a few later ones that do not.
     pub needs_early_gain: bool,
 }
 
@@ -239,7 +242,9 @@ impl Stage {
             _ => 0,
         };
         let (mut number, mut idle) = (0, 0);
-        while work_left > 0 && idle < MAX_IDLE_RUNS {
+        let is_brief = options.improving.is_some_and(|improving| improving.needs_early_gain);
+        let most_idle = if is_brief { FEW_IDLE_RUNS } else { MAX_IDLE_RUNS };
+        while work_left > 0 && idle < most_idle {
             let work = work_left.min(WORK * (3 + number as u64 / 2));
             work_left -= work;
             let restart = match number % 6 {
