@@ -11,7 +11,7 @@ use crate::time_limit::TimeLimit;
 /// The normal effort is the least of: so much for each pair of jobs, for the square root of their number, for each pair of
 /// steps, and in all. Ten million take about a second.
 const PER_JOB_PAIR: f64 = 55_000.0;
-const PER_ROOT_OF_JOBS: f64 = 6_000_000.0;
+const PER_ROOT_OF_JOBS: f64 = 4_200_000.0;
 const PER_STEP_PAIR: f64 = 3_000.0;
 const MOST_EFFORT: f64 = 120_000_000.0;
 /// What a first plan may take for each job, and at least.
@@ -25,8 +25,9 @@ const MOST_LIMITS: u64 = 8;
 /// effort, as in a standing team, must give up sooner on a goal that is out of reach.
 const FORWARD_ALONE: RangeInclusive<f64> = 20_000_000.0..=80_000_000.0;
 const FORWARD_PER_SHARE: f64 = 800_000_000.0;
-/// The same where insertion has one, as a share of the effort for edits.
-const FORWARD_FIRST_SHARE: f64 = 0.6;
+/// The same where insertion has one, as a share of the effort for edits. With less, it may end just short of a plan that
+/// is much better.
+const FORWARD_FIRST_SHARE: f64 = 0.85;
 /// Where robots work less than this share of their time in that plan, forward search gets what it would get alone. That does
 /// not hold for a search with less than this share of the normal effort: a standing team's robots may just have no work.
 const POOR_UTILISATION: f64 = 0.3;
