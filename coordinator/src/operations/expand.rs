@@ -25,7 +25,7 @@ use crate::plan::request::Request;
 use crate::plan::stages::PlanningStage;
 
 /// The router's effort at the scheduler's default effort.
-const ROUTING: f64 = 1e7;
+const ROUTING: f64 = 6.5e6;
 /// The same where robots wait for a plan that the next mission will replace.
 const ONLINE_ROUTING: f64 = 2e4;
 /// The scheduler does not see traffic, so a few jobs are scheduled several times, and the best routed result counts: so

@@ -32,7 +32,7 @@ struct Parameters {
 
 const PARAMETERS: Parameters = Parameters {
     changes_per_pair: 150.0,
-    work: 1.3e8,
+    work: 9e7,
     routes: Cooling { hot: 0.3, cold: 0.03 },
     orders: Cooling { hot: 0.7, cold: 0.12 },
     lateness: 10.0,

@@ -56,7 +56,7 @@ struct Parameters {
 
 const PARAMETERS: Parameters = Parameters {
     rounds_per_pair: 25.0,
-    work: 6e7,
+    work: 4e7,
     coupled_share: 0.5,
     persistence: 5.0,
     mean_removed: 10,
