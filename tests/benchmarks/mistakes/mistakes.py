@@ -1,6 +1,7 @@
 """Single mistakes that a beginner makes in the worlds of this folder. Models wrote them.
 
 The checks were developed with the first set. The author of the second had read a summary of them, but not their code.
+The author of the third had read only the tutorial and the reference on worlds and PDDL, without the list of warnings.
 """
 
 from dataclasses import dataclass
@@ -410,4 +411,241 @@ SECOND = [
     ),
 ]
 
-SETS = {"cafe, clinic, orchard": FIRST, "library, greenhouse, harbour": SECOND}
+HOTEL, HOTEL_PROBLEM = "hotel/domain.pddl", "hotel/problem.pddl"
+FACTORY, FACTORY_PROBLEM = "factory/domain.pddl", "factory/problem.pddl"
+QUARRY, QUARRY_PROBLEM = "quarry/domain.pddl", "quarry/problem.pddl"
+
+
+def together(*expressions: str) -> str:
+    """An expression for a line that has each of these as whole PDDL names, in any order."""
+    return "".join(rf"(?=.*(?<![\w-])(?:{each})(?![\w-]))" for each in expressions)
+
+
+THIRD = [
+    Mistake(
+        "a predicate has an underscore for its hyphen",
+        HOTEL,
+        "(suitcase-at ?s ?p) (hands-free ?r))",
+        "(suitcase-at ?s ?p) (hands_free ?r))",
+        "hands_free",
+    ),
+    Mistake(
+        "a variable lacks its question mark",
+        HOTEL,
+        ":effect (unlocked ?room)",
+        ":effect (unlocked room)",
+        r"[`'\"]room[`'\"]|\(unlocked room\)",
+    ),
+    Mistake(
+        "two effects are not joined by `and`",
+        HOTEL,
+        "(and (not (dirty ?p)) (tidy ?p))",
+        "(not (dirty ?p)) (tidy ?p)",
+        together("vacuum|:effect", r"\(and|`and`"),
+    ),
+    Mistake(
+        "a move does not delete the old place",
+        HOTEL,
+        "(and (not (robot-at ?r ?from)) (robot-at ?r ?to))",
+        "(and (robot-at ?r ?to))",
+        together("move", "robot-at"),
+    ),
+    Mistake(
+        "putting down does not free the hands",
+        HOTEL,
+        "(not (carrying ?r ?s)) (hands-free ?r)",
+        "(not (carrying ?r ?s))",
+        together(
+            "hands-free",
+            r"put-down|runs out|back|again|restor\w+|no action|nothing|never",
+        ),
+    ),
+    Mistake(
+        "a door opens without holding its card",
+        HOTEL,
+        "(has-card ?r ?k) (opens ?k ?room)",
+        "(opens ?k ?room)",
+        together("has-card"),
+    ),
+    Mistake(
+        "a fact has its arguments in the wrong order",
+        HOTEL_PROBLEM,
+        "(opens card2 room2)",
+        "(opens room2 card2)",
+        "opens room2 card2|" + together("opens", "types?|order|swapped"),
+    ),
+    Mistake(
+        "the way out of the laundry is missing",
+        HOTEL_PROBLEM,
+        "(connected corridor laundry) (connected laundry corridor)",
+        "(connected corridor laundry)",
+        together("laundry", "connected|one-way|dead end|leaves?|out of"),
+    ),
+    Mistake(
+        "a corridor without a door is not stated to be unlocked",
+        HOTEL_PROBLEM,
+        "(unlocked reception) (unlocked corridor)",
+        "(unlocked reception)",
+        together("unlocked|opens", "corridor"),
+    ),
+    Mistake(
+        "a robot is declared with the general type",
+        HOTEL_PROBLEM,
+        "rosie - housekeeper",
+        "rosie - robot",
+        together("housekeeper"),
+    ),
+    Mistake(
+        "a condition has no time specifier",
+        FACTORY,
+        "(at start (raw ?x))",
+        "(raw ?x)",
+        together("raw|drill", "at start|over all|time specifier"),
+    ),
+    Mistake(
+        "a durative action has a `:precondition`",
+        FACTORY,
+        ":condition (and (at start (robot-at ?r ?from))",
+        ":precondition (and (at start (robot-at ?r ?from))",
+        together(":precondition", ":condition|durative|:durative-action"),
+    ),
+    Mistake(
+        "a duration is a bare number",
+        FACTORY,
+        ":duration (= ?duration 12)",
+        ":duration 12",
+        r"\(= \?duration|" + together("paint|12", "duration"),
+    ),
+    Mistake(
+        "a part leaves its place only at the end of grabbing",
+        FACTORY,
+        "(at start (not (part-at ?x ?p)))",
+        "(at end (not (part-at ?x ?p)))",
+        together("grab", "part-at", "end|start"),
+    ),
+    Mistake(
+        "a robot must stay at the place that it drives away from",
+        FACTORY,
+        "(at start (robot-at ?r ?from))",
+        "(over all (robot-at ?r ?from))",
+        together("drive", "robot-at", "over all|invariant|throughout"),
+    ),
+    Mistake(
+        "a robot arrives when it sets off",
+        FACTORY,
+        "(at end (robot-at ?r ?to))",
+        "(at start (robot-at ?r ?to))",
+        together("drive", "robot-at", "start|starts|end|ends"),
+    ),
+    Mistake(
+        "a copied action keeps the original's effect",
+        FACTORY,
+        "(at end (painted ?x))",
+        "(at end (drilled ?x))",
+        together("paint", "drilled|painted")
+        + "|"
+        + together("painted", "no action|no effect|nothing|never"),
+    ),
+    Mistake(
+        "a travel time is given in one direction only",
+        FACTORY_PROBLEM,
+        "(= (travel-time workshop booth) 3) (= (travel-time booth workshop) 3)",
+        "(= (travel-time workshop booth) 3)",
+        together("travel-time", r"booth,? workshop"),
+    ),
+    Mistake(
+        "the second robot's gripper is not stated to be empty",
+        FACTORY_PROBLEM,
+        "(robot-at arm2 crossing) (gripper-empty arm2)",
+        "(robot-at arm2 crossing)",
+        together("gripper-empty", "arm2"),
+    ),
+    Mistake(
+        "the goal lists a place that a part only passes through",
+        FACTORY_PROBLEM,
+        "(painted flange) (part-at flange shipping)",
+        "(painted flange) (part-at flange booth) (part-at flange shipping)",
+        together(
+            "flange",
+            "booth",
+            "shipping",
+            r"both|together|at once|same time|only one|exclu\w+|contradict\w*|conflict\w*",
+        ),
+    ),
+    Mistake(
+        "a comparison is written infix",
+        QUARRY,
+        "(>= (stock ?p) 1)",
+        "((stock ?p) >= 1)",
+        "infix|prefix|" + together("stock", ">=", "first|before|expected|write"),
+    ),
+    Mistake(
+        "an effect sets a number with `=`",
+        QUARRY,
+        "(assign (cargo ?d) 0)",
+        "(= (cargo ?d) 0)",
+        together("assign|effects?", "="),
+    ),
+    Mistake(
+        "driving does not check the battery",
+        QUARRY,
+        "(>= (battery ?d) (distance ?from ?to))",
+        "",
+        together("battery", r"drive|negative|below|no condition|never read"),
+    ),
+    Mistake(
+        "the comparison with the capacity is reversed",
+        QUARRY,
+        "(<= (+ (cargo ?d) 1) (capacity ?d))",
+        "(>= (+ (cargo ?d) 1) (capacity ?d))",
+        together("capacity", "scoop|cargo"),
+    ),
+    Mistake(
+        "tipping does not empty the dumper",
+        QUARRY,
+        "(assign (cargo ?d) 0)",
+        "",
+        together("cargo", r"tip|never|no action|nothing|only"),
+    ),
+    Mistake(
+        "recharging does not need the dumper to be at the charger",
+        QUARRY,
+        "(and (dumper-at ?d ?p) (has-charger ?p))",
+        "(has-charger ?p)",
+        together("recharge", r"dumper-at|anywhere|afar|where|wherever"),
+    ),
+    Mistake(
+        "a counter is not set to zero",
+        QUARRY_PROBLEM,
+        "(= (cargo dumper2) 0) (= (capacity dumper2) 2)",
+        "(= (capacity dumper2) 2)",
+        together("cargo", "dumper2"),
+    ),
+    Mistake(
+        "a number is stated like a fact",
+        QUARRY_PROBLEM,
+        "(= (battery dumper1) 30)",
+        "(battery dumper1 30)",
+        r"\(= \(battery|" + together("battery", "function|predicate"),
+    ),
+    Mistake(
+        "a place's name is misspelt",
+        QUARRY_PROBLEM,
+        "(track ramp south-pit)",
+        "(track ramp southpit)",
+        "southpit",
+    ),
+    Mistake(
+        "the goal asks for more stone than the pits have",
+        QUARRY_PROBLEM,
+        "(>= (delivered crusher) 4)",
+        "(>= (delivered crusher) 6)",
+        together("stock"),
+    ),
+]
+
+SETS = {
+    "cafe, clinic, orchard": FIRST,
+    "library, greenhouse, harbour": SECOND,
+    "hotel, factory, quarry": THIRD,
+}

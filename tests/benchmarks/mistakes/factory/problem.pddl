@@ -1,0 +1,28 @@
+(define (problem morning-shift)
+  (:domain factory)
+  (:objects
+    stores crossing workshop booth shipping garage - place
+    bracket flange hinge - part
+    arm1 arm2 - robot)
+  (:init
+    (aisle garage stores) (aisle stores garage)
+    (aisle stores crossing) (aisle crossing stores)
+    (aisle crossing workshop) (aisle workshop crossing)
+    (aisle workshop booth) (aisle booth workshop)
+    (aisle crossing shipping) (aisle shipping crossing)
+    (= (travel-time garage stores) 3) (= (travel-time stores garage) 3)
+    (= (travel-time stores crossing) 4) (= (travel-time crossing stores) 4)
+    (= (travel-time crossing workshop) 5) (= (travel-time workshop crossing) 5)
+    (= (travel-time workshop booth) 3) (= (travel-time booth workshop) 3)
+    (= (travel-time crossing shipping) 6) (= (travel-time shipping crossing) 6)
+    (has-press workshop) (has-sprayer booth)
+    (available workshop) (available booth)
+    (part-at bracket stores) (part-at flange stores) (part-at hinge stores)
+    (raw bracket) (raw flange) (raw hinge)
+    (= (drilling-time bracket) 8) (= (drilling-time flange) 10) (= (drilling-time hinge) 6)
+    (robot-at arm1 garage) (gripper-empty arm1)
+    (robot-at arm2 crossing) (gripper-empty arm2))
+  (:goal (and (painted bracket) (part-at bracket shipping)
+              (painted flange) (part-at flange shipping)
+              (drilled hinge) (part-at hinge shipping)))
+  (:metric minimize (total-time)))
