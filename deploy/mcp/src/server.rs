@@ -19,8 +19,8 @@ use crate::transport;
 
 /// Calls at once. Each has a thread, and a child process or a connection to the control socket.
 const MAX_CALLS: usize = 16;
-/// Further ones for `cancel`, which must get through while the others wait.
-const MAX_CANCELS: usize = 4;
+/// Further calls of `cancel` and `pause`, which must get through while the others wait.
+const MAX_STOPS: usize = 4;
 /// For calls to end their child processes when the client has gone.
 const GRACE: Duration = Duration::from_millis(500);
 
@@ -32,14 +32,14 @@ struct Server {
     subject: Subject,
     tools: Vec<Arc<Tool>>,
     calls: Arc<Semaphore>,
-    cancels: Arc<Semaphore>,
+    stops: Arc<Semaphore>,
 }
 
 /// Serves on the standard streams until the input ends. With `read_only`, the tools that act do not exist.
 pub fn serve(subject: Subject, read_only: bool) -> Result<(), Failure> {
     let tools = tools(&subject).into_iter().filter(|tool| !read_only || tool.effect == Effect::None);
-    let [calls, cancels] = [MAX_CALLS, MAX_CANCELS].map(|most| Arc::new(Semaphore::new(most)));
-    let server = Server { subject, tools: tools.map(Arc::new).collect(), calls, cancels };
+    let [calls, stops] = [MAX_CALLS, MAX_STOPS].map(|most| Arc::new(Semaphore::new(most)));
+    let server = Server { subject, tools: tools.map(Arc::new).collect(), calls, stops };
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(Failure::fault)?;
     let served = runtime.block_on(async {
@@ -86,8 +86,8 @@ impl ServerHandler for Server {
         };
         let (subject, mut slot) = (self.subject.clone(), self.calls.clone().try_acquire_owned());
         let mut arguments = request.arguments.unwrap_or_default();
-        if slot.is_err() && tool.name == "cancel" {
-            slot = self.cancels.clone().try_acquire_owned();
+        if slot.is_err() && matches!(tool.name, "cancel" | "pause") {
+            slot = self.stops.clone().try_acquire_owned();
             // It does not wait, or else it would keep the next one out.
             arguments.remove("wait_ms");
         }

@@ -292,5 +292,6 @@ class Tools(InFolder):
 
             busy = exchange(*(tool(id, "status", id="m", wait_ms=50_000) for id in range(10, 27)))
             self.assertIn("16 calls are running", busy["result"]["content"][0]["text"])
+            self.assertTrue(exchange(tool(29, "pause", now=True))["result"]["structuredContent"]["paused"])
             answers = [exchange(tool(30, "cancel", id="m")), *(exchange() for _ in range(16))]
             self.assertEqual({it["result"]["structuredContent"]["state"] for it in answers}, {"cancelled"})
