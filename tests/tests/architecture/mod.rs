@@ -224,10 +224,11 @@ fn transports_and_threads_are_named_only_where_they_belong() {
 }
 
 #[test]
-fn unsafe_code_is_only_in_the_bus_and_in_the_readers_arithmetic() {
+fn unsafe_code_is_only_in_the_bus_the_allocator_and_the_readers_arithmetic() {
     for (file, text) in TOP.iter().flat_map(|top| sources(top)) {
         let own = file.starts_with("shared/bus/src")
             || file == "coordinator/network/src/algebra.rs"
+            || file == "deploy/lamma/src/heap.rs"
             || file == "tests/tests/architecture/mod.rs";
         // A name such as `is_unsafe` is not the keyword.
         let code = code(&text).replace("_unsafe", "");
