@@ -244,7 +244,8 @@ impl Submission {
         }
     }
 
-    /// The answer to it if a mission has its id already: that mission, unless it is for something else.
+    /// The answer to this submission if the mission `known` has its id already: `known` itself, or a rejection if its
+    /// instruction or goal differs.
     #[doc(hidden)]
     pub fn repeating(&self, known: MissionStatus) -> Result<Answer, Rejection> {
         let is_same = match (&self.objective, &known.submission.objective) {

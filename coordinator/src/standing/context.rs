@@ -1,4 +1,7 @@
-//! The parts that every step of a standing team's turn works on, and the questions that need several of them.
+//! `Context`, the state that all parts of a standing team share, and the queries that combine several of its fields.
+//!
+//! `Standing` passes it as `cx` in each *turn*, one pass through its parts. `core` is the coordinator beneath the team.
+//! A *chore* is a mission that the team gives itself, and an *outage* is something that cannot be used now.
 
 use std::collections::BTreeSet;
 
@@ -119,7 +122,7 @@ impl Context {
         named.map(|(agent, _)| agent).filter(|agent| !self.core.roster().is_vacant(*agent)).collect()
     }
 
-    /// Takes the robots that are paused, or stay for a mission, from those that get steps.
+    /// Tells the roster which robots get no steps: those that are paused, or stay for a mission.
     pub fn halt_robots(&mut self) {
         let staying = self.missions.submitted().filter_map(Mission::staying).flat_map(|stay| &stay.robots);
         let halted = self.robots.paused.iter().chain(staying).copied();
@@ -162,7 +165,7 @@ impl Context {
         by_steps.filter(|mission| mission.is_running()).chain(intended).filter(|mission| !mission.is_chore())
     }
 
-    /// Whether the robot has work for a submitted mission. Making way is none.
+    /// Whether the robot has work for a submitted mission. Making way for others does not count.
     pub fn has_work(&self, agent: AgentId) -> bool {
         self.missions_of(agent).next().is_some()
     }
@@ -185,7 +188,8 @@ impl Context {
         goals.iter().map(|goal| parts(goal, &self.vocabulary.structure.variables.subjects).len()).sum()
     }
 
-    /// Whether an open step of a mission bears on its goal. The move of a robot that has lost the job since does not.
+    /// Whether an open step of a mission affects its goal. A move of a robot that has since lost the job does not
+    /// count.
     pub fn has_open_work(&self, mission: &Mission) -> bool {
         if mission.attempts.is_empty() {
             return false;

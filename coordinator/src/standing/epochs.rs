@@ -1,8 +1,8 @@
 //! The only place where a standing team opens an epoch. The coordinator beneath it opens one by itself when a robot is lost or
 //! back, when a step is refused, and when a round's plan has ended.
 //!
-//! A new epoch takes back every step that has not begun. That would end an envelope of the equipment without the steps inside
-//! it, so each [`Cause`] says how long it can wait.
+//! A new epoch takes back every step that has not begun. That would end an *envelope*, a step of the equipment during
+//! which others have to run, without the steps inside it. So each [`Cause`] says how long it can wait.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ pub(super) enum Cause {
     Halt,
     /// A mission with steps is withdrawn, or may no longer have robots.
     Withdrawal,
-    /// The rules or the missions' invariants are others.
+    /// The rules or the missions' invariants have changed.
     Rules,
     /// Other robots are available, or one is being removed.
     Team,
@@ -44,7 +44,7 @@ pub(super) enum Cause {
 }
 
 impl Cause {
-    /// How far envelopes may be for it to open an epoch.
+    /// The most advanced state of the envelopes in which this cause may still open an epoch.
     fn cuts(self) -> Envelopes {
         match self {
             Cause::HungStep => Envelopes::Ahead,
@@ -67,10 +67,10 @@ impl Cause {
 pub(super) trait Fence {
     /// The epoch last requested.
     fn epoch(&self) -> Epoch;
-    /// Whether steps are handed out in it, or are being planned.
+    /// Whether steps are handed out in the epoch last requested, or are being planned.
     fn has_plan(&self) -> bool;
     fn envelopes(&self) -> Envelopes;
-    /// Whether it names exactly the robots that are lost.
+    /// Whether the epoch last requested names exactly the robots that are lost.
     fn has_granted_losses(&self) -> bool;
     fn begin_epoch(&mut self);
 }
@@ -99,7 +99,7 @@ impl Fence for Service {
 
 #[derive(Debug, Default)]
 pub(super) struct Epochs {
-    /// The last epoch in which steps were handed out, or may not be.
+    /// The last epoch that is spent: steps were handed out in it, or it was fenced.
     used: Epoch,
     /// The causes that wait for envelopes, and the epoch that they are to end.
     owed: BTreeSet<Cause>,
@@ -164,7 +164,7 @@ impl Epochs {
         self.used = core.epoch();
     }
 
-    /// Keeps applicants from ending a new plan before this time.
+    /// Keeps *applicants*, the missions that wait to join a round, from ending a new plan before this time.
     pub fn protect(&mut self, until: Tick) {
         self.protected_until = until;
     }

@@ -1,4 +1,4 @@
-//! The long work of a standing team, which runs beside its state machine.
+//! The long work that a standing team hands to worker threads, its results, and the ranges of job ids for each kind.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
@@ -15,7 +15,8 @@ use crate::mission::released::Understood;
 /// Seeks another reading of an impossible mission.
 pub(super) const RECONSIDERING: JobId = JobId(1 << 61);
 pub(super) const RULE_READING: JobId = JobId(RECONSIDERING.0 + 1);
-/// The readings of instructions count up from here, and so do the enquiries and the searches from theirs.
+/// The ids of instruction readings count up from here. Enquiries (the dispatcher's calls for bids) count up from
+/// `FIRST_ENQUIRY`, and searches from `FIRST_SEARCH`.
 pub(super) const FIRST_READING: JobId = JobId(RECONSIDERING.0 + 2);
 pub(super) const FIRST_ENQUIRY: JobId = JobId(1 << 62);
 pub(super) const CHECK: JobId = JobId(1 << 63);
@@ -34,7 +35,7 @@ pub fn is_rule_reading(job: JobId) -> bool {
 /// Long work of a standing team. With three workers, an auction never waits for the other kinds.
 #[derive(Debug)]
 pub enum StandingJob {
-    /// The coordinator's, or the planning of one mission beside it.
+    /// The coordinator's own work, or the planning of one mission beside it.
     Core(Work),
     /// Decompose this submission's instruction in a world where these facts hold.
     Read(Submission, BTreeSet<GroundAtom>),

@@ -1,4 +1,6 @@
 //! The standing team's journal: changed missions, and now and then a snapshot that replaces all before it.
+//!
+//! `Standing` calls `write` after each input, and `replay` when it starts.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +17,7 @@ use super::missions::{Changes, Missions};
 use super::unavailable::StoredClosures;
 use crate::machine::service::Activity;
 
-/// Bytes of changes after which a snapshot is written.
+/// Bytes of changes after which a snapshot is written. Fewer shorten a replay, but write all missions more often.
 const SNAPSHOT_AFTER: usize = 1 << 20;
 
 #[derive(Serialize, Deserialize)]
@@ -28,7 +30,7 @@ enum Record {
 #[derive(Serialize, Deserialize)]
 struct Contents {
     missions: Changes,
-    /// The coordinator's own record, and whose sub-goals it speaks of.
+    /// The coordinator's own record, and the mission to which each of its sub-goals belongs.
     core: Option<(String, Lineup)>,
     leaving: BTreeSet<AgentId>,
     off_duty: BTreeSet<AgentId>,
@@ -45,7 +47,7 @@ struct Contents {
     events: Vec<Event>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     conversation: conversation::Changes,
-    /// All, if they have changed.
+    /// All closures (fixed facts that observations have changed, such as a closed lane), if any has changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     closures: Option<StoredClosures>,
     /// When it was written.
@@ -53,7 +55,8 @@ struct Contents {
     at: Option<Tick>,
 }
 
-/// The record that voids the plan and takes all of so many robots off duty: for a team that has lost part of its state.
+/// A record that voids the plan and takes the first `robots` robots off duty, for a team that has lost part of its
+/// state.
 pub fn standstill_record(robots: u16) -> String {
     let contents = Contents {
         missions: Changes::default(),
@@ -69,7 +72,7 @@ pub fn standstill_record(robots: u16) -> String {
         closures: None,
         at: None,
     };
-    // Numbers do encode.
+    // Serialising numbers cannot fail.
     serde_json::to_string(&Record::Changed(contents)).unwrap_or_default()
 }
 
@@ -95,7 +98,8 @@ pub(super) struct Journal {
     closures: StoredClosures,
     /// The revision of the table of unavailable things when the closures were last compared.
     unavailable: u64,
-    /// Since the last snapshot, and of that. A large snapshot is worth writing only after as many changes.
+    /// The bytes written since the last snapshot, and the size of that snapshot. A large snapshot is worth writing only
+    /// after as many bytes of changes.
     bytes: usize,
     snapshot_bytes: usize,
 }
@@ -136,7 +140,7 @@ impl Journal {
             at: Some(cx.now()),
         };
         let record = if whole { Record::Whole(contents) } else { Record::Changed(contents) };
-        // Names, numbers and texts do encode.
+        // Serialising names, numbers and texts cannot fail.
         let record = serde_json::to_string(&record).unwrap_or_default();
         self.bytes = if whole { 0 } else { self.bytes + record.len() };
         self.snapshot_bytes = if whole { record.len() } else { self.snapshot_bytes };
@@ -173,7 +177,7 @@ impl Journal {
             is_paused = contents.paused.unwrap_or(is_paused);
             self.leaving = contents.leaving;
             self.off_duty = contents.off_duty;
-            // A team that has lost part of its state does not know its pauses, and they go on.
+            // A `start_over` record does not know the pauses, so those of earlier records stay in force.
             if !contents.start_over {
                 self.paused_robots = contents.paused_robots;
                 self.held = contents.held;
@@ -204,7 +208,7 @@ impl Journal {
     }
 }
 
-/// Says whether a value was another.
+/// Sets `known` to `present`, and says whether that has changed it.
 fn update<T: Clone + PartialEq>(known: &mut T, present: &T) -> bool {
     let has_changed = known != present;
     if has_changed {

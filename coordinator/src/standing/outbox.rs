@@ -1,4 +1,4 @@
-//! What a standing team has for its driver and its clients.
+//! A standing team's pending outputs: jobs and journal records for the event loop, and notices for its clients.
 
 use std::collections::VecDeque;
 

@@ -1,5 +1,5 @@
-//! Work that goes through a whole team is done once for all the inputs of an interval. Done for each, it would grow with the
-//! square of the team.
+//! Limits how often a large standing team takes a *turn*, one pass through all its robots and missions. The inputs of
+//! an interval share one turn. With a turn for each input, the work would grow with the square of the team.
 
 use lamma_protocol::Tick;
 
@@ -8,7 +8,7 @@ const INTERVAL_PER_ITEM_US: u64 = 25;
 /// With fewer robots and missions than this, each input gets its turn at once.
 const FEW: usize = 128;
 
-/// For so many robots and open missions.
+/// The interval between turns for a team with `size` robots and open missions.
 pub(super) fn turn_interval_us(size: usize) -> u64 {
     if size < FEW { 0 } else { INTERVAL_PER_ITEM_US * size as u64 }
 }

@@ -1,4 +1,6 @@
-//! Which step serves which mission, and how far the robots are with their steps.
+//! Which step of a standing team's plan serves which mission, and how far the robots are with their steps.
+//!
+//! Rounds and the dispatcher enter the steps that they hand out, and `lifecycle::steps` marks them as done.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,9 +41,9 @@ pub(super) struct Progress {
     epoch: Epoch,
     /// By robot.
     steps: Vec<Vec<PlannedStep>>,
-    /// How many of them each robot has done; `None` before the first look.
+    /// How many steps each robot has done; `None` before the first look.
     done: Vec<Option<usize>>,
-    /// Its steps are handed out a few at a time.
+    /// The plan's steps are handed out a few at a time.
     is_dispatched: bool,
     /// By member: the missions that the dispatcher intends it to work on, beyond its steps.
     pub agendas: BTreeMap<usize, Vec<Key>>,
@@ -55,7 +57,7 @@ pub(super) struct Progress {
     counted: BTreeSet<(AgentId, usize)>,
     /// The missions that have been handed steps, until the epoch is over.
     pub granted: BTreeSet<Key>,
-    /// The grants that their missions have not been told.
+    /// The grants that `lifecycle::workers` has not yet recorded in their missions.
     pub new_grants: Vec<Grant>,
 }
 

@@ -1,4 +1,4 @@
-//! What a run would plan for a standing team's open missions. The testbed holds the team's progress against it.
+//! What a one-off run would plan for a standing team's open missions. The testbed compares the team's progress with it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
@@ -64,7 +64,7 @@ impl OpenMissions {
         }))
     }
 
-    /// The length of a plan for them, if one is found.
+    /// The number of steps in a plan for the whole task, if one is found.
     pub fn planned_steps(&self) -> Option<usize> {
         let planned = plan_alone(Request::clone(&self.0), &AtomicBool::new(false)).ok()?;
         planned.left_out.is_empty().then_some(planned.plan.timeline.len())

@@ -1,4 +1,5 @@
-//! How long the robots of a mission stay at its goal.
+//! How long the robots of a standing team's mission stay at its goal: the type of a submission's `stay_ms`, with its
+//! JSON form.
 
 use std::borrow::Cow;
 

@@ -1,4 +1,6 @@
 //! What the domain's predicates say about robots: where each is, and what it carries.
+//!
+//! A standing team derives this once from its domain, and uses it to find loads and positions among the facts.
 
 use std::collections::BTreeSet;
 
@@ -23,8 +25,8 @@ pub(super) struct Vocabulary {
     pub structure: DomainStructure,
     /// The predicates that say where a robot is.
     positions: BTreeSet<Name>,
-    /// The predicates that some action requires and does not change for its actor. Work needs its place in this way, whereas
-    /// a level of charge, which moves change too, is read only to be changed.
+    /// The predicates that some action requires and does not change for its actor. This tells a robot's place, which
+    /// work requires, from a level of charge, which moves change too but which is read only to be changed.
     pub required: BTreeSet<Name>,
     /// The types of the objects that robots move between.
     pub place_types: BTreeSet<Name>,

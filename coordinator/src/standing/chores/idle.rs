@@ -1,4 +1,9 @@
-//! Robots without work. By the idle rule, one whose condition holds gets a chore that any mission preempts.
+//! A standing team's robots without work. The *idle rule* of `world.toml` is a condition and a goal, such as "if low on
+//! charge, recharge". A robot whose condition holds gets the goal as a *chore*: an internal mission that any other
+//! preempts.
+//!
+//! `Standing` calls `IdleRobots::look` in each turn. It also notes the robots whose *range* has to be checked: whether
+//! they can still reach a place to refill.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +22,8 @@ use crate::standing::missions::{Chore, Mission, Phase};
 /// Stands for the robot in the conditions of an [`IdleRule`].
 pub const IDLE_ROBOT: &str = "lamma-idle-robot";
 
-/// How often robots without work are looked at while the world state changes, and while it does not.
+/// How often robots without work are looked at while the world state changes, and while it does not. Shorter intervals
+/// start a chore sooner, but evaluate the rule for every robot more often.
 const LOOK_MS: u64 = 200;
 const LOOK_AGAIN_MS: u64 = 1_000;
 
@@ -93,7 +99,7 @@ fn apply_idle_rule(cx: &mut Context, state: &WorldState) {
             let mut task = MissionSpec::of_goal(&goal);
             task.subgoals[0].text = goal.to_string();
             task.subgoals[0].meant_for = vec![name.clone()];
-            // It may have to leave the charger to the next robot.
+            // The goal need not last: the robot may have to leave the charger to the next one.
             task.subgoals[0].lasting = false;
             let submission = Submission::new(format!("idle/{name}"), Objective::Goal(goal.to_string()));
             cx.missions.add_chore(chore, submission, task);
@@ -119,7 +125,8 @@ fn robots_between_turns(cx: &Context) -> BTreeSet<String> {
     robots
 }
 
-/// Ends the idle job's running recharge early if the robot reports its level, so that what it has gained is not lost.
+/// Stops the idle job's running recharge early if the robot reports its own level, which keeps the charge gained so
+/// far.
 fn stop_recharge(cx: &mut Context, agent: AgentId) {
     let Some(job) = cx.missions.get(Chore::Idle(agent).key()) else { return };
     let readiness = cx.core.view().status().readiness.get(&agent);

@@ -1,4 +1,4 @@
-//! The missions that a team gives to its own robots.
+//! Chores: the missions that a standing team gives to its own robots, by the idle rule or to set down a load.
 
 mod idle;
 mod set_down;

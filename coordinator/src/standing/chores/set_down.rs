@@ -1,5 +1,8 @@
 //! A load whose mission cannot go on is set down, so that its robot can do other work. It goes to the nearest place where it
 //! can be taken up again.
+//!
+//! The work is a *chore*, an internal mission. `look` finds such loads in each turn of a standing team, and the
+//! dispatcher calls `hand_out`. A mission is *halted* if it is blocked or waits for something unavailable.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,17 +19,18 @@ use crate::standing::missions::{Chore, Mission};
 use crate::standing::robots::Setback;
 use crate::standing::vocabulary::Load;
 
-/// How often the loads are looked at.
+/// How often the loads are looked at. A shorter interval frees a robot sooner, but scans the missions more often.
 const LOOK_MS: u64 = 100;
 
 #[derive(Debug, Default)]
 pub(crate) struct SetDowns {
     /// By robot: its first load that has nowhere to go.
     halted: BTreeMap<AgentId, Load>,
-    /// When each of those may next be tried. A place may be found later, and a chore may come to nothing.
+    /// By robot: when setting down its load may next be tried. A place may be found later, and a chore may come to
+    /// nothing.
     setbacks: BTreeMap<AgentId, Setback>,
     looked_at: Tick,
-    /// That of the missions at that time.
+    /// The missions' revision at `looked_at`.
     revision: u64,
 }
 
@@ -81,7 +85,7 @@ impl SetDowns {
     }
 }
 
-/// The loads of robots on duty that only halted missions are about, or that a failed one has left.
+/// By available robot: a load that only halted missions name, or that a failed mission has left on it.
 fn halted_loads(cx: &mut Context) -> BTreeMap<AgentId, Load> {
     let halted = cx.missions.submitted().filter(|mission| mission.phase().is_halted());
     let mut objects = BTreeSet::from_iter(halted.flat_map(Mission::objects));

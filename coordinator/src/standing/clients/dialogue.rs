@@ -1,4 +1,8 @@
 //! The dialogue with a standing team: instructions are read, questions answered, and impossible missions reconsidered.
+//!
+//! `Clients` passes in the requests, and the results of the workers that read instructions. A *reading* is one meaning
+//! that an instruction may have, and a `Directive` is what that meaning has the team do. A *read-back* states it in
+//! English. If a mission is blocked, the language model may be asked to *reconsider*: to offer another reading.
 
 use std::collections::BTreeSet;
 
@@ -28,12 +32,13 @@ use crate::standing::missions::{Key, Mission, Phase};
 #[derive(Debug, Default)]
 pub(crate) struct Dialogue {
     pub conversation: Conversation,
-    /// The mission whose rule is with the arbiter.
+    /// The mission whose rule has been sent to the arbiter, which has not answered yet.
     imposing: Option<Key>,
     /// The mission about which the model is being asked again.
     reconsidering: Option<Key>,
-    /// The impossible missions about which it has yet to be asked, and those about which it has been.
+    /// The blocked missions about which the model has yet to be asked.
     impossible: BTreeSet<Key>,
+    /// The blocked missions that have been queued for reconsidering, which happens once for each.
     reconsidered: BTreeSet<Key>,
 }
 
@@ -131,7 +136,7 @@ impl Dialogue {
         };
         let origins = match &exchange.origins {
             Some(facts) => facts.iter().filter_map(|fact| parse_ground_atom(fact).ok()).collect(),
-            // It has not begun, so its objects are where they were.
+            // The mission has not begun, so its objects are still at their origins.
             None if is_open => cx.core.expected_state()?.facts,
             None => BTreeSet::new(),
         };
@@ -219,7 +224,8 @@ impl Dialogue {
         understand(cx, key, task);
     }
 
-    /// Ends a mission whose work another one does, so that no second answer has it done twice. False if it has no question.
+    /// Ends the mission `id`, whose question the mission `answered_by` has answered, so that a second answer cannot
+    /// have the work done twice. False if it has no open question.
     fn close_question(&mut self, cx: &mut Context, id: &str, answered_by: &str) -> bool {
         let asked = cx.missions.find(id).filter(|status| status.state == State::NeedsClarification);
         let Some((submission, old)) = asked.map(|it| it.submission.clone()).zip(cx.missions.key_of(id))
@@ -232,7 +238,7 @@ impl Dialogue {
         true
     }
 
-    /// A mission that has ended can change only under a new key.
+    /// Adds a mission again under a new key, since a mission that has ended cannot change.
     fn add_again(&mut self, cx: &mut Context, old: Key, submission: Submission) -> Key {
         cx.missions.forget(old);
         self.conversation.forget(old);
@@ -301,7 +307,7 @@ impl Dialogue {
         Err(Rejection::BadRequest(why))
     }
 
-    /// Withdraws a mission. One that has a question is queued again first, so that it ends as any open one.
+    /// Withdraws a mission. A mission that has a question is queued again first, so that it ends like any open mission.
     pub fn cancel(&mut self, cx: &mut Context, id: &str) -> Result<Answer, Rejection> {
         let asked = cx.missions.find(id).filter(|status| status.state == State::NeedsClarification);
         if let Some((status, key)) = asked.cloned().zip(cx.missions.key_of(id)) {
@@ -363,7 +369,7 @@ impl Dialogue {
         Some(OperatorInput::AddRule { id, constraint, source: Some(source), prohibitions })
     }
 
-    /// The arbiter has answered.
+    /// The arbiter has accepted or refused the rule from `next_rule`: its mission goes on, or fails.
     pub fn rule_imposed(&mut self, cx: &mut Context, answer: Result<(), Rejection>) {
         let Some(key) = self.imposing.take() else { return };
         let Some(exchange) = self.conversation.get(key).cloned() else { return };
@@ -378,7 +384,7 @@ impl Dialogue {
         }
     }
 
-    /// A mission that goes on again no longer offers another reading.
+    /// Queues newly blocked missions for reconsidering, and withdraws the readings of missions that go on again.
     fn watch_impossible_missions(&mut self, cx: &mut Context) {
         let changed =
             Vec::from_iter(cx.missions.news().iter().filter_map(|it| cx.missions.key_of(&it.submission.id)));

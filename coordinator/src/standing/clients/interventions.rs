@@ -1,4 +1,7 @@
-//! Requests that the arbiter has to answer. Each is answered when a frame shows it, and so once it is journalled there.
+//! Requests to a standing team that the arbiter has to answer, such as observations and changes of objects or rules.
+//!
+//! Each is sent as a numbered *intervention*. The asker is answered once the published world state shows that number as
+//! handled, by which time the arbiter has journalled it.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +32,7 @@ enum Kind {
 pub(super) struct Interventions {
     /// By the number of the intervention.
     waiting: BTreeMap<u64, (Asker, Kind)>,
-    /// Those for which the arbiter had no room.
+    /// The askers whose input was not sent, because too many inputs were waiting.
     refused: Vec<Asker>,
 }
 
@@ -62,7 +65,7 @@ impl Interventions {
             Some(number) => self.waiting.extend([(number, (asker, kind))]),
             None => self.refused.push(asker),
         }
-        // The next epoch opens behind a rule, so the running missions are planned again with it.
+        // The next epoch opens after the arbiter has the rule, so the running missions are planned again with it.
         if kind == Kind::AddRule {
             cx.epochs.fence(&mut cx.core, Cause::Rules);
         }

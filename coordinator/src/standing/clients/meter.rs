@@ -18,9 +18,10 @@ use crate::standing::context::Context;
 use crate::standing::metrics::{Metrics, Shares, Times};
 
 const WINDOW_MS: u64 = 3_600_000;
-/// The robots' times are kept in sums over so long.
+/// The robots' times are summed in buckets of this length. Shorter buckets follow the window more exactly, but take
+/// more memory.
 const BUCKET_MS: u64 = 300_000;
-/// The robots are looked at with each frame, and at least this often.
+/// The robots are looked at with each frame (a new version of the world state), and at least this often.
 const LOOK_MS: u64 = 100;
 /// The record gets the figures this often while the team works, and more rarely while they only age.
 const RECORD_MS: u64 = 2_000;
@@ -106,7 +107,7 @@ impl Timesheet {
 pub(crate) struct Meter {
     timesheets: BTreeMap<AgentId, Timesheet>,
     looked_at: Tick,
-    /// Of the frame at that time.
+    /// The frame's version at `looked_at`.
     version: u64,
     /// When the record last got the figures, and the frame's version and the events' cursor then.
     recorded_at: Tick,

@@ -1,4 +1,6 @@
-//! What clients ask for and are told: requests, the dialogue, rules, objects, pauses and figures.
+//! A standing team's side towards its clients: requests, the dialogue, rules, objects, pauses and metrics.
+//!
+//! This file has the state; `requests` has the entry points that `Standing` calls.
 
 pub(super) mod conversation;
 mod dialogue;

@@ -1,4 +1,5 @@
-//! Objects that come and go, as they concern the missions. The arbiter keeps the objects themselves.
+//! What added and removed objects mean for a standing team's missions, and whether a client may remove an object. The
+//! arbiter keeps the objects themselves.
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
@@ -11,7 +12,8 @@ use crate::standing::epochs::Cause;
 use crate::standing::lifecycle::goals::note_subjects;
 use crate::standing::missions::{Chore, Mission};
 
-/// A quantified goal means something else among other objects.
+/// After a change of the objects: forgets removed robots, and grounds the goals again that may now mean something else,
+/// such as quantified goals.
 pub(super) fn follow_objects(cx: &mut Context) {
     let generation = cx.core.view().generation();
     let before = std::mem::replace(&mut cx.objects, generation);
@@ -42,7 +44,7 @@ fn has_quantifier(condition: &Condition) -> bool {
     }
 }
 
-/// The next robot in this slot inherits nothing.
+/// Forgets a removed robot, so that the next robot in its slot inherits nothing.
 fn forget_robot(cx: &mut Context, agent: AgentId) {
     cx.robots.pardon(agent);
     cx.robots.paused.remove(&agent);
@@ -75,7 +77,7 @@ pub(super) fn may_remove(cx: &Context, text: &str) -> Result<(), Rejection> {
     if let Some(step) = steps.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
         return refuse(format!("the step {step} is planned; wait for it, after `lamma leave` for a robot"));
     }
-    // It might end before the arbiter has the request, and leave a load that this check has not seen.
+    // An open step might end before the arbiter has the request, and leave a load that this check has not seen.
     let mut open = cx.core.view().status().attempts.iter().map(|attempt| &attempt.act);
     if let Some(step) = open.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
         return refuse(format!("the step {step} is open"));

@@ -1,4 +1,6 @@
-//! Pauses of the team and of single robots, and the hold of their running steps.
+//! A standing team's `pause` and `resume` requests, for the whole team or single robots, and the hold of running steps.
+//!
+//! `requests` calls `Pauses::pause`. The client is answered from `Pauses::follow`, once no further step can begin.
 
 use std::collections::BTreeSet;
 
@@ -36,7 +38,7 @@ fn find_robots(cx: &Context, names: &[String]) -> Result<Vec<AgentId>, Rejection
 }
 
 impl Pauses {
-    /// Without names it is the whole team's. With `now`, running steps are asked to hold.
+    /// Pauses the named robots, or without names the whole team. With `now`, running steps are asked to hold.
     pub fn pause(
         &mut self,
         cx: &mut Context,
@@ -62,7 +64,8 @@ impl Pauses {
         Ok(())
     }
 
-    /// A new epoch fences the steps that robots were given. While the team is paused, no plan is made in it.
+    /// Answers the clients whose pause has taken effect: a new epoch has taken back the steps that had not begun, and
+    /// holds are confirmed or overdue. While the team is paused, no plan is made in that epoch.
     pub fn follow(&mut self, cx: &mut Context) {
         ask_executors(cx);
         if cx.missions.is_paused() {
@@ -84,7 +87,8 @@ impl Pauses {
     }
 }
 
-/// Without names it ends every pause. With names, the other robots of a paused team stay paused.
+/// Ends the pause of the named robots, or without names every pause. With names, the other robots of a paused team stay
+/// paused.
 pub(super) fn resume(cx: &mut Context, names: &[String]) -> Result<Answer, Rejection> {
     let robots = find_robots(cx, names)?;
     if cx.missions.is_paused() {
@@ -98,7 +102,7 @@ pub(super) fn resume(cx: &mut Context, names: &[String]) -> Result<Answer, Rejec
     Ok(Answer { robots: robot_statuses(cx, &robots), ..Answer::default() })
 }
 
-/// Has the arbiter show the robots that are to hold, unless it does or has been asked to.
+/// Tells the arbiter which robots are to hold, unless it already shows that set or has been sent it.
 fn ask_executors(cx: &mut Context) {
     let asked = cx.core.pending_inputs().filter_map(|input| match input {
         OperatorInput::Hold(robots) => Some(robots),

@@ -1,4 +1,5 @@
-//! The instructions that the language model is reading, several at a time.
+//! Starts the jobs in which the language model reads a standing team's instructions, several at a time, and decides
+//! whether a finished reading is still valid.
 //!
 //! A reading takes effect when it ends. Admission keeps the missions in their order; see `missions::unread`.
 
@@ -19,16 +20,16 @@ use crate::standing::missions::{Key, Mission, Phase, Preview};
 #[derive(Debug)]
 struct Running {
     key: Key,
-    /// It began before the submission before it had been read.
+    /// The job began before the previous submission had been read.
     is_early: bool,
-    /// The robots that a patrol was to take last.
+    /// The robots that were off duty, paused or bound to a series when the job began. A new series avoids them.
     unfree: BTreeSet<Name>,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct Readings {
     running: BTreeMap<JobId, Running>,
-    /// The instructions that refer to the one before them, and are read again once that has been.
+    /// The instructions that refer to the previous submission, and are read again once its meaning is known.
     postponed: BTreeSet<Key>,
     count: u64,
 }
@@ -38,7 +39,8 @@ fn is_unread(mission: &Mission) -> bool {
 }
 
 impl Readings {
-    /// Has the most urgent instructions read, or allocated again.
+    /// Starts jobs for the most urgent missions that wait to be read, or to have their robots chosen again by the
+    /// model.
     pub fn start(&mut self, cx: &mut Context, dialogue: &Dialogue) {
         if cx.settings.has_slow_model {
             preview_new_instructions(cx, dialogue);
@@ -95,7 +97,8 @@ impl Readings {
     }
 }
 
-/// Tells admission what their words show, so that goals need not wait for them.
+/// Gives each unread instruction a `Preview` of the names and rules in its words, so that unrelated PDDL goals need not
+/// wait for the model.
 fn preview_new_instructions(cx: &mut Context, dialogue: &Dialogue) {
     for key in cx.missions.keys(|mission| is_unread(mission) && mission.preview.is_none()) {
         let sets_rule = dialogue.awaits_rule(key);

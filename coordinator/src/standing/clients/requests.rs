@@ -1,4 +1,7 @@
-//! Clients' requests.
+//! Serves the requests of a standing team's clients. `Standing` hands each one to `Clients::request`.
+//!
+//! A request is answered at once, deferred until the state it needs is known, or forwarded to the arbiter and answered
+//! later. Its `Ticket` pairs it with the answer.
 
 use lamma_pddl::Name;
 use lamma_protocol::JobId;
@@ -89,8 +92,8 @@ impl Clients {
         Ok(None)
     }
 
-    /// Whether a request has to wait until the arbiter has said which objects exist. A slot is seen vacant before it is
-    /// filled again.
+    /// Whether a request has to wait: for the arbiter's objects, a readable state or an earlier request. An `Add` also
+    /// waits for the removal of a robot, so that its slot is seen vacant before it is filled again.
     fn must_defer(&self, cx: &Context, request: &Request) -> bool {
         let is_robot = |name: Name| cx.core.team().member(&name).is_some();
         match request {
@@ -110,7 +113,7 @@ impl Clients {
                 cx.objects.is_none()
             }
             Request::PauseRobots(_) | Request::ResumeRobots(_) => cx.objects.is_none(),
-            // It must not overtake the pause that it is to end.
+            // A resume must not overtake the pause that it is to end.
             Request::Resume => self.deferred.iter().any(|(_, it)| matches!(it, Request::PauseRobots(_))),
             _ => false,
         }
@@ -133,7 +136,7 @@ impl Clients {
             return self.dialogue.reconsidered(cx, read.meaning);
         }
         let Some(key) = self.readings.finish(cx, job, &read) else { return };
-        // An answer or a rule may change what its words show.
+        // An answer or a rule may change the instruction's preview, so it is made again when needed.
         cx.missions.note(key, |mission| mission.preview = None);
         if cx.missions.is(key, |mission| mission.understanding.is_some()) {
             reallocated(cx, key, read.meaning);

@@ -1,4 +1,4 @@
-//! The robots as clients see them, and how they go on and off duty.
+//! A standing team's robots as `status` shows them, and how they go on and off duty for `join` and `leave`.
 
 use lamma_pddl::{Name, suggest};
 use lamma_protocol::AgentId;
@@ -83,7 +83,7 @@ pub(super) fn hold_of(cx: &Context, agent: AgentId) -> Option<Hold> {
     Some(readiness.and_then(|readiness| readiness.hold.clone()).unwrap_or(Hold::Asked))
 }
 
-/// The same as clients see it, with the words for a robot's reason.
+/// The robot's hold as clients see it, with the words for the robot's reason.
 fn hold_status(cx: &Context, agent: AgentId) -> Option<(HoldState, String)> {
     Some(match hold_of(cx, agent)? {
         Hold::Asked => (HoldState::Asked, "it is asked to hold, and has not confirmed".into()),
@@ -115,7 +115,7 @@ pub(super) fn set_duty(cx: &mut Context, agent: AgentId, is_on: bool) {
 
 /// Takes the robots off duty that are leaving and have done their steps.
 pub(super) fn release_leavers(cx: &mut Context) {
-    // The job for a load may be out for bids.
+    // A robot with a wanted load is not done even without steps: the job for that load may be out for bids.
     let has_wanted_load = |agent: AgentId| {
         let Some(facts) = cx.core.view().facts() else { return true };
         let mut own = cx.loads(facts).into_iter().filter(|load| load.carrier == agent);
@@ -132,7 +132,7 @@ pub(super) fn release_leavers(cx: &mut Context) {
     }
 }
 
-/// The end of a message about an unknown name.
+/// A "did you mean" suffix for a message about an unknown name; empty if no known name is near.
 pub(super) fn hint<'a>(unknown: &str, known: impl IntoIterator<Item = &'a Name>) -> String {
     suggest::nearest(unknown, known).map(|name| format!("; did you mean `{name}`?")).unwrap_or_default()
 }

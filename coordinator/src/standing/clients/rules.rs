@@ -1,4 +1,7 @@
 //! Standing rules, as clients add them. The arbiter keeps and enforces them.
+//!
+//! A rule in PDDL 3 is checked and forwarded to the arbiter. A rule in English is first translated by a worker, whose
+//! result comes to `RuleDesk::read`.
 
 use lamma_pddl::internal::parse_constraint;
 use lamma_protocol::internal::OperatorInput;
@@ -38,7 +41,7 @@ impl RuleDesk {
             || cx.core.pending_inputs().any(is_rule)
     }
 
-    /// `None` if the answer comes later.
+    /// Takes a client's new rule. `None` if the answer comes later.
     pub fn add(
         &mut self,
         cx: &mut Context,

@@ -1,4 +1,7 @@
 //! Changes of the world and the team that may give a blocked mission a plan, or put a step in doubt.
+//!
+//! A standing team calls `Circumstances::watch` in each turn. After a change it raises `cx.generation`, so that older
+//! verdicts count as stale, and tells the open missions.
 
 use std::collections::BTreeSet;
 
@@ -46,7 +49,7 @@ impl Circumstances {
         self.generation = cx.generation;
         if has_other_team {
             cx.request_epoch(Cause::Team);
-            // With other robots, bids may serve the missions that they have failed.
+            // Missions that were left to a planner because bids failed try bids again, now that the robots differ.
             for key in cx.missions.keys(|mission| mission.escalation.approach == Approach::PlannedWork) {
                 cx.missions.set_approach(key, Approach::Bids);
                 cx.missions.drop_plan(key);

@@ -1,4 +1,7 @@
-//! How a mission ends: done, failed or cancelled.
+//! How a standing team's mission ends: done when its goal holds, failed, cancelled, or out of time.
+//!
+//! A mission that is cancelled or aborted is first *withdrawn*, and ends once its steps have. A *chore* is a mission
+//! that the team gives itself, and a *stay* keeps robots at a goal that they have reached.
 
 use std::collections::BTreeSet;
 
@@ -30,13 +33,13 @@ pub(crate) fn complete_reached(cx: &mut Context, mut keys: BTreeSet<Key>) -> Opt
             continue;
         }
         match cx.core.unconfirmed(&goal) {
-            // It is released when that robot is back on duty.
+            // A vehicle does not confirm the goal. The mission is released when that robot is back on duty.
             Some(why) => {
                 cx.missions.apply(key, Event::Doubted(Reason::Unconfirmed(why)));
             }
             None => {
                 cx.core.forget_replans();
-                // Done stays done.
+                // The plan no longer answers for this goal, so a later step that undoes it causes no replanning.
                 cx.core.retire(cx.progress.lineup.subgoals(key));
                 credit_unseen_steps(cx, key);
                 if cx.missions.is(key, Mission::stays) {
@@ -75,8 +78,8 @@ fn complete(cx: &mut Context, key: Key) {
     cx.missions.end(key, State::Done, OutcomeKind::Success, late.or(idle));
 }
 
-/// A mission has done its work. If it was blocked for a while, one behind it may have withdrawn its facts too early, and would now take
-/// this mission's work for its own.
+/// Has the waiting `again` missions about the same facts as `done` withdraw these facts once more. If `done` was
+/// blocked for a while, they may have done so too early, and would now take its work for their own.
 fn renew_again_after(cx: &mut Context, done: Key) {
     let Some(subjects) = cx.missions.get(done).map(|mission| mission.subjects.clone()) else { return };
     let is_too_early = |it: &Mission| {
@@ -137,7 +140,7 @@ pub(crate) fn wind_up(cx: &mut Context) {
         let stops = Vec::from_iter(own.map(|attempt| OperatorInput::Stop { attempt: attempt.id.clone() }));
         for stop in stops {
             if !cx.core.pending_inputs().any(|pending| *pending == stop) {
-                // If the list is full it is asked at the next input.
+                // If too many inputs are waiting, the stop is requested again in the next turn.
                 cx.core.intervene(stop);
             }
         }
@@ -167,7 +170,7 @@ pub(crate) fn enforce_time_limits(cx: &mut Context) {
     for key in cx.missions.keys(|mission| mission.is_out_of_time(now) && !mission.is_withdrawing()) {
         cx.withdraw(key, Some(Reason::TimeLimit));
     }
-    // Who waits for a blocked mission is answered once the lost robots have had their time to return.
+    // A client that waits for a blocked mission is answered once the lost robots have had their time to return.
     let roster = cx.core.roster();
     let timeout = cx.core.durations().return_ms;
     let has_waited = |mission: &Mission| {

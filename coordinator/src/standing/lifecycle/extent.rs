@@ -1,11 +1,14 @@
 //! The words "again", "three times" and "wait there", as the options `again`, `times` and `stay_ms` of a submission.
+//!
+//! An `Extent` is what an instruction's own words say about how often its mission is done and how long its robots stay.
+//! The dialogue merges it with the options that the client gave.
 
 use lamma_lm::internal::{Extent, Stay as SpokenStay, Times};
 
 use crate::standing::api::{Stay, Submission};
 
-/// What holds of the `spoken` extent. The submission's own options come first. A turn of a series with a period is one
-/// round of a patrol, since the series repeats it.
+/// The `spoken` extent as it applies: where the submission has an option of its own, that option wins. If the
+/// submission is a turn of a series (`is_turn`), an endless patrol is done once, since the series repeats it.
 pub(crate) fn in_force(spoken: Extent, submission: &Submission, is_turn: bool) -> Extent {
     let times = spoken.times.and_then(|times| match submission.times {
         Some(count) => Some(Times::Count(count.try_into().unwrap_or(u32::MAX))),
@@ -20,7 +23,7 @@ pub(crate) fn in_force(spoken: Extent, submission: &Submission, is_turn: bool) -
     Extent { times, stay, ..spoken }
 }
 
-/// The submission with the options that it lacks. An endless series has no option.
+/// The submission with its missing options filled in from `extent`. No option expresses an endless series.
 pub(crate) fn extended(submission: Submission, extent: Extent) -> Submission {
     let times = extent.times.and_then(|times| match times {
         Times::Count(count) => Some(count.into()),

@@ -1,4 +1,5 @@
-//! A mission's goal: checked against the world, and compared with the goals of the others.
+//! The goals of a standing team's missions: parsed, checked against the world, and stored with their *subjects*, the
+//! state variables that they prescribe. Admission uses the subjects to find missions that conflict.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -118,7 +119,7 @@ pub(super) fn supporting_facts<'a>(
     }
 }
 
-/// Notes what a mission means.
+/// Stores what a mission's instruction or goal means, which makes the mission ready.
 pub(crate) fn understand(cx: &mut Context, key: Key, understanding: MissionSpec) {
     cx.missions.edit(key, |mission| {
         mission.status.assumptions.clone_from(&understanding.assumptions);
@@ -128,7 +129,8 @@ pub(crate) fn understand(cx: &mut Context, key: Key, understanding: MissionSpec)
     note_subjects(cx, key);
 }
 
-/// Finds the state variables that a mission's goal prescribes. It is aborted if that goal no longer fits the world.
+/// Finds the state variables that a mission's goal prescribes. The mission is aborted if its goal no longer fits the
+/// world.
 pub(crate) fn note_subjects(cx: &mut Context, key: Key) {
     let Some(mission) = cx.missions.get(key) else { return };
     let goals = match cx.ground_goals(mission) {
@@ -147,7 +149,7 @@ pub(crate) fn note_subjects(cx: &mut Context, key: Key) {
     }
 }
 
-/// Makes the earliest deadline in an instruction that of its mission, counted from the submission.
+/// Moves the earliest deadline in `task` to the mission, counted from its submission, and drops the other deadlines.
 pub(crate) fn take_deadline(cx: &mut Context, key: Key, task: &mut MissionSpec) {
     let spoken = deadlines(&task.bans);
     let Some(units) = spoken.iter().map(|(time, _)| *time).reduce(f64::min) else { return };

@@ -1,4 +1,8 @@
 //! The load of a mission that has failed or is cancelled goes back to where it came from.
+//!
+//! A standing team notes the *origins* of a mission's objects when it begins. A *return* is the mission `ID/return`
+//! that restores them. The ended mission's goal facts about the load are *revoked*: they must not come true. A return
+//! that is impossible is *diverted* to any other place.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +26,8 @@ use crate::standing::missions::{Event, Key, Mission};
 pub(crate) const NO_PLACE: &str =
     "the load can go neither back nor elsewhere (submit a mission for it, or observe where it has been put)";
 
-/// Notes, for each argument of each fact of the mission's goal, the one fact of that predicate that it has now.
+/// Notes where the objects of a mission's goal are: for each argument of each goal fact, the present fact of that
+/// predicate about it, if there is exactly one.
 pub(crate) fn note_origins(cx: &mut Context, key: Key, facts: &BTreeSet<GroundAtom>) {
     let Some(mission) = cx.missions.get(key).filter(|mission| mission.origins.is_none()) else { return };
     let mut origins = BTreeSet::new();
@@ -72,7 +77,7 @@ pub(crate) fn return_loads(cx: &mut Context, ended: &Mission, facts: &BTreeSet<G
     let wanted =
         goals.iter().flat_map(|goal| goal.literals()).filter(|it| it.holds && it.atom.args.len() > 1);
     let revoked = wanted.map(|literal| literal.atom.to_string()).filter(|fact| is_of_load(&fact)).collect();
-    // It goes on where the ended mission has stopped, so it waits for no free robot.
+    // The return goes on where the ended mission has stopped, so it waits for no free robot.
     cx.missions.edit(key, |mission| {
         mission.status.robots.clone_from(&ended.status.robots);
         mission.revoked = revoked;

@@ -1,5 +1,5 @@
-//! What happens to a mission between its submission and its end, however it is planned. Each function here sends it the
-//! events that follow from one kind of news.
+//! What happens to a standing team's mission between its submission and its end, however it is planned. Each module
+//! reacts to one kind of news, such as a failed step, by sending the missions the events that change their phases.
 
 pub(super) mod circumstances;
 pub(super) mod endings;

@@ -1,5 +1,9 @@
 //! Obstructed missions go on when what they need is back. A failing step is tried again now and then, since nothing else
 //! tells of its repair.
+//!
+//! An *outage* is something that cannot be used now, such as a hanging step or a resting robot. A mission is
+//! *obstructed* while it waits for outages, its *culprits*. In a *trial*, one mission may use a failing step again. A
+//! standing team calls `follow_outages` in each turn.
 
 use crate::dispatch::{FailingStep, Outage};
 use crate::plan::team_plan::ground_act;
@@ -29,12 +33,13 @@ pub(crate) fn follow_outages(cx: &mut Context) {
     for key in cx.missions.keys(|it| !culprits(it).iter().all(|outage| cx.unavailable.lists(outage))) {
         cx.missions.apply(key, Event::Released);
     }
-    // Of two lifts that hang, a mission names one, and either will do.
+    // Any repair may help: if two lifts hang, a mission names only one as its culprit, but can use either.
     if cx.unavailable.take_repair() {
         for key in cx.missions.keys(|mission| !culprits(mission).is_empty()) {
             cx.missions.apply(key, Event::CircumstancesChanged);
         }
-        // A search may take far longer than bids, and may give up.
+        // After a repair, missions that a fault had sent to a planner try bids again: a search may take far longer, or
+        // give up.
         let awaits_planner = |it: &Mission| it.is_being_planned() || matches!(it.phase(), Phase::Checking(_));
         for key in cx.missions.keys(|mission| mission.escalation.is_due_to_fault && awaits_planner(mission)) {
             cx.missions.set_approach(key, Approach::Bids);
@@ -57,7 +62,8 @@ fn forget_old_failures(cx: &mut Context) {
     }
 }
 
-/// Lets one of the missions try again that wait only for failing steps: the one that has tried most, whose load is nearest.
+/// Starts a trial for one of the missions that wait only for failing steps. It takes the mission with the most
+/// failures, whose load is likely to be nearest to the step.
 fn begin_trial(cx: &mut Context) {
     if cx.unavailable.failing_steps().next().is_none() {
         return;

@@ -1,4 +1,5 @@
-//! A mission has no plan with the robots that a chat model has allocated: the model is told why, and allocates again.
+//! A standing team's mission has no plan with the robots that a chat model has allocated: the model is told why, and
+//! allocates again. `verdicts` calls `reallocate`, and the model's answer comes to `reallocated`.
 
 use lamma_lm::internal::FAILED_ALLOCATION;
 
@@ -11,7 +12,7 @@ pub(crate) fn reallocate(cx: &mut Context, key: Key, why: &str) -> bool {
     let Some(mission) = cx.missions.get(key) else { return false };
     let tries = mission.history.failed_allocations.len() as u32;
     let may_ask = mission.understanding.as_ref().is_some_and(|task| cx.core.may_reallocate(task, tries));
-    // A step in doubt leaves any robots without a plan.
+    // While a step is in doubt, no other choice of robots would have a plan either.
     if !may_ask || mission.is_chore() || !cx.settings.has_dialogue || cx.core.doubt(|_| true).is_some() {
         return false;
     }
@@ -19,7 +20,8 @@ pub(crate) fn reallocate(cx: &mut Context, key: Key, why: &str) -> bool {
     cx.missions.apply(key, Event::Misallocated(why.into()))
 }
 
-/// The read-back has been shown, so only the answer's robots are taken. Without any, the mission fails as before.
+/// Takes only the robots from the model's answer, since the user has already been shown the mission's meaning. If the
+/// answer has none, the mission is tried with the old robots.
 pub(crate) fn reallocated(cx: &mut Context, key: Key, TurnMeaning(verdict): TurnMeaning) {
     let directives = match verdict {
         Verdict::Act(directive) => vec![*directive],

@@ -1,6 +1,8 @@
-//! Work that is to be done again. Before it begins, the facts that record the last time are withdrawn.
+//! Work that a standing team is to do again (the option `again`). Such a mission's goal may still hold from the last
+//! time, so its facts that actions only add, such as "inspected", are first withdrawn by an observation. This is its
+//! *renewal*.
 //!
-//! That happens only once no earlier mission is about the same facts, since such a mission would set them again.
+//! A renewal waits until no earlier mission is about the same facts, since such a mission would set them again.
 
 use std::collections::BTreeMap;
 
@@ -50,7 +52,8 @@ impl Renewals {
         self.settled_at = is_settled.then(|| cx.missions.revision());
     }
 
-    /// `None` if it has to be tried again.
+    /// Asks the arbiter to withdraw the mission's facts, or releases the mission if there are none. `None` if this has
+    /// to be tried again.
     fn ask(&mut self, cx: &mut Context, key: Key) -> Option<()> {
         let state = cx.core.world_state()?;
         let goals = cx.ground_goals(cx.missions.get(key)?).unwrap_or_default();
@@ -91,7 +94,8 @@ fn is_renewable(cx: &Context, fact: &GroundAtom) -> bool {
     };
     let simple =
         cx.core.team().domain.actions.iter().map(|action| (action.params.as_slice(), &action.effect));
-    // As one step, a durative action that takes a fact at its start and gives it back at its end deletes nothing.
+    // A durative action's effects are taken one by one: merged, a delete at its start and an add at its end would
+    // cancel.
     let timed = cx.core.durative_actions();
     let timed = timed.flat_map(|it| it.effects.iter().map(|own| (it.params.as_slice(), &own.effect)));
     let args = fact.args.iter().cloned().map(Term::Constant).collect();

@@ -1,4 +1,7 @@
 //! Missions that start later, and series: missions that recur as the turns `ID/1`, `ID/2`, ….
+//!
+//! A standing team calls `start_due_missions` after its inputs. A series takes no steps itself: it submits each turn as
+//! a mission of its own, either with a period or when the last turn has ended.
 
 use lamma_protocol::Tick;
 
@@ -19,7 +22,8 @@ fn turn_id(series: &Mission, number: u64) -> String {
     format!("{}/{number}", series.id())
 }
 
-/// With a `storage_fault`, no mission can be stored, so none recurs.
+/// Wakes the missions whose time has come, and lets each series submit its next turn or end. With a `storage_fault`, no
+/// mission can be stored, so none recurs.
 pub(crate) fn start_due_missions(cx: &mut Context, storage_fault: Option<&str>) {
     end_unclear_series(cx);
     let now = cx.now();
@@ -80,7 +84,7 @@ fn recur(cx: &mut Context, key: Key, period_ms: u64, storage_fault: Option<&str>
 fn go_on(cx: &mut Context, key: Key, storage_fault: Option<&str>) {
     let Some(series) = cx.missions.get(key) else { return };
     let times = series.status.submission.times;
-    // It would fail over and over, and nothing would end that.
+    // An endless series ends with its first failed turn, since it might otherwise fail for ever.
     if let (None, Some(why)) = (times, series.turns.last_failure.clone()) {
         cx.missions.end(key, State::Failed, OutcomeKind::GaveUp, Some(why));
         return;

@@ -1,4 +1,7 @@
 //! Robots that stay where they have reached a mission's goal, and are given no steps meanwhile.
+//!
+//! This is a standing team's option `stay_ms`. `endings` calls `begin_stay` when the goal holds. `Stays::follow` then
+//! reports the stays that are over, and fails a mission whose robot is observed elsewhere.
 
 use std::collections::BTreeSet;
 
@@ -14,9 +17,11 @@ use crate::standing::api::{State, Stay};
 use crate::standing::context::Context;
 use crate::standing::missions::{Event, Key, Mission, Staying};
 
-/// A robot works on a mission whose robots are to stay. The journal has that, since the rolling plan does not outlive a restart.
+/// Notes that a robot works on a mission whose robots are to stay. This is journalled, since the dispatcher's plan does
+/// not outlive a restart.
 pub(super) fn note_worker(cx: &mut Context, key: Key, agent: AgentId) {
-    // The dispatcher may send earlier workers elsewhere. A mission has a round to itself, so there they all stay.
+    // The dispatcher may send earlier workers elsewhere, so only the last one stays. In a round the mission is planned
+    // alone, and all of its workers stay.
     let is_only_one = cx.progress.is_dispatched();
     cx.missions.edit(key, |mission| {
         mission.arrived.retain(|_| !is_only_one);
@@ -79,7 +84,7 @@ fn robots_at_goal(cx: &Context, mission: &Mission, state: &WorldState) -> BTreeS
         robots.extend(denied.flat_map(|literal| robots_in(cx, &literal.atom.args)).filter(has_worked));
     }
     if robots.is_empty() {
-        // Nor has a comparison, and either may have held from the start.
+        // A comparison has no supporting fact, and a negative goal may have held from the start, without any worker.
         robots.extend(robots_in(cx, &Vec::from_iter(mission.objects())));
     }
     robots
@@ -124,8 +129,8 @@ fn note_places(cx: &mut Context, key: Key) {
     cx.missions.keep(key, |mission| mission.places = Some(places));
 }
 
-/// A robot that stays for this mission, and is at another place now. One that is nowhere may only be out of contact, so it has
-/// until the stay is over.
+/// A robot that stays for this mission, and is at another place now. A robot that is at no place may only be out of
+/// contact, so it counts as moved only once the stay is over.
 fn moved_robot(cx: &Context, mission: &Mission, is_over: bool) -> Option<AgentId> {
     let (stay, places) = mission.staying().zip(mission.places.as_ref())?;
     let has_left = |agent: AgentId, place: &GroundAtom| {

@@ -1,4 +1,8 @@
-//! The steps that begin, end and fail, as they count for their missions and their robots.
+//! Follows a standing team's steps as they begin, end and fail, and books them to their missions and robots.
+//!
+//! `Standing` calls `follow` for each new *frame*, a published version of the world state. A step's *owners* are the
+//! missions that it serves. A robot whose steps keep failing *rests* for a while. A step is *carried over* if it keeps
+//! running into a new epoch.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +27,8 @@ use crate::standing::epochs::Cause;
 use crate::standing::missions::{Event, Key, Mission, Phase};
 use crate::standing::progress::PlannedStep;
 
-/// Failed or refused steps after which a mission is given up.
+/// Failed or refused steps after which a mission is given up. More outlast longer faults, but keep robots on a hopeless
+/// mission.
 const MAX_FAILURES: u32 = 24;
 
 /// Takes note of what a new frame shows.
@@ -77,7 +82,7 @@ fn note_success(cx: &mut Context, agent: AgentId, act: &Act) {
     }
 }
 
-/// Adds a step to those of its missions. That alone is not worth a record in the journal.
+/// Raises the step count of the step's missions. That alone is not worth a record in the journal.
 fn count(cx: &mut Context, step: &PlannedStep) {
     for &key in step.owners.iter().filter(|_| !step.gives_way) {
         cx.missions.note(key, |mission| mission.status.steps = mission.status.steps.map(|steps| steps + 1));
@@ -101,7 +106,7 @@ fn follow_attempts(cx: &mut Context) {
     let attempts = &cx.core.view().status().attempts;
     let open = BTreeSet::from_iter(attempts.iter().map(|attempt| attempt.id.as_str()));
     let is_open = |id: &String| open.contains(id.as_str());
-    // A restarted team drops the ended attempts that its journal still has in the same way.
+    // Ended attempts are dropped without a journal record: a restarted team drops them here again.
     for key in cx.missions.keys(|mission| !mission.attempts.iter().all(is_open)) {
         cx.missions.note(key, |mission| mission.attempts.retain(is_open));
         if !cx.progress.is_dispatched() || !cx.missions.is(key, Mission::is_running) {
@@ -141,7 +146,7 @@ fn adopt_attempts(cx: &mut Context) {
     let Some(facts) = unknown.first().and_then(|_| cx.core.view().state()) else { return };
     for Attempt { id, agent, act, .. } in unknown {
         let robot = Name::new(cx.core.name_of(agent));
-        // Its place is named by other missions too.
+        // The robot's own place is left out, since other missions name it too.
         let own = facts.iter().filter(|it| {
             it.args.contains(&robot) && !cx.vocabulary.structure.carrying.contains(&it.predicate)
         });
@@ -154,7 +159,8 @@ fn adopt_attempts(cx: &mut Context) {
     }
 }
 
-/// Starts the missions whose last step runs from before a restart. Nothing else would: the dispatcher has no other to hand out.
+/// Marks the missions as running whose last step runs from before a restart. The dispatcher would not start them, since
+/// it has no further step to hand out for them.
 pub(super) fn start_carried_missions(cx: &mut Context) {
     if cx.core.activity() != Activity::Dispatching {
         return;
@@ -189,7 +195,8 @@ fn follow_failures(cx: &mut Context) {
         }
         let mut owners = cx.progress.owners(attempt.epoch, attempt.agent, attempt.step);
         owners.extend(cx.missions.keys(|mission| mission.attempts.contains(&attempt.id)));
-        // A step on trial is open to all. Otherwise a robot that takes it to recharge would fail at it without end.
+        // Any robot may take a failing step that one mission is trying again, so the failure counts for that mission.
+        // Otherwise a robot that takes the step to recharge would fail at it without end.
         owners.extend(cx.unavailable.mission_trying(&ground_act(&attempt.act)));
         owners.retain(|key| cx.missions.get(*key).is_some());
         if owners.is_empty() {

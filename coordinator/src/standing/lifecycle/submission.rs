@@ -1,4 +1,6 @@
-//! A new mission is checked and stored.
+//! Checks a mission that is submitted to a standing team (id, text, times, room in the queue, goal), and stores it.
+//!
+//! Clients' submissions come through `submit`, and the turns of a series through `store`.
 
 use super::goals::{parse_goal, understand};
 use crate::standing::api::{Answer, Objective, Rejection, Stay, Submission};
@@ -6,9 +8,9 @@ use crate::standing::context::Context;
 use crate::standing::missions::{Event, Key, MAX_ID_BYTES, MAX_OPEN, Reason};
 
 const MAX_TEXT_BYTES: usize = 16 << 10;
-/// The coordinator looks at its timers this often.
+/// The shortest period of a series. The coordinator looks at its timers only this often.
 pub(super) const MIN_PERIOD_MS: u64 = 100;
-/// Thirty years, in which ticks cannot overflow.
+/// The longest delay, period or stay: about thirty years, in which ticks cannot overflow.
 const MAX_DELAY_MS: u64 = 1_000_000_000_000;
 /// Room for the number in the id of a turn.
 const SUFFIX_BYTES: usize = 16;
@@ -51,7 +53,7 @@ pub(crate) fn check_text(text: &str) -> Result<(), Rejection> {
     Ok(())
 }
 
-/// Nobody is there to confirm each turn of a series.
+/// Refuses `confirm` for an instruction with a period: nobody is there to confirm each turn.
 fn check_confirmation(submission: &Submission) -> Result<(), Rejection> {
     let is_read = matches!(submission.objective, Objective::Instruction(_));
     if submission.confirm && is_read && submission.every_ms.is_some() {

@@ -1,4 +1,8 @@
-//! The one way from a search without a plan to `blocked` or `failed`, for rounds and for searches beside the others.
+//! What becomes of a standing team's mission for which a search has found no plan. Rounds and the searches for single
+//! missions both end here.
+//!
+//! A `Verdict` is the search's result. The mission is *obstructed* if it waits for something that is unavailable for
+//! now, its *culprits*. A *closure* is a fixed fact that an observation has changed, such as a closed lane.
 //!
 //! ```text
 //! no plan ─┬▶ the language model allocates again
@@ -22,7 +26,7 @@ use crate::standing::context::Context;
 use crate::standing::missions::escalation::{Approach, Escalation};
 use crate::standing::missions::{Chore, Event, Key, Mission, Reason, Verdict};
 
-/// A mission that has no way round a failing step fails once so many of its own steps have.
+/// A mission that has no way round a failing step fails once this many of its own steps have failed.
 const MOST_TRIES: u32 = 8;
 /// So many rules are named in a reason.
 const MOST_RULES: usize = 5;
@@ -46,7 +50,7 @@ pub(crate) fn no_plan(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, ve
     }
 }
 
-/// Nothing that is unavailable explains a verdict.
+/// Blocks or fails a mission whose verdict is not explained by anything unavailable.
 pub(crate) fn settle(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verdict: Verdict) {
     if verdict.kind == OutcomeKind::Infeasible || verdict.was_restricted || cx.is_restricted() {
         block(cx, plan, key, verdict);
@@ -67,7 +71,7 @@ pub(crate) fn give_up(
     kind: OutcomeKind,
     why: String,
 ) {
-    // The robots in its way may be moved, or go off duty.
+    // A mission that robots stood in the way of is only blocked: they may be moved, or go off duty.
     if cx.missions.is(key, |it| it.history.obstruction.is_some() && it.history.failures == 0) {
         block(cx, plan, key, verdict(cx, kind, why));
     } else {
@@ -91,12 +95,13 @@ pub(crate) fn hindered(
         let why = format!("it has no way while this lasts: {words}");
         block(cx, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::Infeasible, why) });
     } else if culprits.contains(&Outage::Equipment) && cx.core.roster().available_channels().is_empty() {
-        // As for a robot that is out. Equipment whose steps only hang may go on at any moment.
+        // Absent equipment blocks the mission, as an absent robot does. Equipment that only hangs may go on at any
+        // moment.
         block(cx, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::GaveUp, words) });
     } else if is_failing && cx.missions.is(key, |mission| mission.history.failures >= MOST_TRIES) {
         fail(cx, key, OutcomeKind::GaveUp, format!("{words}, and there is no way without it"));
     } else {
-        // Bids will serve it again, unless a constraint waits for its whole plan.
+        // The mission goes back to plain bids, unless a constraint waits for its whole plan.
         if !plan.is_some_and(RollingPlan::has_obligations) {
             forget_escalation(cx, key);
         }

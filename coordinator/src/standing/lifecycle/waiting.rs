@@ -1,4 +1,5 @@
-//! What a running mission says while it does not get on.
+//! The reason that `status` shows for a standing team's running mission while it makes no progress: a held or overdue
+//! step, or a busy robot. `Standing` calls `Explanations::renew` while steps are carried out.
 
 use std::collections::BTreeMap;
 
@@ -43,7 +44,7 @@ impl Explanations {
     }
 }
 
-/// `busy` is a robot that has work left for the mission, and is in a step.
+/// What a mission is waiting for, if anything. `busy` is a robot that has work left for the mission, and is in a step.
 fn awaited_by(
     cx: &Context,
     mission: &Mission,

@@ -1,8 +1,8 @@
-//! Which robots have worked on a mission.
+//! Which robots have worked on a standing team's mission, also across a restart of the coordinator.
 //!
-//! A robot counts once a step of it is seen to begin or to end. A coordinator that is down sees neither, and dispatched steps do
-//! not outlive it. So the journal has the robots from when they are handed their steps. If the goal then comes to hold without
-//! any other step, they have done the work.
+//! A robot counts once one of its steps is seen to begin or to end. A coordinator that is down sees neither, and
+//! dispatched steps are not journalled. So each *grant*, the handing of a mission's step to a robot, is journalled. If
+//! the goal then comes to hold without any other step, the granted robots have done the work.
 
 use std::collections::BTreeSet;
 
@@ -29,16 +29,17 @@ pub(super) fn add_worker(cx: &mut Context, key: Key, agent: AgentId) {
         mission.status.assumptions.extend(new);
         mission.status.robots.push(name.clone());
         mission.status.first_step_ms = mission.status.first_step_ms.or(Some(mission.age_ms(now)));
-        // Steps that were taken while the coordinator was down are not counted, and none would mean that it needed none.
+        // Steps taken while the coordinator was down are not counted, and a count of 0 would say that the mission
+        // needed no step.
         mission.status.steps = mission.status.steps.map(|steps| steps.max(1));
         mission.granted.robots.remove(&agent);
     });
 }
 
-/// Tells the journal of the steps that have been handed out. It is written before the robots hear of them.
+/// Records the new grants in their missions. The journal has them before the robots hear of the steps.
 pub(crate) fn note_grants(cx: &mut Context, plan: Option<&RollingPlan>) {
     for Grant { key, agent, step, is_first } in std::mem::take(&mut cx.progress.new_grants) {
-        // Earlier steps have not reached the goal, if they were taken at all.
+        // Earlier grants are void: their steps have not reached the goal, if they were taken at all.
         if is_first {
             forget_grants(cx, key);
         }
@@ -84,7 +85,8 @@ pub(super) fn close_grants(cx: &mut Context) {
     }
 }
 
-/// After a restart: drops the grants whose steps the next epoch has taken back, in case an observation reaches their goal.
+/// After a restart: drops the grants whose steps the next epoch has taken back, so that their robots get no credit if
+/// an observation makes the goal true.
 pub(super) fn drop_revoked_grants(cx: &mut Context) {
     let Some(frame) = cx.core.view().frame().filter(|_| cx.progress.is_unknown()) else { return };
     let status = cx.core.view().status();
@@ -107,7 +109,8 @@ pub(super) fn drop_revoked_grants(cx: &mut Context) {
     }
 }
 
-/// A mission's goal holds. If its last steps could not be followed, their robots have reached it.
+/// Called when a mission's goal holds. If its last steps could not be followed, credits the robots that were granted
+/// them.
 pub(super) fn credit_unseen_steps(cx: &mut Context, key: Key) {
     let unseen = cx.missions.get(key).filter(|_| !cx.progress.granted.contains(&key));
     let Some(Granted { robots, staying }) = unseen.map(|mission| mission.granted.clone()) else { return };

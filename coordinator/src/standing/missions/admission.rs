@@ -1,4 +1,8 @@
-//! Which waiting missions may be given robots next.
+//! Admission: which of a standing team's waiting missions may be given robots next, and why the others wait.
+//!
+//! The dispatcher calls `independent`, and a round calls `admit`. Two missions conflict if they share a *subject*, a
+//! state variable that both goals prescribe. A mission *competes* while it has a place in the order of missions. Its
+//! *rank* is its priority, raised if a deadline presses or it has been overtaken too often.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,9 +17,11 @@ use super::store::Missions;
 use super::unread::Unread;
 use crate::standing::api::State;
 
-/// After so many more urgent missions have finished, the oldest one behind them outranks all priorities.
+/// After this many more urgent missions have finished, the oldest mission behind them outranks all priorities. Fewer
+/// prevent starvation sooner, but weaken priorities.
 const MAX_OVERTAKEN: u32 = 16;
-/// A mission that did not fit into a plan so often holds back those behind it, so that it gets the team to itself.
+/// A mission that did not fit into a plan this often holds back those behind it, so that it gets the team to itself.
+/// Fewer serve it sooner, but leave robots idle more often.
 const MAX_FAILED_ROUNDS: u32 = 3;
 
 /// The decision for a round.
@@ -23,7 +29,7 @@ const MAX_FAILED_ROUNDS: u32 = 3;
 pub(crate) struct Admission {
     /// Missions of one rank. Their steps go behind those already planned, so more urgent ones are admitted first.
     pub admitted: Vec<Key>,
-    /// They outrank a running mission: the plan has to be rebuilt.
+    /// The admitted missions outrank a running mission, so the plan has to be rebuilt.
     pub preempts: bool,
     pub held: Vec<(Key, Reason)>,
 }
@@ -95,7 +101,7 @@ pub(crate) fn independent(missions: &Missions) -> (Vec<Key>, Vec<(Key, Reason)>)
     let mut eligible = Vec::new();
     let mut held = Vec::new();
     let mut unread = Unread::default();
-    // A mission that another waits behind must not wait for that one, or for those that queue after it.
+    // A mission that another waits behind is exempt from conflicts, or the two could wait for each other.
     let competing = missions.submitted().filter(|mission| mission.competes());
     let awaited = BTreeSet::from_iter(competing.flat_map(|mission| &mission.behind));
     for mission in in_order(missions) {
@@ -114,7 +120,7 @@ pub(crate) fn independent(missions: &Missions) -> (Vec<Key>, Vec<(Key, Reason)>)
             None => eligible.push(mission.key),
         }
     }
-    // Missions have the planners to themselves.
+    // A chore (a mission that the team gives itself) gets a planner only while no submitted mission is active.
     let is_idle = !missions.submitted().any(Mission::is_active);
     let is_ready = |chore: &&Mission| match chore.escalation.approach {
         Approach::Bids => true,
@@ -222,7 +228,7 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
     admission
 }
 
-/// Credits the oldest mission that `finished` has passed, by its rank or by its due time.
+/// Ageing: counts that `finished` has overtaken the oldest mission that it passed by its rank or by its due time.
 pub(crate) fn age(missions: &mut Missions, finished: Key) {
     let Some(ahead) = missions.get(finished).filter(|it| !is_starved(it) && !it.is_chore()) else { return };
     let passed_in_queue = |mission: &Mission| {
@@ -233,7 +239,7 @@ pub(crate) fn age(missions: &mut Missions, finished: Key) {
     if let Some(key) = oldest {
         missions.edit(key, |mission| mission.ageing.overtaken += 1);
     }
-    // A mission also runs while a robot only drives towards it, and may turn away again.
+    // Running missions count as passed too: a robot may only be driving towards one, and may turn away again.
     for key in missions.keys(|mission| mission.key < finished && mission.is_active()) {
         missions.note(key, |mission| mission.ageing.passed += 1);
     }

@@ -1,4 +1,7 @@
-//! One open mission: what it asks for, and what has been tried for it.
+//! One open mission of a standing team: what it asks for, and what has been tried for it. `Missions` stores it, and
+//! `phase.rs` has its life cycle.
+//!
+//! The dispatcher works through an ordered mission in *stages*: each has the sub-goals that wait for no unreached one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -68,11 +71,11 @@ pub(crate) struct Mission {
     pub(super) since: Tick,
     /// When it was submitted or, with a delay or a period, when it starts.
     pub submitted: Tick,
-    /// If it is a series.
+    /// Its turns so far, if it is a series.
     pub turns: Turns,
     /// The series of which it is a turn.
     pub series: Option<Key>,
-    /// The facts that record the last time of its work have yet to be withdrawn.
+    /// Its work is to be done again, and the facts that record the last time have yet to be withdrawn.
     pub owes_renewal: bool,
     /// The robots that have done the last of its work, and are to stay.
     pub arrived: BTreeSet<AgentId>,
@@ -81,7 +84,7 @@ pub(crate) struct Mission {
     pub places: Option<Vec<GroundAtom>>,
     /// `None` until its instruction is read.
     pub understanding: Option<MissionSpec>,
-    /// What its words show meanwhile, if the model is slow.
+    /// The names and rules that its words show before they are read. Set only if the model is slow.
     pub preview: Option<Preview>,
     /// The state variables that its goal prescribes.
     pub subjects: BTreeSet<String>,
@@ -333,7 +336,8 @@ impl Mission {
         }
     }
 
-    /// The steps of its prepared plan that its present stage needs. The others have shown that this is no dead end.
+    /// The steps of its prepared plan that its present stage needs. The later steps only show that the stage is no dead
+    /// end.
     pub fn planned_steps(&self) -> Option<Vec<&TimedStep>> {
         let prepared = self.prepared()?;
         if !self.has_later_stage() || prepared.is_search() {
@@ -352,7 +356,7 @@ impl Mission {
         Some(ends(self.prepared()?.plan.timeline.iter().collect()) - ends(self.planned_steps()?))
     }
 
-    /// What the record calls it where it is dispatched as a whole.
+    /// The sub-task id under which the event log lists the mission when it is dispatched as a whole.
     pub fn subtask_id(&self) -> String {
         format!("{}/s1", self.id())
     }
@@ -362,7 +366,7 @@ impl Mission {
         !self.status.robots.is_empty()
     }
 
-    /// When it should be done, or else is aborted.
+    /// The earlier of its deadline and the end of its time limit.
     pub fn due(&self) -> Option<Tick> {
         let Submission { deadline_ms, time_limit_ms, .. } = self.status.submission;
         deadline_ms.into_iter().chain(time_limit_ms).min().map(|ms| self.submitted.after_ms(ms))

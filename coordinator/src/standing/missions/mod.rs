@@ -1,4 +1,4 @@
-//! The missions: the open ones with their phases, the most recent finished ones, and their order.
+//! A standing team's missions: the open ones with their phases, the most recent finished ones, and their order.
 
 pub(super) mod admission;
 pub(super) mod escalation;

@@ -1,4 +1,5 @@
-//! A mission's phase, and the one function that changes it: [`Phase::after`]. ARCHITECTURE.md has the picture.
+//! The phase of a standing team's mission, and the one function that changes it: [`Phase::after`]. ARCHITECTURE.md has
+//! the picture. The other parts of the team send events through `Missions::apply`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -15,7 +16,7 @@ use crate::standing::api::{State, Stay};
 /// Where an open mission is. One that has ended has no phase: only its status is kept.
 #[derive(Clone, Debug)]
 pub(crate) enum Phase {
-    /// It waits for its time. A series with a period always does.
+    /// It waits for its start time. A series with a period stays in this phase between its turns.
     Dormant(Reason),
     /// A series whose turns follow each other. It has the outcome of its open turn, while that is blocked.
     Recurring { why: Reason, outcome: Option<OutcomeKind> },
@@ -43,7 +44,7 @@ pub(crate) enum Phase {
     Obstructed { culprits: Vec<Outage>, why: Reason, is_stale: bool },
     /// A step of it is in doubt, or a vehicle does not confirm its goal.
     Unsettled { why: Reason, outcome: Option<OutcomeKind> },
-    /// It has no plan as things are. It is stale once they have changed, until it has been checked again.
+    /// It has no plan as things are. The verdict is stale from a change of the world or the team until the next check.
     Blocked { why: Reason, is_proved: bool, outcome: Option<OutcomeKind>, is_stale: bool },
     /// It ends once no step of it is open: as failed if there is a reason, and else as cancelled.
     Withdrawing(Option<Reason>),
@@ -80,7 +81,7 @@ pub(crate) enum Event {
     Due { is_read: bool },
     /// Its instruction has been read.
     Understood,
-    /// A turn of it has begun, or stands otherwise than before.
+    /// A turn of this series has begun, or the state of its open turn has changed.
     Recurs { why: Reason, outcome: Option<OutcomeKind> },
     /// Its work is to be done again.
     Repeats,
@@ -90,7 +91,7 @@ pub(crate) enum Event {
     Waits(Option<Reason>),
     /// It has got robots.
     Started,
-    /// What it says while it runs has changed.
+    /// The reason that it shows while it runs has changed.
     Explained(Option<Reason>),
     /// It may be impossible.
     Suspected(Option<Verdict>),

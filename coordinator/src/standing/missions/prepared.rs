@@ -1,4 +1,7 @@
-//! A plan that was made for one mission beside the others.
+//! A plan that a standing team has made for one mission while the others go on, kept until it is handed out.
+//!
+//! For an ordered mission, `steps_for` cuts out the part that its next sub-goals need. A *gate* is a precedence
+//! constraint.
 
 use lamma_planner::WorldState;
 use lamma_protocol::internal::{Awaited, Step, Waits};
@@ -40,7 +43,7 @@ impl Prepared {
     }
 }
 
-/// The steps without which one cannot begin or end.
+/// The steps that `step` waits for before it can begin or end.
 fn awaited_steps(step: &Step) -> impl Iterator<Item = Gate> {
     let Waits { begin, end } = step.waits.clone();
     let overlapping = begin.into_iter().chain(end).filter_map(|awaited| match awaited {

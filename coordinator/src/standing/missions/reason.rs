@@ -1,13 +1,14 @@
-//! Why a mission is where it is. No code reads the words: they are only for people.
+//! Why a standing team's mission is in its phase, as `status` shows it. No code reads the words: they are only for
+//! people.
 
 use std::fmt;
 
 use crate::standing::api::Stay;
 
-/// Missions are named by their ids, and robots by their names.
+/// Why a mission waits or has stopped. Missions are named by their ids, and robots by their names.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Reason {
-    /// In milliseconds.
+    /// The delay after its submission, in milliseconds.
     StartsAfter(u64),
     Recurs {
         period_ms: u64,
@@ -23,14 +24,14 @@ pub(crate) enum Reason {
         robots: String,
         stay: Stay,
     },
-    /// With what is wrong with the team's folder.
+    /// A series cannot store its turns. Holds what is wrong with the team's folder.
     SkipsTurns(String),
     Paused,
     Unread,
     Unchecked,
     Planning,
     Reallocating(String),
-    /// With the logical time at which it goes on.
+    /// It waits for a timed literal. Holds the logical time at which it goes on.
     TimedLiteral(f64),
     /// An earlier mission is about the same state variable.
     Rival {
@@ -44,7 +45,7 @@ pub(crate) enum Reason {
     NeedsTeam(String),
     OneByOne,
     MoreUrgent,
-    /// So many missions run at once.
+    /// It waits because this many missions run already.
     Turn(usize),
     FreeRobot,
     BusyRobot(String),
@@ -58,7 +59,7 @@ pub(crate) enum Reason {
     OwnStepOverdue(String),
     OtherStepOverdue(String),
     StepHeld(String),
-    /// With what the table of unavailable things says of them.
+    /// It needs things that are unavailable. Holds their description.
     Unavailable(String),
     InDoubt(String),
     Unconfirmed(String),
@@ -66,7 +67,7 @@ pub(crate) enum Reason {
     TimeLimit,
     /// Its goal or its next turn has been refused.
     Invalid(String),
-    /// As the journal has it.
+    /// A reason that was restored from the journal, which has only its words.
     Stored(String),
 }
 

@@ -1,4 +1,6 @@
-//! An open mission as the journal has it. Every release has written these keys, from which the phase follows.
+//! An open mission as a standing team's journal has it, and the conversions from and to `Mission`.
+//!
+//! The phase is not stored. It is derived from keys that every release has written, so that old journals still load.
 
 use std::collections::BTreeSet;
 
@@ -43,7 +45,7 @@ pub(crate) struct MissionRecord {
     attempts: BTreeSet<String>,
     failures: u32,
     overtaken: u32,
-    /// A blocked mission without any had a plan, and waits for a step to be settled.
+    /// The mission's failed planning rounds. A blocked mission with 0 had a plan, and waits for a step to be settled.
     misfits: u32,
     behind: BTreeSet<Key>,
     needs_check: bool,

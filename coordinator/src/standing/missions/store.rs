@@ -1,4 +1,8 @@
-//! All missions, and what has changed since they were journalled.
+//! The store of a standing team's missions, open and recently finished. It tracks what has changed for three readers:
+//! the journal, the clients, and admission, which decides who gets robots.
+//!
+//! `apply`, `edit`, `keep`, `note` and `touch` differ in which readers learn of a change. A *chore* is a mission that
+//! the team gives itself; neither journal nor clients see it.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::discriminant;
@@ -23,7 +27,7 @@ pub const MAX_FINISHED: usize = 500;
 
 pub(crate) const MAX_ID_BYTES: usize = 128;
 
-/// Missions to insert or replace. Restored into no missions, the changes of [`Missions::snapshot`] rebuild them.
+/// Missions to insert or replace. Restoring a [`Missions::snapshot`] into an empty store rebuilds all missions.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Changes {
     open: Vec<MissionRecord>,
@@ -36,7 +40,7 @@ pub(crate) struct Changes {
 #[derive(Debug, Default)]
 pub(crate) struct Missions {
     open: BTreeMap<Key, Mission>,
-    /// Those of the submitted ones, by id.
+    /// The keys of the open submitted missions, by id.
     keys: BTreeMap<String, Key>,
     finished: VecDeque<(Key, MissionStatus)>,
     next: Key,
@@ -65,7 +69,7 @@ impl Missions {
         self.open.range(..FIRST_CHORE).map(|(_, mission)| mission)
     }
 
-    /// How many of those there are.
+    /// The number of open missions without the chores.
     pub fn count(&self) -> usize {
         self.open.len() - self.chores().count()
     }
@@ -195,12 +199,12 @@ impl Missions {
         self.edited.extend(self.is(key, |mission| !mission.is_chore()).then_some(key));
     }
 
-    /// Has admission decided again, for a change that the journal does not need.
+    /// Raises the revision so that admission is decided again, for a change that the journal does not need.
     pub fn touch(&mut self) {
         self.revision += 1;
     }
 
-    /// Gives a mission to another planner. A search for the last one is ended.
+    /// Chooses another way to plan a mission. A search that runs for the previous way is ended.
     pub fn set_approach(&mut self, key: Key, approach: Approach) {
         let needs_round = approach.is_whole() && PlanningStage::WholePlans.is_off();
         let approach = if needs_round { Approach::Round } else { approach };
@@ -227,7 +231,8 @@ impl Missions {
         }
     }
 
-    /// Tells clients of a change in a mission's status, and the journal of that or of an edit.
+    /// Updates a mission's status from its phase. Clients learn of a changed status, and the journal of a changed
+    /// status or an edit.
     fn publish(&mut self, key: Key, is_edited: bool) {
         let Some(mission) = self.open.get_mut(&key) else { return };
         let state = mission.status.state;

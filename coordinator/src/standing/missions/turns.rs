@@ -1,4 +1,4 @@
-//! What a series keeps of its turns.
+//! The counts that a series (a recurring mission) keeps of its turns. `Missions::end` adds each turn that ends.
 
 use lamma_protocol::Tick;
 use serde::{Deserialize, Serialize};
@@ -11,9 +11,9 @@ pub(crate) struct Turns {
     #[serde(skip)]
     pub last: u64,
     pub ended: u64,
-    /// Those that were done without a step.
+    /// How many turns were done without a step.
     pub without_steps: u64,
-    /// When the last of those has ended.
+    /// When the last turn without a step has ended.
     pub idle_at: Option<Tick>,
     /// What became of the last turn that was not done.
     pub last_failure: Option<String>,

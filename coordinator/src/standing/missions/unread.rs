@@ -1,7 +1,8 @@
 //! Which missions wait for an earlier instruction that has not been read.
 //!
-//! What it contradicts is not known, so later instructions wait. A PDDL goal needs no model and passes a slow one, unless
-//! the instruction's words show that their order matters.
+//! What an unread instruction contradicts is not known, so later instructions wait. A PDDL goal needs no model and may
+//! overtake an instruction that a slow model is reading, unless the instruction's words show that their order matters.
+//! Admission fills an `Unread` as it goes through a standing team's missions in order.
 
 use std::collections::BTreeSet;
 
@@ -46,7 +47,8 @@ pub(super) struct Unread<'a> {
 }
 
 impl<'a> Unread<'a> {
-    /// Adds an instruction. Nothing passes one without a preview: its model is expected to answer at once.
+    /// Adds an unread instruction. Nothing overtakes an instruction without a preview, whose model is expected to
+    /// answer at once.
     pub fn add(&mut self, preview: Option<&'a Preview>) {
         self.holds_instructions = true;
         match preview {
@@ -55,7 +57,7 @@ impl<'a> Unread<'a> {
         }
     }
 
-    /// Whether a mission has to wait, whose goal prescribes these state variables.
+    /// Whether a mission has to wait. `variables` are the state variables that its goal prescribes.
     pub fn holds(&self, objective: &Objective, variables: &BTreeSet<String>) -> bool {
         if !matches!(objective, Objective::Goal(_)) || self.names.is_empty() {
             return self.holds_instructions;

@@ -1,4 +1,8 @@
 //! Short searches, one at a time: whether a mission is possible and what is in its way, and whether a robot is stranded.
+//!
+//! A standing team starts them on a worker thread in its turns. The *suspects* are the things that are unavailable when
+//! a check begins, each with a `Hindrance` that says what the search must do without. The *culprits* are the suspects
+//! that the mission turns out to need. A robot is *stranded* if it cannot reach a place to refill.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +25,7 @@ use crate::standing::lifecycle::verdicts::{block, hindered, request_plan, settle
 use crate::standing::missions::{Event, Key, Mission, Phase, Verdict};
 use crate::standing::robots::range::RangeCheck;
 
-/// The states that a check may expand.
+/// The states that a check may expand. More decide more checks, but keep the next check waiting.
 const EXPANSIONS: u64 = 5_000;
 
 #[derive(Debug)]
@@ -38,7 +42,7 @@ enum Subject {
 #[derive(Debug, Default)]
 pub(crate) struct Checks {
     running: Option<Subject>,
-    /// Halted missions are checked in turn.
+    /// The mission that was checked last. Blocked and obstructed missions take turns, beginning after it.
     last_checked: Key,
 }
 
@@ -70,7 +74,8 @@ impl Checks {
             .map(|outage| lasting_hindrance(cx, dispatching, outage, &request.state))
             .collect();
         let mut request = Request { expansions: EXPANSIONS, has_closures: !suspects.is_empty(), ..request };
-        // Their hindrances forbid their steps, so that the check tells whether the mission needs them.
+        // Paused and staying robots are made available, and their hindrances forbid their steps instead. So the check
+        // tells whether the mission needs them.
         request.available.extend(cx.core.roster().halted.iter().map(|agent| agent.index()));
         request.available.sort_unstable();
         cx.outbox.spawn(CHECK, WorkKind::Examine(Box::new(Examination { request, hindrances })));
@@ -97,7 +102,7 @@ impl Checks {
                 hindered(cx, plan, key, culprits, generation);
             }
             (Finding::Undecided, Phase::Checking(Some(verdict))) => {
-                // The search has failed without these things, and may succeed with them.
+                // The search has failed while these things were unavailable, and may succeed once they are back.
                 let faults = Vec::from_iter(suspects.iter().filter(|it| it.is_fault()).cloned());
                 let closed =
                     Vec::from_iter(suspects.into_iter().filter(|it| matches!(it, Outage::Closed(_))));
@@ -110,7 +115,8 @@ impl Checks {
                     block(cx, plan, key, Verdict { why, ..verdict });
                 }
             }
-            // The last search gave up, and the next one would hold up the others just as long.
+            // The last search gave up. The next runs beside the other missions, since a round would hold them up just
+            // as long.
             (Finding::Undecided, Phase::Blocked { is_proved: false, .. }) if !cx.core.has_own_method() => {
                 request_plan(cx, key);
             }
@@ -120,7 +126,7 @@ impl Checks {
         }
     }
 
-    /// With the reason why the robot is stranded, if it is.
+    /// Takes the result of a robot's check: the reason why it is stranded, or `None`.
     pub fn range_checked(&mut self, cx: &mut Context, stranded: Option<String>) {
         let Some(Subject::Robot(agent)) = self.running.take() else { return };
         match stranded {

@@ -1,4 +1,5 @@
-//! What the entries of the table of unavailable things mean for a search.
+//! Translates an `Outage`, something that a standing team cannot use now, into a `Hindrance` for a search: the actions
+//! that are forbidden, the facts that are lacking and the robot that is absent. `searches` and `checks` use it.
 
 use lamma_planner::{GroundAct, Literal, WorldState};
 
@@ -8,7 +9,7 @@ use crate::proof::culprits::Hindrance;
 use crate::standing::context::Context;
 use crate::standing::dispatching::Dispatching;
 
-/// For a search that starts from `state`, in which open steps count as done.
+/// The hindrance for a search that starts from `state`, in which open steps count as done.
 pub(super) fn hindrance(
     cx: &Context,
     dispatching: &mut Dispatching,
@@ -47,8 +48,8 @@ pub(super) fn hindrance(
     }
 }
 
-/// For a check of what can be done while an outage lasts. A robot whose step is stuck takes no other then, whereas a plan may
-/// wait for it.
+/// The hindrance for a check of what can be done while an outage lasts. A robot whose step is stuck counts as absent
+/// here, whereas a plan may wait for it.
 pub(super) fn lasting_hindrance(
     cx: &Context,
     dispatching: &mut Dispatching,
@@ -62,7 +63,7 @@ pub(super) fn lasting_hindrance(
     Hindrance { absent: hindrance.absent.or(stuck), ..hindrance }
 }
 
-/// The effects of an open step that hold in `state`, and do not hold yet.
+/// The effects of an open step that hold in `state`, but not yet in the present world state.
 fn awaited_effects(cx: &Context, act: &GroundAct, state: &WorldState) -> Vec<Literal> {
     let Ok(action) = cx.core.interpreter().instantiate(act) else { return Vec::new() };
     let present = cx.core.view().last_known_facts();

@@ -1,5 +1,6 @@
-//! Planning, for the missions that bids cannot serve. A mission is searched for beside the others, or several are planned in a
-//! round. Both have one budget, and one way to `blocked`: `lifecycle::verdicts`.
+//! A standing team's planning, for the missions that the dispatcher cannot serve from bids. A plan is sought for one
+//! mission while the others go on, or several are planned together in a round. Both ways share one time budget, and a
+//! mission without a plan goes to `lifecycle::verdicts`.
 
 mod checks;
 mod hindrances;

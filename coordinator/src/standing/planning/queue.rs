@@ -1,11 +1,15 @@
-//! Whose turn it is to be searched for, and for how long.
+//! Which of a standing team's missions gets the one search that runs beside the others, and for how long.
+//!
+//! A search that uses up its budget while another mission waits is an *overrun*: it is ended, and its mission gets
+//! twice the budget next time. `searches` starts and ends the jobs.
 
 use lamma_protocol::{JobId, Tick};
 
 use crate::standing::jobs::FIRST_SEARCH;
 use crate::standing::missions::{Key, Mission, Missions};
 
-/// How long planning may hold up other missions at first. Each overrun doubles it, so many times at most.
+/// How long planning may hold up other missions at first. A smaller budget serves them sooner, but restarts hard
+/// searches more often. Each overrun doubles it, at most `MOST_DOUBLINGS` times.
 const BUDGET_US: u64 = 2_000_000;
 const MOST_DOUBLINGS: u32 = 16;
 
@@ -36,7 +40,8 @@ impl<S> Default for Queue<S> {
 }
 
 impl<S> Queue<S> {
-    /// The mission whose turn it is, unless a search runs. Other robots wait for one that has reservations.
+    /// The mission whose turn it is, unless a search runs. A mission that has reserved robots goes first, since they
+    /// wait for it.
     pub fn next(&self, missions: &Missions) -> Option<Key> {
         let waiting = missions.open().filter(|mission| mission.is_being_planned() && self.turn.is_none());
         waiting.min_by_key(|it| (it.escalation.reserved.is_empty(), it.history.overruns)).map(|it| it.key)

@@ -1,4 +1,8 @@
-//! Planning one mission at a time beside the others, with all allocators of a run.
+//! A standing team plans for one mission at a time on a worker thread, with all allocators of a run, while the other
+//! missions go on.
+//!
+//! This file builds the search's request, chooses its robots and takes its result. `queue` decides whose turn it is. A
+//! *whole plan* includes the robots' travel, and is handed out as it is instead of job by job.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -29,7 +33,7 @@ pub(super) struct Search {
     generation: u64,
     state: WorldState,
     available: Vec<usize>,
-    /// What it does without.
+    /// The faults that the search has to plan around.
     faults: Vec<Outage>,
     is_restricted: bool,
     /// Other robots were in the middle of their jobs.
@@ -41,11 +45,12 @@ pub(super) struct Search {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Robots {
     All,
-    /// A planner does not see how long a robot is busy, and would give one robot all whole plans.
+    /// Those that are free soonest. A planner does not see how long a robot is busy, and would give one robot all whole
+    /// plans.
     SoonestFree,
-    /// A whole plan would wait for a robot whose step hangs.
+    /// All but those whose step hangs, for which a whole plan would wait.
     NotStuck,
-    /// Those of its outdated plans, which the dispatcher leaves alone meanwhile.
+    /// The robots of the mission's outdated plans, which the dispatcher leaves alone meanwhile.
     Reserved,
 }
 
@@ -85,7 +90,8 @@ impl Planning {
         cx.outbox.spawn(job, WorkKind::Alone(Box::new(request)));
     }
 
-    /// A plan is dispatched, or is kept by the next round as far as it still works then.
+    /// Takes a search's result. A plan is stored for the dispatcher or the next round. A failure with only some robots
+    /// leads to another try, and a failure with all to `verdicts`.
     pub fn searched(
         &mut self,
         cx: &mut Context,

@@ -1,11 +1,13 @@
-//! A robot whose steps keep failing rests before it tries again.
+//! A standing team's robot whose steps keep failing *rests*: it gets no work for a pause that doubles with each
+//! failure. `lifecycle::steps` reports the failures and successes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, Tick};
 
-/// The first pause before something that has failed is tried again, and the longest.
+/// The first pause before something that has failed is tried again, and the longest. Shorter pauses notice a repair
+/// sooner, but waste more attempts.
 const FIRST_PAUSE_MS: u64 = 250;
 const LONGEST_PAUSE_MS: u64 = 30_000;
 
@@ -46,7 +48,7 @@ impl Failures {
         std::mem::replace(&mut self.0.entry(agent).or_default().attempt, attempt.into()) != attempt
     }
 
-    /// Counts a failure, and says whether the robot rests for it: from the second of one action in a row.
+    /// Counts a failure, and says whether the robot now rests. It does from the second failure in a row of one action.
     pub fn count(&mut self, agent: AgentId, action: &str, reason: &str, now: Tick) -> bool {
         let failing = self.0.entry(agent).or_default();
         let count = failing.in_a_row.entry(action.into()).or_default();

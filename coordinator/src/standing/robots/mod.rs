@@ -13,11 +13,12 @@ use failures::Failures;
 pub(super) use failures::backoff_ms;
 use ranges::Ranges;
 
-/// The pause after an idle job without a plan. It doubles while the robot's condition goes on holding.
+/// The pause before a chore (a mission that the team gives itself) is tried again after it had no plan. It doubles with
+/// each try, up to the longest. Shorter pauses notice a change sooner, but plan in vain more often.
 const FIRST_PAUSE_MS: u64 = 5_000;
 const LONGEST_PAUSE_MS: u64 = 300_000;
 
-/// A chore that has no plan.
+/// The back-off of a chore that has no plan.
 #[derive(Debug)]
 pub(super) struct Setback {
     pub why: String,
@@ -42,9 +43,9 @@ pub(super) struct Robots {
     pub held: BTreeSet<AgentId>,
     pub failures: Failures,
     pub ranges: Ranges,
-    /// Those whose idle job has no plan.
+    /// The robots whose job by the idle rule has no plan.
     pub setbacks: BTreeMap<AgentId, Setback>,
-    /// What they still carry of missions that have ended without it, and that no mission takes back.
+    /// The loads that robots still carry for missions that have ended, and that no mission takes back.
     pub abandoned_loads: BTreeSet<Name>,
 }
 

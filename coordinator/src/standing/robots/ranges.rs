@@ -1,4 +1,8 @@
-//! Which robots are stranded, and whose range has to be checked.
+//! Which of a standing team's robots are *stranded*, with too little charge or fuel to reach a place to refill, and
+//! whose range has to be checked for that.
+//!
+//! `chores::idle` notes the robots without work. A robot that has stayed in a new situation for two looks is queued for
+//! `planning::checks`, which stores the result here.
 
 use std::collections::{BTreeMap, BTreeSet};
 

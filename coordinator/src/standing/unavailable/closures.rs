@@ -1,4 +1,8 @@
-//! What observations have closed: the facts that no action changes, and that are no longer as steps need them.
+//! *Closures*: facts that no action changes, but that an observation has changed against what steps need, such as a
+//! lane that is no longer connected.
+//!
+//! A standing team feeds in the world state. It lists the closures as unavailable, to explain why a mission has no
+//! plan, and counts the *openings* of ways, after which a plan may be a detour.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,10 +25,10 @@ struct Reading {
 #[derive(Debug, Default)]
 pub(crate) struct Closures {
     predicates: BTreeMap<Name, Reading>,
-    /// Their facts as they were last seen, and the arbiter's count of disturbances then.
+    /// The facts of `predicates` as they were last seen, and the arbiter's count of unexpected changes then.
     facts: BTreeSet<GroundAtom>,
     disturbances: Option<u64>,
-    /// How often their facts had changed by then.
+    /// How often the facts of `predicates` had changed at the last look.
     changes: Option<u64>,
     /// The literals that have held, and no longer do.
     closed: BTreeSet<Literal>,

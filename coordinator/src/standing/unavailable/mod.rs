@@ -1,5 +1,5 @@
-//! The one table of what cannot be used now, and why. The roadmap, the matching, the planners and the missions' reasons
-//! all read it.
+//! A standing team's one table of *outages*: what cannot be used now, and why. The roadmap, the matching, the planners
+//! and the missions' reasons all read it.
 
 mod closures;
 mod sources;

@@ -1,4 +1,5 @@
-//! Where the table's entries come from, and what each says to people.
+//! Collects a standing team's *outages*, the things that cannot be used now, from the world state, the roster and the
+//! steps' timing, and describes each in words. `Context::list_outages` puts them into the table.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +31,8 @@ pub(crate) struct Sources<'a> {
 }
 
 impl Sources<'_> {
-    /// In logical time: what a long step of the equipment exceeds. Simulated robots have nothing better to do than to wait.
+    /// The logical duration beyond which a step of the equipment is long. `None` until an executor's step has been
+    /// timed: simulated robots simply wait.
     pub fn long_step(core: &Service) -> Option<f64> {
         core.tempo().usual().map(|usual| LONG_STEPS * usual.step_us / usual.unit_us)
     }

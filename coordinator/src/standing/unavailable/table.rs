@@ -1,4 +1,7 @@
-//! The outages, each with its words and its age.
+//! The table of a standing team's *outages*, the things that cannot be used now, each with its description and its age.
+//!
+//! `Context::list_outages` fills it from `Sources`, and planning and dispatching avoid what is *in force*. A failing
+//! step is lifted during a *trial*, in which one mission tries it again.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -64,7 +67,8 @@ impl Unavailable {
         std::mem::take(&mut self.has_repair)
     }
 
-    /// A step on trial is still listed, so the other missions that need it go on waiting.
+    /// Whether the table has this outage. A step on trial is still listed, so the other missions that need it go on
+    /// waiting.
     pub fn lists(&self, outage: &Outage) -> bool {
         self.entries.contains_key(outage)
     }

@@ -1,4 +1,5 @@
-//! Which waiting missions join the next round.
+//! Which of a standing team's waiting missions join the next round. It gives `missions::admission` the team's capacity
+//! and free robots, and applies the decision. A *chore* is a mission that the team gives itself.
 
 use std::collections::BTreeMap;
 
@@ -7,13 +8,14 @@ use crate::standing::context::Context;
 use crate::standing::missions::admission::{Admission, Room, admit, rank};
 use crate::standing::missions::{Chore, Event, Key, Mission, Reason};
 
-/// Missions that a round plans at once: for each robot, and at least.
+/// Missions that a round plans at once: for each robot, and at least. More give the planner more to combine, but make
+/// each round larger.
 const RUNNING_PER_ROBOT: usize = 2;
 const MIN_RUNNING: usize = 4;
 
 pub(super) fn room(cx: &Context) -> Room {
     let capacity = (RUNNING_PER_ROBOT * cx.core.team().robot_count()).max(MIN_RUNNING);
-    // Without any robot, missions are admitted so that they are blocked.
+    // Without any robot, missions are admitted all the same, so that the round reports them as blocked.
     if !cx.core.view().status().has_executors || cx.core.roster().available().is_empty() {
         return Room { capacity, free_robots: usize::MAX };
     }
@@ -21,7 +23,7 @@ pub(super) fn room(cx: &Context) -> Room {
     Room { capacity, free_robots: takers(cx).len().max(usize::from(none_running)) }
 }
 
-/// Decides, and tells the missions that are held back why.
+/// Decides which missions are admitted, and gives each of the others its reason for waiting.
 pub(super) fn admission(cx: &mut Context) -> Admission {
     let mut admission = admit(&cx.missions, room(cx), &displaced(cx));
     for (key, why) in admission.held.drain(..) {
@@ -30,8 +32,8 @@ pub(super) fn admission(cx: &mut Context) -> Admission {
     admission
 }
 
-/// The waiting missions whose load is on a robot that works for a more urgent one. A carried load is delivered first, so they
-/// would undo the preemption.
+/// The waiting missions whose load is on a robot that works for a more urgent mission. A carried load is delivered
+/// first, so admitting them would undo the preemption.
 fn displaced(cx: &Context) -> BTreeMap<Key, Reason> {
     let queued = Vec::from_iter(
         cx.missions.submitted().filter(|it| it.is_active() && !it.is_running() && it.has_begun()),

@@ -1,6 +1,8 @@
-//! The robots that can take a mission in a round. One that ends its work nearby may be there sooner than a free one.
+//! The robots that can take a mission in a standing team's round. A busy robot that is about to finish counts too,
+//! since it may reach the work sooner than a free robot.
 //!
-//! Such a mission is taken back if that robot falls behind, so nobody waits for a slow or hanging step.
+//! A mission that is given to a busy robot is taken back if that robot falls behind, so that it does not wait for a
+//! slow or hanging step.
 
 use std::collections::BTreeSet;
 
@@ -11,11 +13,12 @@ use crate::standing::context::Context;
 use crate::standing::epochs::Cause;
 use crate::standing::missions::{Chore, Event, Key, Mission};
 
-/// A robot will soon be free if its work takes no longer than so many usual steps.
+/// A robot will soon be free if its work takes no longer than this many usual steps. A longer horizon offers more
+/// robots, but binds missions earlier, on less certain times.
 const HORIZON_STEPS: f64 = 8.0;
 /// Where a usual step is shorter, in microseconds, planning takes longer than looking ahead saves.
 const SHORTEST_STEP_US: f64 = 50_000.0;
-/// How often a mission is taken back. It may be that no other robot can do it.
+/// How often a mission is taken back at most, since it may be that no other robot can do it.
 const MOST_RELEASES: u32 = 2;
 
 fn usual_steps(cx: &Context) -> Option<Usual> {

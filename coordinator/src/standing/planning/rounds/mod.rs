@@ -1,5 +1,9 @@
 //! Planning in rounds: the running missions are one task, which the coordinator plans and follows as in a run. That set changes
 //! only between epochs.
+//!
+//! `Standing` calls `open` in an idle epoch and `close` after it. *Newcomers* are the missions admitted since the last
+//! plan, the *lineup* maps the task's sub-goals to their missions, and a *chore* is a mission that the team gives
+//! itself. A mission is planned *beside the others* if a search of its own runs while the rest go on.
 
 mod applicants;
 mod lookahead;
@@ -32,9 +36,11 @@ use steps::{judge_deadlines, steps_of};
 
 /// How long several missions may be planned for together. One alone has the team's time limit.
 const SHARED_PLANNING_MS: u64 = 10_000;
-/// A round's budget is at least so many times as long as the last successful one took.
+/// A round's budget is at least this multiple of the last successful round's time. More ends fewer rounds early, but
+/// lets a hopeless round hold up the team for longer.
 const BUDGET_FACTOR: u64 = 4;
-/// A new plan is protected for as long as its round took, within these bounds.
+/// New missions cannot end a new plan for as long as its round took, within these bounds. Longer protection lets robots
+/// work more between rounds, but makes new missions wait.
 const SHORTEST_PROTECTION_US: u64 = 2_000;
 const LONGEST_PROTECTION_US: u64 = 1_000_000;
 /// A robot is slow from this multiple of the usual times on.
@@ -44,7 +50,7 @@ const SLOW: f64 = 4.0;
 pub(crate) struct Rounds {
     /// Running missions that have not been part of a plan since their admission.
     newcomers: BTreeSet<Key>,
-    /// The plans that some of them have got beside the others.
+    /// The plans that some newcomers have got from searches of their own.
     prepared: BTreeMap<Key, Arc<Prepared>>,
     began: Tick,
     /// How long the last successful round took.
@@ -54,7 +60,7 @@ pub(crate) struct Rounds {
     generation: u64,
     /// A robot has been out since then, or a rule in force. That may be over by the time the verdict is read.
     was_restricted: bool,
-    /// How many ways had opened by then. After a further one, the plan may be a detour.
+    /// How many ways had opened when the round began. After a further opening, the plan may be a detour.
     openings: u64,
     /// Its plan has not been compared with the deadlines.
     is_new_plan: bool,
@@ -69,7 +75,7 @@ enum Offer {
     #[default]
     Undecided,
     FreeRobots,
-    /// The free robots have failed.
+    /// To all robots, since no plan was found with the free ones.
     AllRobots,
 }
 
@@ -82,7 +88,8 @@ fn is_past_intermediates(mission: &Mission) -> bool {
     mission.subgoals().enumerate().all(is_past)
 }
 
-/// In a round's plan, robots may begin with later parts early, which the dispatcher could not take over.
+/// Has ordered missions stay in rounds: in a round's plan, robots may begin with later parts early, which the
+/// dispatcher could not take over.
 fn keep_ordered_in_rounds(cx: &mut Context, keys: impl Iterator<Item = Key>) {
     for key in keys {
         if cx.missions.is(key, Mission::is_ordered) {
@@ -129,7 +136,8 @@ impl Rounds {
             cx.missions.apply(key, Event::Waits(None));
         }
         let has_robots = !cx.core.roster().available().is_empty();
-        // With a further mission in that round, its failure would never single one out.
+        // No mission is admitted to the second offer: with each further mission, a failure could never be traced to
+        // one.
         if self.is_offering_again(cx) && has_robots {
             return self.plan(cx);
         }
@@ -140,7 +148,8 @@ impl Rounds {
         self.admit(cx);
         if !has_robots {
             let halted = Vec::from_iter(cx.core.roster().halted.iter().copied().map(Outage::Halted));
-            // A goal that holds need not wait for them. Robots that are off duty may not be where the team believes.
+            // A goal that holds need not wait for halted robots. Robots that are off duty may not be where the team
+            // believes.
             let keys = cx.missions.keys(|mission| !halted.is_empty() && is_past_intermediates(mission));
             complete_reached(cx, keys.into_iter().collect());
             for key in running(cx) {
@@ -296,7 +305,8 @@ impl Rounds {
         if cx.now() < self.began.after_us(budget_us(overruns.unwrap_or(0), BUDGET_FACTOR * self.took_us)) {
             return;
         }
-        // A plan beside the others would be made by the built-in methods.
+        // A round with the user's own method is not ended: a plan beside the others would be made by the built-in
+        // methods.
         if cx.core.has_own_method() || running(cx).len() == 1 && admission(cx).admitted.is_empty() {
             return;
         }
@@ -429,7 +439,8 @@ impl Rounds {
         }
     }
 
-    /// One mission alone bears the verdict. Of several, the newest are suspected and tried again one by one.
+    /// Handles a round without a plan. A mission that was planned alone takes the verdict. Of several, the newest are
+    /// suspected and tried again one by one.
     fn no_plan(&mut self, cx: &mut Context, kind: OutcomeKind, why: String) {
         let (suspects, others) = self.take_suspects(cx);
         match Vec::from_iter(suspects.iter().copied())[..] {

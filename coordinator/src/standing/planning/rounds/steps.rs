@@ -1,4 +1,5 @@
-//! A round's plan, as the missions that its steps serve and their deadlines see it.
+//! Maps the steps of a standing team's round to the missions that they serve, and compares the plan with their
+//! deadlines.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +9,8 @@ use crate::standing::epochs::Cause;
 use crate::standing::missions::{Event, Key, Mission};
 use crate::standing::progress::PlannedStep;
 
-/// A mission is given the first choice of robots if its plan would be late in taking this much longer.
+/// A mission gets the first choice of robots if it would be late should its plan take this multiple of the planned
+/// time. A larger margin protects deadlines earlier, but preempts other missions more often.
 const MARGIN: f64 = 1.25;
 
 /// By member: its steps, each with the missions that it serves.
@@ -54,8 +56,9 @@ fn mark_giving_way(cx: &Context, steps: &mut [Vec<PlannedStep>]) {
     }
 }
 
-/// Compares the plan with the deadlines. A mission that it may make late gets the first choice of robots, also later while it
-/// waits for one. One that is late all the same says so, and goes on.
+/// Compares the plan with the deadlines. A mission that the plan may make late is queued again with the first choice of
+/// robots. This is checked for a new plan, and later for missions that have not begun. A mission that is late all the
+/// same reports that, and goes on.
 pub(super) fn judge_deadlines(cx: &mut Context, unit_ms: f64, is_new_plan: bool) {
     let is_due =
         |it: &Mission| it.status.submission.deadline_ms.is_some() && (is_new_plan || !it.has_begun());
