@@ -1,4 +1,5 @@
-//! The coordinator: understands, allocates, combines and follows through.
+//! The coordinator: turns an instruction or goal into sub-goals, auctions them, combines the robots' plans and
+//! supervises their execution.
 //!
 //! For users: a [`Coordinator`] with its [`CoordinatorConfig`] and [`Options`], driven as [`Responsive`], and the
 //! [`result`] of a run. The rest serves lamma's other crates.

@@ -1,4 +1,5 @@
-//! What the coordinator's jobs are given and produce, for the record of the method's modules.
+//! Read-only views of the coordinator's `Work` and `WorkDone`, from which a run records what each of the paper's six
+//! modules was given and has answered. A *job* here is work for a thread.
 
 use lamma_protocol::message::PlanResult;
 use lamma_protocol::record::Awarded;

@@ -1,4 +1,6 @@
-//! Combines plans that were merged by hand.
+//! Turns the robots' plans, which the caller has put in sequence with a `Merger`, into a parallel team plan.
+//!
+//! Deprecated released API. A *package* is a goal that one robot has planned for.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -44,7 +46,7 @@ fn without_idle_steps(
     if best.steps.len() > MAX_ELIMINATION {
         return best;
     }
-    // What is left out lies behind, so the states before a step stay as they are.
+    // The loop below removes steps from last to first, so the state before each step that it tries stays valid.
     let mut states = vec![best.initial.clone()];
     for step in &best.steps {
         let mut next = states[states.len() - 1].clone();

@@ -1,4 +1,5 @@
-//! A coordinator that is driven directly.
+//! Implements `Machine` for `Coordinator` itself, with the released job types. Deprecated: commands drive `Responsive`,
+//! which also hands the auction to a worker thread.
 
 use lamma_planner::MakespanLimits;
 use lamma_protocol::internal::{Input, Output, released_methods};
@@ -40,7 +41,7 @@ impl Machine for Coordinator {
                     None
                 }
                 WorkKind::Ask(question) => Some(job(question)),
-                // Only a standing team asks for it.
+                // Only a standing team asks for these kinds of work.
                 WorkKind::Alone(_)
                 | WorkKind::Enquire(..)
                 | WorkKind::Examine(_)

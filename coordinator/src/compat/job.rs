@@ -1,4 +1,7 @@
-//! The jobs of a coordinator that is driven directly.
+//! The long work that a `Coordinator` hands to its caller when it is driven directly as a `Machine`, and the results.
+//!
+//! Deprecated released API. A *job* here is work for a thread, and a *package* is a goal that one robot has planned
+//! for.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -27,7 +30,7 @@ pub enum CoordinatorJob {
         /// What holds now, for the scene description.
         facts: BTreeSet<GroundAtom>,
     },
-    /// Ask it again: a planner has proved that what was understood is out of reach.
+    /// Ask the language model again: a planner has proved that what was understood is out of reach.
     UnderstandAnew {
         /// What holds now.
         facts: BTreeSet<GroundAtom>,
@@ -55,13 +58,13 @@ pub struct CombineInput {
     pub packages: Vec<PackageSpec>,
     /// What shall hold at the end.
     pub goal: Condition,
-    /// What may be done to make it shorter.
+    /// What may be done to make the plan shorter.
     pub shorten: Shorten,
     /// Whether the language model says which plan waits for which.
     pub model_combines: bool,
 }
 
-/// What comes back.
+/// The result of a [`CoordinatorJob`].
 #[derive(Clone, Debug)]
 pub enum CoordinatorDone {
     /// Of [`CoordinatorJob::Understand`].

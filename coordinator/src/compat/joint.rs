@@ -1,4 +1,5 @@
-//! Planning for the whole team at once, without an auction.
+//! Planning for the whole team at once, without an auction. Deprecated released API, which wraps
+//! `optimise::plan_jointly`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -34,7 +35,7 @@ pub struct JointInput {
     pub goal: Condition,
     /// How long the search may take, in milliseconds.
     pub time_ms: u64,
-    /// What may be spent on a shorter schedule and a better bound after that.
+    /// What may be spent on a shorter schedule and a better bound once a plan is found.
     pub makespan: MakespanLimits,
 }
 

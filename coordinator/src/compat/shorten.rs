@@ -1,4 +1,7 @@
-//! Central improvement of a plan that was combined by hand.
+//! Searches centrally for a shorter plan than the one that `combine` has made of the robots' plans, and for a lower
+//! bound.
+//!
+//! Deprecated released API, which wraps the improvers in `optimise`.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -51,13 +54,13 @@ pub struct Shorten {
 pub struct Combined {
     /// The plan.
     pub plan: TeamPlan,
-    /// Where it leads.
+    /// The state after the plan.
     pub end: WorldState,
-    /// Who does what in it, where that is no longer what was allocated.
+    /// Who does what in the plan, if that differs from the allocation.
     pub packages: Option<Vec<PackageSpec>>,
     /// No plan of the team is shorter.
     pub bound: f64,
-    /// What the person should know of it.
+    /// A remark on the plan for the user.
     pub note: Option<String>,
 }
 

@@ -1,4 +1,6 @@
-//! A team's plan with the released steps, and the functions for temporal plans that take or give one.
+//! `TeamPlan` with the released `Step` type, and the functions for temporal plans that take or return it.
+//!
+//! Deprecated released API, which converts to and from `plan::team_plan` and calls `plan::timed`.
 
 use lamma_pddl::Timing;
 use lamma_pddl::ast::Condition;

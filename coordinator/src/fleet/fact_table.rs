@@ -1,5 +1,8 @@
 //! The coordinator's copy of the arbiter's fact table. Only facts that are new are parsed, and the set of those that hold
 //! is kept up to date, since a standing team gets a new table for each object that comes or goes.
+//!
+//! The table gives each fact a bit. A *frame*, one published version of the world state, has the bits of the facts that
+//! hold. A *marker* is an entry whose bit says that a hidden fact is unknown. `WorldView` feeds tables and frames in.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -15,7 +18,7 @@ pub(super) struct FactTable {
     entries: Vec<(String, Entry)>,
     /// The entries that hold, as in a frame. A new frame is compared with them word by word.
     bits: Vec<u64>,
-    /// The facts that hold. Its numbers are those that it was last shared with.
+    /// The facts that hold, and the numbers of the last call of `share`.
     state: Arc<WorldState>,
     /// The hidden facts that nobody has seen.
     unknown: BTreeSet<GroundAtom>,
@@ -58,7 +61,7 @@ impl FactTable {
         self.state.clone()
     }
 
-    /// Rises whenever other facts of a predicate hold.
+    /// A counter that rises whenever a fact of this predicate becomes true or false.
     pub fn changes_of(&self, predicate: &Name) -> u64 {
         self.changes.get(predicate).copied().unwrap_or(0)
     }
@@ -82,7 +85,7 @@ impl FactTable {
             self.bits[bit / 64] |= u64::from(entry.holds) << (bit % 64);
             self.entries.push((text, entry));
         }
-        // Their order makes no difference.
+        // The map's hash order does not affect the result.
         for gone in old.into_values().filter(|gone| gone.holds) {
             self.note(Entry { holds: false, ..gone });
         }

@@ -1,4 +1,7 @@
 //! The fleet: members, liveness and the world state. It outlives every mission.
+//!
+//! `Coordinator` owns one `Fleet`. A *frame* is one published version of the world state, and the *supervisor* is the
+//! launcher.
 
 mod fact_table;
 pub(crate) mod members;
@@ -48,16 +51,16 @@ pub(crate) struct Fleet {
     pub followed: Option<Followed>,
     /// The epoch last requested from the arbiter.
     pub epoch: Epoch,
-    /// The members that this request named as lost.
+    /// The members that the request for `epoch` named as lost.
     pub granted_lost: Vec<AgentId>,
-    /// It opens without waiting for running steps, as all do in a standing team.
+    /// The requested epoch opens without waiting for running steps, as every epoch of a standing team does.
     pub carries_over: bool,
     /// The open steps that are in a run's history already.
     pub carried_over: BTreeSet<(AgentId, Epoch, StepIndex)>,
     pub tempo: Tempo,
     /// The robots' parts of a factored task.
     pub shares: BTreeMap<AgentId, Share>,
-    /// The same, parsed, by member.
+    /// The parsed `shares`, by member.
     pub knowledge: Arc<BTreeMap<usize, Part>>,
     /// The actions that members have not announced although the world has them, by member.
     pub lacking: BTreeMap<usize, Vec<String>>,
@@ -71,7 +74,7 @@ pub(crate) struct Fleet {
     pub disturbances: u64,
     /// The count of discoveries and disturbances when hidden state last led to a new plan.
     pub news_at_replan: u64,
-    /// How many such plans in a row have not raised it.
+    /// How many plans in a row were made for hidden state without a new discovery or disturbance.
     pub fruitless_plans: u32,
     /// Input for the arbiter that it has not acknowledged.
     pub interventions: Vec<(u64, OperatorInput)>,

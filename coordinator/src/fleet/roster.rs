@@ -1,4 +1,7 @@
-//! Who is there, who is gone, and what each said last.
+//! Which members of the team are present, lost or unable to take work, and the newest report of each.
+//!
+//! The coordinator feeds in the robots' reports and what the supervisor (the launcher) knows of their processes, and
+//! asks who can be given work. A *place* here is a member's index in the roster.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +9,7 @@ use lamma_protocol::internal::Report;
 use lamma_protocol::{AgentId, Revision};
 use serde::{Deserialize, Serialize};
 
-/// How often a member may be counted in again: each time the team is planned for anew.
+/// How often a lost member may return. Each return makes the team replan, so a robot that keeps failing is left out.
 const RETURNS: u32 = 3;
 
 /// The members of the team as processes.
@@ -18,7 +21,7 @@ pub(crate) struct Roster {
     losses: Losses,
     /// Those whose process has ended, as the supervisor has said last.
     dead: BTreeSet<AgentId>,
-    /// Those whose process is stopped, likewise.
+    /// Members whose process is stopped, as the supervisor has said last.
     paused: BTreeSet<AgentId>,
     /// Those whose last step is in doubt: they get no work.
     pub in_doubt: BTreeSet<AgentId>,
@@ -26,7 +29,7 @@ pub(crate) struct Roster {
     pub off_duty: BTreeSet<AgentId>,
     /// Those whose executor takes no steps for now, with its reason.
     pub unavailable: BTreeMap<AgentId, String>,
-    /// A run has not yet waited for them in vain.
+    /// A run may still wait for the `unavailable` members: no such wait has timed out yet.
     pub awaits_unavailable: bool,
     /// Those that pause after failed steps.
     pub resting: BTreeSet<AgentId>,
@@ -38,7 +41,7 @@ pub(crate) struct Roster {
     joining: BTreeSet<AgentId>,
 }
 
-/// Who is lost, and who has come back: what of the roster nobody would say again.
+/// Who is lost, and who has come back. This part of the roster is journalled, since no message would repeat it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Losses {
     lost: BTreeMap<AgentId, Loss>,
@@ -50,7 +53,7 @@ pub(crate) struct Losses {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Loss {
     reason: String,
-    /// Its process had ended. Otherwise it had not answered, and may only be late: then just another process counts.
+    /// Its process had ended. If false, it only failed to answer, and `take_returned` requires a new process.
     dead: bool,
     /// Which start of its process was heard last.
     heard: Option<u32>,
@@ -81,7 +84,7 @@ impl Roster {
         }
     }
 
-    /// Robots were added or removed: the roster has so many places, of which these are vacant.
+    /// Follows added or removed robots: the roster now has `places` places, of which those in `vacant` are empty.
     pub fn reseat(&mut self, places: usize, vacant: BTreeSet<AgentId>) {
         let new = (self.reports.len()..places).map(|place| AgentId(place as u16));
         self.joining.extend(new.chain(self.vacant.iter().copied()));
@@ -196,8 +199,8 @@ impl Roster {
         self.reports.get(agent.index())?.as_ref().map(|(revision, _)| revision.incarnation)
     }
 
-    /// Counts in again, and gives, those that are back: the supervisor does not call them dead any more, or another
-    /// process speaks for them. One that only wakes late is not: what it was to do is others' by now.
+    /// Readmits and returns the lost members that work again: revived, restarted or no longer broken. A process that
+    /// merely answers late is not readmitted, since its work has gone to others.
     pub fn take_returned(&mut self) -> Vec<AgentId> {
         let is_back = |(agent, loss): &(&AgentId, &Loss)| {
             let works = self.report(**agent).is_some_and(|report| report.broken.is_none());

@@ -1,4 +1,8 @@
 //! How long executors' steps take on the wall clock, compared with what is usual in the team.
+//!
+//! The coordinator feeds in the attempts of each frame (a published version of the world state). Planning asks which
+//! steps are overdue, which robots are slow, and when each will be free. A *rate* is wall time per unit of logical
+//! time.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -9,12 +13,14 @@ use lamma_protocol::{AgentId, Status, Tick};
 use crate::plan::request::Overdue;
 use crate::plan::team_plan::ground_act;
 
-/// The median of so many steps of an action is what is usual for it.
+/// How many recent steps a median is taken over. More resist outliers, but follow a change of speed later.
 const SAMPLES: usize = 31;
 /// What a unit of logical time is taken to last before any step has ended, in microseconds.
 const FIRST_GUESS_US: f64 = 1e6;
-/// A robot is slow if so many steps in a row took too long, each by more than the noise, in microseconds.
+/// A robot is slow once this many steps in a row took too long. More ignore short delays, but notice a slow robot
+/// later.
 const IN_A_ROW: usize = 3;
+/// A delay up to this many microseconds counts as jitter.
 const NOISE_US: f64 = 250_000.0;
 /// A step is overdue after this multiple of its usual time and this grace, in microseconds.
 const OVERDUE: f64 = 3.0;
@@ -34,9 +40,9 @@ struct Running {
     since: Tick,
     /// How long it had run when a plan last allowed for it, in microseconds.
     allowed_us: f64,
-    /// The logical time of the robot's steps that are granted behind it.
+    /// The logical time of the robot's steps that are granted to follow this attempt.
     queued: f64,
-    /// Since when the operator has it hold.
+    /// Since when the operator's hold has stopped this step.
     held_since: Option<Tick>,
 }
 
@@ -64,12 +70,12 @@ pub(crate) struct Usual {
 
 #[derive(Debug, Default)]
 pub(crate) struct Tempo {
-    /// Those of the team's latest steps.
+    /// The wall times of the team's latest steps, the newest first.
     latest: VecDeque<Usual>,
     running: BTreeMap<AgentId, Running>,
     /// By action: the microseconds for a unit of logical time in its latest steps.
     rates: BTreeMap<String, VecDeque<f64>>,
-    /// Their medians by action, and the median of all.
+    /// The median of `rates` for each action; `usual_rate` is the median over all actions.
     usual_rates: BTreeMap<String, f64>,
     usual_rate: Option<f64>,
     /// The multiples of the usual time that each robot's latest steps took.
@@ -117,7 +123,7 @@ impl Tempo {
         }
     }
 
-    /// Leaves a time out of the running steps, in which nobody has watched them.
+    /// Leaves `us` microseconds, in which the coordinator did not run, out of the time of the running steps.
     pub fn skip(&mut self, us: u64) {
         for running in self.running.values_mut() {
             running.since = running.since.after_us(us);

@@ -1,4 +1,8 @@
-//! The world as the coordinator sees it: the arbiter's vocabulary and the newest frame.
+//! The coordinator's copy of the world state, put together from the arbiter's fact table and its newest frame.
+//!
+//! A *frame* is one published version of the world state, with a bit for each fact. The fact table, or *vocabulary*,
+//! names the bits. The two arrive separately, so a frame is readable only with a table of the same *generation* (the
+//! version of the set of objects) and *numbering* (the assignment of bits).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -103,7 +107,7 @@ impl WorldView {
         self.is_readable().then(|| self.table.holding())
     }
 
-    /// A copy of that.
+    /// A copy of the facts that hold, once the vocabulary covers the frame.
     pub fn state(&self) -> Option<BTreeSet<GroundAtom>> {
         self.facts().cloned()
     }
@@ -113,7 +117,7 @@ impl WorldView {
         self.table.holding()
     }
 
-    /// The hidden facts that nobody had seen then. Those of them that hold are only assumed to.
+    /// The hidden facts that nobody had seen in the last readable frame. Those of them that hold are only assumed to.
     pub fn unknown(&self) -> &BTreeSet<GroundAtom> {
         self.table.unknown()
     }
@@ -123,7 +127,7 @@ impl WorldView {
         Some(WorldState { facts: self.state()?, values: self.values(team) })
     }
 
-    /// The same without a copy of the facts, for a reader that is done before the next frame.
+    /// Like `world_state`, but without a copy of the facts, for a reader that is done before the next frame.
     pub fn shared_state(&mut self, team: &Team) -> Option<Arc<WorldState>> {
         let values = self.is_readable().then(|| self.values(team))?;
         Some(self.table.share(values))
@@ -136,7 +140,7 @@ impl WorldView {
         values
     }
 
-    /// Rises whenever other facts of a predicate hold.
+    /// A counter that rises whenever a fact of this predicate becomes true or false.
     pub fn changes_of(&self, predicate: &Name) -> u64 {
         self.table.changes_of(predicate)
     }

@@ -1,4 +1,7 @@
 //! What an instruction was taken to mean, with its read-back or the readings that its question offers.
+//!
+//! A *reading* is one mission that the instruction may mean, and a *read-back* states a mission in English for the user
+//! to check. The readers of instructions return an `Interpreted`, and the coordinator acts on it or asks the user.
 
 use lamma_lm::Clarification;
 use lamma_lm::internal::{MOST_READINGS, model_failure};
@@ -45,9 +48,9 @@ impl Candidate {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Interpreted {
     pub(crate) understood: Understood,
-    /// Of the mission that is understood.
+    /// The read-back of the understood mission.
     pub(crate) read_back: Option<String>,
-    /// Of that mission too, since the released type has no room for it.
+    /// The extent of the understood mission, for which the released `Understood` has no field.
     pub(crate) extent: Extent,
     /// What a question offers, the likeliest first.
     pub(crate) candidates: Vec<Candidate>,
@@ -99,7 +102,7 @@ impl Interpreted {
         }
     }
 
-    /// Makes a question with one offer of a mission that is understood.
+    /// Turns an understood mission into a question that offers it for confirmation.
     pub(crate) fn unconfirmed(self) -> Self {
         if !matches!(self.understood, Understood::Yes(_)) {
             return self;

@@ -1,4 +1,7 @@
-//! Whether an instruction refers to the one before it. Those that do not can be read side by side.
+//! Detects whether an instruction to a standing team may refer to the submission before it, as "do that again" does.
+//!
+//! Workers read instructions in parallel. If an instruction may refer back while its predecessor is still unread, the
+//! result is marked, so that the team does not act on it.
 
 use lamma_lm::internal::{self, FollowUp, Turn};
 use lamma_lm::world::{Meaning, WorldRequest};
@@ -11,7 +14,7 @@ use crate::mission::released::Understood;
 #[derive(Debug)]
 pub struct ReadTurn {
     pub(crate) meaning: TurnMeaning,
-    /// It may depend on the meaning of the submission before it, which was not known.
+    /// The instruction may depend on the meaning of the previous submission, which was not known yet.
     pub(crate) lacks_previous: bool,
 }
 

@@ -1,4 +1,4 @@
-//! A standing rule in English, as prohibitions and a constraint.
+//! Translates a standing team's rule from English into prohibitions and a PDDL 3 constraint. A worker runs it.
 //!
 //! An instruction is read against the objects that exist, so "every robot" comes back as one item for each. A rule also
 //! binds those that are added later: items that cover a whole type are put together again.
@@ -51,13 +51,13 @@ pub enum NoRule {
     /// The reader asks, or has failed.
     #[error("the rule is not understood: {0}")]
     Unread(String),
-    /// It depends on the state.
+    /// The instruction has a condition, introduced by this word.
     #[error(
         "a rule in English cannot have a condition (\"{0}\"): give it with --constraint, as in \
          (always (imply CONDITION …)) or (sometime-before LATER EARLIER)"
     )]
     Conditional(String),
-    /// It asks for something that is not so.
+    /// The instruction asks for a goal to be reached.
     #[error(
         "it needs {0}, and a rule only forbids: reach that with `lamma submit` first, or word it as a prohibition"
     )]
@@ -79,7 +79,7 @@ impl RuleReading {
         self.read_back(model, vocabulary, time, cancel).map(|(meaning, _)| meaning)
     }
 
-    /// The same, and the rule in English.
+    /// Like `read`, but also returns the read-back: the understood rule in English.
     pub(crate) fn read_back(
         &self,
         model: &mut dyn LanguageModel,
@@ -107,7 +107,7 @@ impl RuleReading {
         }
     }
 
-    /// The rule of an understood instruction, which calls these objects by their own names.
+    /// The rule of an understood instruction. `named` are the objects that the instruction calls by their own names.
     pub fn meaning(&self, read: &Understanding, named: &BTreeSet<Name>) -> Result<RuleMeaning, NoRule> {
         if let Some(subgoal) = read.subgoals.first() {
             return Err(NoRule::Goal(subgoal.goal.to_string()));
@@ -198,8 +198,8 @@ struct Lifter<'a> {
 }
 
 impl Lifter<'_> {
-    /// Takes the items for the `members` out of `items`, if there is one for each that is not named, and gives the
-    /// members that have none.
+    /// If `items` has an item for each of the `members` that the instruction does not name, removes the items of all
+    /// members and returns the members that had none. Otherwise changes nothing.
     fn take_all<T: Ord>(
         &self,
         items: &mut BTreeSet<T>,
@@ -279,7 +279,7 @@ impl Lifter<'_> {
 
     fn lift_invariants(&self, given: Vec<Invariant>) -> Formula {
         let mut known = BTreeMap::from_iter(given.into_iter().map(|it| (it.key(), it)));
-        // The keys of those that no more general one has replaced.
+        // The keys of the invariants that no more general invariant has replaced.
         let mut left = BTreeSet::from_iter(known.keys().cloned());
         for (number, kind) in self.types.iter().chain(self.actor_types()).enumerate() {
             let members = self.members(kind);

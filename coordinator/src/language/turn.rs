@@ -1,4 +1,8 @@
 //! Reads what is said to a standing team: work, a rule, a later start, or a word about the last mission.
+//!
+//! A *turn* here is one utterance in the dialogue with the operator. A worker passes a `TurnReading` to
+//! `TurnReader::read`, which yields a `Directive` to act on, a question with directives to choose from, or a failure. A
+//! *follow-up* refers to the last mission, as "cancel that" does. A *read-back* states in English what was understood.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,11 +32,11 @@ use crate::team::Team;
 /// A submission's instruction, with all that its meaning depends on.
 #[derive(Debug)]
 pub struct TurnReading {
-    /// With the answers to questions about it.
+    /// The instruction, with the answers to questions about it.
     pub(crate) text: String,
     pub(crate) assume: bool,
     pub(crate) state: WorldState,
-    /// Of the facts that are unknown.
+    /// A marker atom for each hidden fact that is unknown.
     pub(crate) markers: Vec<GroundAtom>,
     pub(crate) team: Arc<Team>,
     /// The robots that take no work now.
@@ -47,7 +51,7 @@ pub struct TurnReading {
 pub(crate) struct Previous {
     pub id: String,
     pub is_open: bool,
-    /// A standing rule has its id.
+    /// The submission has imposed a standing rule, under the same id.
     pub has_rule: bool,
     /// Its text, if a question about it is open.
     pub asked: Option<String>,
@@ -80,7 +84,7 @@ pub(crate) struct Directive {
     pub mission: Option<MissionSpec>,
     /// A standing rule, and the words for it. It is imposed before the mission begins.
     pub rule: Option<(String, RuleMeaning)>,
-    /// The mission waits so long.
+    /// The delay before the mission starts.
     pub after_ms: Option<u64>,
     /// The mission that is withdrawn.
     pub cancels: Option<String>,
@@ -162,7 +166,7 @@ pub enum Words<'a> {
 pub struct TurnReader<'a> {
     /// The team's language model.
     pub model: &'a mut dyn LanguageModel,
-    /// Its world.
+    /// The reader for the team's world.
     pub words: Words<'a>,
     /// How long the model may take for one text.
     pub deadline: Duration,
@@ -224,7 +228,7 @@ impl TurnReader<'_> {
                 Some(_) => Verdict::Ask(replaces, vec![instead(&besides), *besides]),
             },
             Verdict::Ask(question, mut offered) => {
-                // "Take it to bay 4 instead" is clear only behind the last mission.
+                // "Take it to bay 4 instead" makes sense only as a correction of the last mission.
                 if let Some(whole) = context.and_then(|(request, last)| corrected(request, last)) {
                     let besides = offered.into_iter().take(1);
                     return Verdict::Ask(replaces, std::iter::once(instead(&whole)).chain(besides).collect());

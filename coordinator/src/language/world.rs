@@ -1,4 +1,7 @@
-//! Decomposes an instruction in any PDDL world.
+//! Turns an instruction into a mission in any PDDL world: asks `lamma_lm`, and converts between its `Meaning` and the
+//! coordinator's `MissionSpec`. The household has a reader of its own.
+//!
+//! A *reading* is one mission that the instruction may mean, and a *read-back* states a mission in English.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
@@ -30,7 +33,7 @@ pub fn in_world(
     interpret(model, vocabulary, facts, instruction, cancel).into_understood()
 }
 
-/// The same, with the read-back or the readings that a question offers.
+/// Like [`in_world`], but keeps the read-back, or the readings that a question offers.
 #[doc(hidden)]
 pub fn interpret(
     model: &mut dyn LanguageModel,

@@ -1,4 +1,5 @@
-//! Steps that executors carry out: running, in doubt, or failed.
+//! The coordinator's handling of attempts, the steps that executors carry out: the state that open attempts will lead
+//! to, attempts in doubt, actions that keep failing, and how all these weaken a run's outcome.
 
 use lamma_bidding::schema::named_objects;
 use lamma_pddl::Name;
@@ -17,9 +18,10 @@ use crate::mission::result::OutcomeKind;
 use crate::plan::team_plan::ground_act;
 use crate::team::equipment::Channels;
 
-/// After so many failures in a row plans avoid a ground action.
+/// After this many failures in a row, plans avoid a ground action. Fewer take a detour sooner, also after a passing
+/// fault.
 const FAILURES_TO_AVOID: u32 = 3;
-/// If no plan avoids it, it is tried so often in all.
+/// If no plan avoids a failing action, it is tried this many times in all before the coordinator gives up.
 const FAILURES_TO_GIVE_UP: u32 = 8;
 
 impl Coordinator {
@@ -33,7 +35,7 @@ impl Coordinator {
     pub(crate) fn expected_state(&self) -> Option<WorldState> {
         let mut state = self.fleet.view.world_state(&self.config.team)?;
         for attempt in self.running_attempts().filter(|attempt| attempt.epoch < self.fleet.view.epoch()) {
-            // One that an observation has invalidated is being stopped.
+            // An attempt that an observation has invalidated is being stopped, so a failure to apply it is ignored.
             self.conclude(&mut state, attempt);
         }
         Some(state)
@@ -140,7 +142,8 @@ impl Coordinator {
         Channels { idle, busy, have_executor: self.fleet.view.status().has_executors }
     }
 
-    /// No plan avoids the failing actions. True if some have tries left, and planning starts again with them.
+    /// Called when no plan avoids the failing actions. True if some have tries left: planning then starts again with
+    /// them.
     pub(crate) fn retry_avoided(&mut self) -> bool {
         let (forbidden, failures) = (&mut self.mission.forbidden, &self.mission.failures);
         let before = forbidden.len();

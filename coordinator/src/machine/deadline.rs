@@ -1,4 +1,8 @@
-//! How long anybody may take.
+//! The coordinator's timeouts: the mission's time limit, each phase's deadline, and the silence after which a robot is
+//! lost.
+//!
+//! The event loop's timer leads to `timeout`. The *supervisor* is the launcher, which reports processes that have
+//! ended.
 
 use lamma_protocol::{AgentId, Tick};
 
@@ -6,10 +10,10 @@ use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
 use crate::mission::result::OutcomeKind;
 
-/// How long the arbiter may take to open an epoch. One whose process has died is told of by the supervisor, at once:
-/// this is for one that hangs, and a host that is busy with something else must not look like that.
+/// How long the arbiter may take to open an epoch. The supervisor reports a dead arbiter at once, so this only catches
+/// a hung arbiter. It is long, so that a busy host is not mistaken for a hang.
 const GRANT_MS: u64 = 30_000;
-/// A robot that is there reports at least every two seconds.
+/// The silence after which a robot is suspect. A live robot reports at least every two seconds.
 const SILENT_MS: u64 = 2_500;
 /// A coordinator that wakes this much later than it has asked to has stood still itself.
 const OWN_STALL_US: u64 = 1_000_000;

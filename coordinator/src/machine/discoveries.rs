@@ -1,4 +1,7 @@
-//! Hidden state: what the team knows for certain, and when a discovery leads to a new plan. That is no fault.
+//! The coordinator under hidden state: what the team knows for certain, and when a discovery leads to a new plan.
+//!
+//! The phases call these methods when they plan and while they follow a plan. Replanning after a discovery does not
+//! count as a fault. A *disturbance* is a change of the world that the plan did not foresee.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -37,7 +40,7 @@ impl Coordinator {
         self.fleet.view.unknown().iter().map(marker).collect()
     }
 
-    /// For the plan that is made now.
+    /// What is hidden and still unknown, for the next plan. `None` without hidden state.
     pub(crate) fn uncertainty(&self) -> Option<Arc<Uncertainty>> {
         let uncertainty = || Uncertainty {
             hidden: self.hidden.clone(),

@@ -1,8 +1,8 @@
-//! What the coordinator keeps, and how it goes on from that when it is started again.
+//! The coordinator's journal: what it records, and how a restarted coordinator resumes.
 //!
-//! Each record states all of it, as messages do: only the last one counts. One is kept whenever a phase begins, before
-//! anything of that phase is said. So no directive, grant or outcome is ever out that is not remembered, no language
-//! model is asked for what it has answered, and a team that acts does not notice that its coordinator was away.
+//! Each record is a full snapshot, so only the last one counts. A record is written whenever a phase begins, before any
+//! message of that phase is published. So every published directive, grant and outcome is journalled, the language
+//! model is not asked twice, and robots that execute a plan do not notice a restart.
 
 use std::collections::BTreeMap;
 
@@ -49,7 +49,7 @@ struct Memory {
     #[serde(default)]
     lacking: BTreeMap<usize, Vec<String>>,
     losses: Losses,
-    /// Lines that the person was told.
+    /// How many events have been reported to the user.
     events: u64,
 }
 
@@ -58,19 +58,19 @@ struct Memory {
 #[serde(rename_all = "snake_case")]
 enum Doing {
     Joining,
-    /// An epoch is asked for, or open and nothing planned in it; and the plan of the one before.
+    /// An epoch is requested, or open with nothing planned in it. Holds the plan of the previous epoch.
     Opening(Option<TeamPlan>),
     /// Only read: journals of version 0.1 have it. The auction starts over.
     Planning(Allocation),
     Executing(TeamPlan),
-    /// For an absent robot; and the plan of this epoch.
+    /// The run waits for an absent robot. Holds the plan of this epoch.
     Waiting(Option<TeamPlan>),
     Finished,
 }
 
 impl Coordinator {
-    /// The coordinator that has kept these records, `now` in the run; without any, a new one. It keeps what it must not
-    /// forget from now on.
+    /// Restores a coordinator from its journal's records at the run's time `now`, or makes a new one if there are none.
+    /// It journals its state from then on.
     pub fn resume<'a>(
         config: CoordinatorConfig,
         records: impl IntoIterator<Item = &'a str>,
@@ -86,7 +86,7 @@ impl Coordinator {
         Ok(coordinator)
     }
 
-    /// Keeps everything, if there is something new since the last time.
+    /// Journals a snapshot, if anything has changed since the last record.
     pub(crate) fn keep(&mut self) {
         if !std::mem::take(&mut self.journal.dirty) || !self.journal.enabled {
             return;
@@ -121,7 +121,7 @@ impl Coordinator {
             losses: self.fleet.roster.losses(),
             events: self.outbox.events_dropped + self.outbox.events.len() as u64,
         };
-        // Names, numbers and texts do encode.
+        // Serialising names, numbers and texts cannot fail.
         serde_json::to_string(&Record { memory, mission: &self.mission }).unwrap_or_default()
     }
 
@@ -155,7 +155,7 @@ impl Coordinator {
                 Phase::Finished
             }
         };
-        // The time that it was away counts as time of what it did before.
+        // The time for which the coordinator was down counts towards the resumed phase.
         self.mission.stopwatch.enter(self.now, &self.phase);
         self.journal.resumed = true;
         Ok(())
@@ -165,7 +165,8 @@ impl Coordinator {
         (0..self.outbox.directives.agents() as u16).map(AgentId).collect()
     }
 
-    /// Goes on following a plan that the team may still be carrying out. Who has the steps already does not heed them.
+    /// Resumes following a plan that the team may still be carrying out. Robots that have their steps ignore the
+    /// repetition.
     fn adopt(&mut self, mut plan: TeamPlan) -> Phase {
         // A standing team may have grown since.
         plan.steps.resize(plan.steps.len().max(self.config.team.members.len()), Vec::new());
@@ -176,7 +177,7 @@ impl Coordinator {
         Phase::Executing(Box::new(Following { plan, told, last_progress: self.now }))
     }
 
-    /// Tells that it was away, behind the lines that were told before.
+    /// Reports the restart to the user, once.
     pub(crate) fn tell_return(&mut self) {
         let acting = matches!(self.phase, Phase::Executing(_));
         if self.journal.resumed && (!acting || self.fleet.view.epoch() == self.fleet.epoch) {

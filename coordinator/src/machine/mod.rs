@@ -1,4 +1,5 @@
-//! The coordinator's state machine.
+//! The coordinator's state machine. The event loop feeds it messages, frames (published versions of the world state),
+//! timeouts and the results of long work. This file has its state and routes those inputs; `phases` has each phase.
 //!
 //! Every input first changes what is known (roster, world view); then [`Coordinator::advance`] looks at
 //! what is known and takes every transition that has become possible. Nothing depends on having seen a
@@ -57,7 +58,7 @@ use memory::Journalling;
 pub use options::{Objective, Options, Recovery};
 use publish::Outbox;
 
-/// What a coordinator is born with.
+/// The settings with which a coordinator starts.
 #[derive(Clone, Debug)]
 pub struct CoordinatorConfig {
     /// The team.
@@ -66,8 +67,8 @@ pub struct CoordinatorConfig {
     pub mission: Mission,
     /// What the outcome is judged by, when it is not what was understood (a benchmark's own goal).
     pub score: Option<ScoreGoal>,
-    /// The best makespan known for the task and the robot-steps it needs, for Eff and RU. Without it the
-    /// first plan is the reference.
+    /// The best makespan known for the task and the robot-steps it needs, for the scores efficiency (Eff) and robot
+    /// utilisation (RU). Without it the first plan is the reference.
     pub reference: Option<(f64, f64)>,
     /// The way from the instruction to a plan.
     pub method: Method,
@@ -323,7 +324,7 @@ impl Coordinator {
         if self.running_attempts().next().is_some() || self.awaits_timed_literal() {
             self.fleet.active_at = now;
         }
-        // Most inputs of a large team are such reports. Work for each that grows with the team would be quadratic.
+        // Most inputs of a large team are routine reports. Work per report that grows with the team would be quadratic.
         let is_routine = match &input {
             Input::Message(_, Packet { payload: Payload::Report(agent, report), .. }) => {
                 report.refused.is_none()
@@ -350,7 +351,7 @@ impl Coordinator {
             }
             Input::Done(job, WorkDone(Done::Replied(done))) => self.done(job, done),
             Input::Done(job, WorkDone(Done::Resumed(progress))) => self.auction_stopped(job, progress),
-            // Only a standing team asks for it, and takes the answer itself.
+            // Only a standing team asks for this work, and it takes the results itself.
             Input::Done(
                 _,
                 WorkDone(
@@ -362,7 +363,7 @@ impl Coordinator {
                 ),
             ) => {}
             Input::Timeout => self.timeout(),
-            // Certainty comes from the supervisor and from progress.
+            // A hint that a peer is gone is ignored: only the supervisor's word or a lack of progress counts.
             Input::PeerHint(_) => {}
         }
         if !is_routine {

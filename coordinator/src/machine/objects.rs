@@ -1,4 +1,7 @@
-//! The team follows the objects and robots that the arbiter has added and removed.
+//! Updates the coordinator's team, roster and interpreters when the arbiter has added or removed objects or robots.
+//!
+//! `follow_objects` is called when a fact table or the world state shows such a change. Changes among added objects are
+//! applied in place; any other change rebuilds the team. A *slot* is a member's index, which a later robot may reuse.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -57,7 +60,7 @@ impl Coordinator {
         Some(Edits { first_added: followed.first_added, removed, added })
     }
 
-    /// The team is copied only while a worker has it too.
+    /// Applies the edits in place. The team is copied only if a worker still shares it.
     fn edit_objects(&mut self, Edits { first_added, removed, added }: Edits) -> Result<(), InterpretError> {
         let domain = self.config.team.domain.clone();
         self.edit_interpreters(&domain, &removed, &added)?;

@@ -112,7 +112,7 @@ impl Default for Options {
 pub enum Recovery {
     /// The jobs that the fault does not concern are finished, and the others are dropped.
     None,
-    /// The same, but a failed step is tried again.
+    /// Like `None`, but a failed step is tried again.
     Retry,
     /// Everything that is left is auctioned again.
     Replan,

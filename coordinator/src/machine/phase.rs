@@ -1,4 +1,7 @@
 //! The phases of the coordinator. Each owns its data; nothing of a phase outlives it.
+//!
+//! `Coordinator` is in one `Phase` at a time, and the files in `phases` make the transitions. A *frame* is one
+//! published version of the world state, and a *directive* is a message that tells a robot to plan or to execute.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -76,7 +79,7 @@ impl Phase {
 /// An auction under way.
 #[derive(Debug)]
 pub(crate) struct Bidding {
-    /// How many of the round's first calls have been seen answered.
+    /// How many of this round's calls, counted from the first without a gap, are known to be answered.
     pub answered: usize,
     pub stage: Stage,
     pub awaited: Awaited,

@@ -1,4 +1,7 @@
-//! What the coordinator says: events for the person, grants, directives, the outcome.
+//! The coordinator's outputs: events and the outcome for the supervisor (the launcher), epoch requests (*grants*) for
+//! the arbiter, *directives* that tell a robot to plan or execute, and work for threads.
+//!
+//! Messages may be lost, so `repeat` publishes them again on a timer.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -16,8 +19,8 @@ use crate::plan::allocation::Allocation;
 
 use crate::machine::work::{Work, WorkKind};
 
-/// How often the coordinator looks whether something is to be said again, in milliseconds; grant and outcome are
-/// each time.
+/// The interval at which the grant, the outcome and due directives are repeated, in milliseconds. A shorter one makes
+/// up for a lost message sooner, at the cost of more traffic.
 const REPEAT_MS: u64 = 100;
 /// Events kept for the supervisor.
 const EVENT_WINDOW: usize = 400;
@@ -79,7 +82,7 @@ impl Coordinator {
         self.outbox.untold = true;
     }
 
-    /// What the person should know about how the instruction was taken: once.
+    /// Tells the user once how the instruction was taken, and adds the remark to the mission's assumptions.
     pub(crate) fn remark(&mut self, text: String) {
         let Some(understanding) = &mut self.mission.understanding else { return };
         if !understanding.assumptions.contains(&text) {
@@ -148,7 +151,7 @@ impl Coordinator {
         if pending.len() >= MAX_INTERVENTIONS {
             return None;
         }
-        // The clock keeps it apart from the numbers of an earlier process, which may still be in transit.
+        // Numbering by the clock avoids the numbers of an earlier process, whose inputs may still be in transit.
         let last = pending.last().map_or(self.fleet.view.status().handled, |(number, _)| *number);
         let number = self.now.0.max(last + 1);
         pending.push((number, intervention));
@@ -194,7 +197,8 @@ impl Coordinator {
     }
 
     fn repeat_directives(&mut self) {
-        // A robot that lacks its latest dispatched steps gets them when it stands.
+        // Dispatched steps are not repeated to a working robot. If it has missed some, it gets them once it stands
+        // still.
         let attempts =
             self.fleet.view.status().attempts.iter().filter(|_| matches!(self.phase, Phase::Dispatching(_)));
         let working = BTreeSet::from_iter(attempts.map(|attempt| attempt.agent));

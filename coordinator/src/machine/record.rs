@@ -1,4 +1,4 @@
-//! What the coordinator has to say for the record of the run.
+//! Writes the coordinator's entries of the event log: reports heard, the understood mission, plans and the outcome.
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::internal::{Output, Report, Step};
@@ -13,13 +13,13 @@ impl Coordinator {
         self.outbox.outputs.push_back(Output::Record(Box::new(entry)));
     }
 
-    /// A report that says something new.
+    /// Logs a robot's report that differs from its last one.
     pub(crate) fn write_heard(&mut self, robot: String, report: &Report) {
         let (planned, done) = (report.plans.len() as u32, report.done.0);
         self.write(Entry::Heard { robot, epoch: report.epoch.0, planned, done });
     }
 
-    /// What is wanted, as far as it is known.
+    /// Logs the understood mission, if there is one.
     pub(crate) fn write_understanding(&mut self) {
         let Some(understanding) = &self.mission.understanding else { return };
         let id = |&s: &usize| understanding.subgoals[s].id.clone();
@@ -45,7 +45,7 @@ impl Coordinator {
         subgoals.get(subgoal).map_or_else(String::new, |s| s.id.clone())
     }
 
-    /// The plan that is carried out.
+    /// Logs the plan that is about to be carried out.
     pub(crate) fn write_team_plan(&mut self, plan: &TeamPlan, bound: f64) {
         let mut ends: Vec<Vec<&PackageEnd>> = vec![Vec::new(); plan.steps.len()];
         plan.ends.iter().filter(|end| !end.idle).for_each(|end| ends[end.member].push(end));
@@ -54,7 +54,7 @@ impl Coordinator {
         self.write(Entry::Plan(Plan { epoch: self.fleet.epoch.0, makespan: plan.makespan, bound, steps }));
     }
 
-    /// `ends` are those of the step's member.
+    /// A step as the log has it. `ends` tell where each job (*package*) of the step's member ends.
     fn planned_step(&self, plan: &TeamPlan, timed: &TimedStep, ends: &[&PackageEnd]) -> PlannedStep {
         let robot = self.config.team.members[timed.member].name.to_string();
         let own = |text: &String| own_name(text, &robot).to_string();

@@ -1,4 +1,5 @@
-//! All long work of the coordinator: its jobs, and the auction between two rounds of bids.
+//! The long work that the coordinator hands to worker threads, and the functions that run it: questions for the
+//! language model, the auction between two rounds of bids, and a standing team's checks and readings.
 
 use std::sync::atomic::AtomicBool;
 
@@ -28,9 +29,9 @@ pub(crate) enum WorkKind {
     Alone(Box<Request>),
     /// A standing team's check whether a mission is possible, and what is in its way.
     Examine(Box<Examination>),
-    /// Only a standing team asks for it; see [`run_rule_reading`].
+    /// The reading of a standing team's rule in English; see [`run_rule_reading`].
     ReadRule(RuleReading),
-    /// The same; see [`run_turn_reading`].
+    /// The reading of an instruction to a standing team; see [`run_turn_reading`].
     ReadTurn(Box<TurnReading>),
 }
 
@@ -50,7 +51,7 @@ pub(crate) enum Done {
 }
 
 impl Work {
-    /// Does it; `author` answers for the language model.
+    /// Does the work; `author` answers for the language model.
     pub fn run(self, author: &mut dyn Author, cancel: &AtomicBool) -> WorkDone {
         WorkDone(match self.0 {
             WorkKind::Ask(question) => Done::Replied(question.ask(author, cancel)),

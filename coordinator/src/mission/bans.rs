@@ -74,7 +74,7 @@ impl Ban {
     }
 }
 
-/// Each goal that has a deadline, after the logical time by which it is to be reached.
+/// The deadlines among the bans, as pairs of a logical time and the goal that is due by then.
 pub(crate) fn deadlines(bans: &[Ban]) -> Vec<(f64, Condition)> {
     let deadline = |ban: &Ban| match ban.constraint()? {
         MissionConstraint::Within { time, goal } => Some((*time, goal.clone())),

@@ -1,4 +1,6 @@
-//! What a coordinator is there for, and the way from there to a plan.
+//! Missions: sub-goals with their order, prohibitions and constraints, and the result of a run.
+//!
+//! This file has `Mission`, which tells a coordinator what is wanted, and makes a `MissionSpec` of a PDDL goal.
 
 pub(crate) mod action_ban;
 pub(crate) mod bans;
@@ -34,8 +36,8 @@ pub enum Mission {
     Divide(Option<Understanding>),
     /// An MA-PDDL task that the coordinator knows. It is auctioned too, and falls back on joint search sooner.
     Joint(Understanding),
-    /// The same, but the coordinator knows nothing except the names: the agents, who trust it, tell it their
-    /// parts when they join.
+    /// Like `Joint`, but the coordinator knows nothing except the names: the agents, who trust it, tell it their parts
+    /// when they join.
     JointAsTold,
 }
 

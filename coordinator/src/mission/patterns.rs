@@ -1,11 +1,13 @@
 //! Preconditions that rule out patterns of an action's arguments.
+//!
+//! `bans::restrict` uses them to compile prohibitions into a domain.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
 
-/// Up to so many patterns each get a condition of their own, which reads better in a reason.
+/// Up to this many patterns each get a condition of their own, which reads better in a reason but costs more to ground.
 const FEW: usize = 8;
 
 /// Parameters, each with its object. A step matches if it has all of them.
@@ -13,8 +15,8 @@ pub(super) type Pattern<'a> = Vec<(&'a Name, &'a str)>;
 
 /// Conditions that hold together unless a step matches one of the patterns.
 ///
-/// A planner grounds each disjunction for every instance. So many patterns with one argument in common, such as totes that
-/// must not get to one bay, share a disjunction.
+/// A planner grounds each disjunction for every instance. Therefore patterns with one argument in common, such as totes
+/// that must not get to one bay, share a disjunction.
 pub(super) fn excluding(patterns: Vec<Pattern<'_>>) -> Vec<Condition> {
     if patterns.len() <= FEW {
         return patterns.iter().map(differs).collect();
@@ -47,7 +49,8 @@ fn is_not((parameter, object): (&Name, &str)) -> Condition {
     Condition::Not(Box::new(equal))
 }
 
-/// A precondition for a problem that has only the `declared` objects. No step can match a pattern that names another.
+/// Simplifies a precondition for a problem that has only the `declared` objects: no step can match a pattern that names
+/// another object.
 pub(crate) fn among(condition: &Condition, declared: &BTreeSet<&Name>) -> Condition {
     match condition {
         Condition::And(parts) => {

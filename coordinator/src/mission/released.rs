@@ -51,7 +51,7 @@ impl Understanding {
         MissionSpec::of_parts(goal, &Subjects::default()).into()
     }
 
-    /// The same, where facts about one thing stay together whatever the order of their arguments.
+    /// Like [`Self::of_parts`], but facts about one object stay together whatever the order of their arguments.
     #[doc(hidden)]
     pub fn of_parts_in(goal: &Condition, domain: &Domain) -> Self {
         MissionSpec::of_parts(goal, &Subjects::of(domain)).into()
@@ -62,7 +62,7 @@ impl Understanding {
         ignored(&self.assumptions)
     }
 
-    /// The same as one task: what is reached on the way, and in which order, is lost.
+    /// The mission as a single sub-task. Intermediate goals and their order are lost.
     pub fn undivided(self) -> Self {
         MissionSpec::from(self).undivided().into()
     }
@@ -72,7 +72,7 @@ impl Understanding {
         MissionSpec::from(self.clone()).final_goal()
     }
 
-    /// The same mission, judged by `required` alone. The rest of its goals are those of the preferences.
+    /// This mission, judged by `required` alone. The rest of its goals are those of the preferences.
     #[doc(hidden)]
     pub fn preferring(self, required: &Condition, preferences: &[(Name, Formula)]) -> Self {
         MissionSpec::from(self).preferring(required, preferences).into()
@@ -107,7 +107,7 @@ pub enum Understood {
     Yes(Understanding),
     /// Ask first.
     Ask(Clarification),
-    /// The model's answers cannot be used and nothing is to step in for it.
+    /// The model gave no usable answer within its limits, and no fall-back is to replace it.
     NoAnswer(String),
     /// Neither model nor fall-back could be asked.
     Failed(String),

@@ -1,4 +1,4 @@
-//! Says when other robots do the work for which an instruction names one.
+//! Notes for the user when an instruction names a robot for some work, but other robots do it.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use lamma_pddl::Name;
 use super::understand::MissionSpec;
 
 impl MissionSpec {
-    /// Each list of robots that is named for a sub-goal, if a robot beyond it is among the `workers`.
+    /// Each sub-goal's list of named robots, if one of the `workers` is not on that list.
     fn named_beside<'a>(&'a self, workers: &[String]) -> BTreeSet<&'a [String]> {
         let named = self.subgoals.iter().map(|subgoal| &subgoal.meant_for[..]);
         named.filter(|named| !named.is_empty() && workers.iter().any(|worker| !has(named, worker))).collect()
@@ -20,7 +20,8 @@ impl MissionSpec {
         absent.map(|named| format!("{}takes no work now: others do what is left", opening(named))).collect()
     }
 
-    /// The notes on named robots that are not among the `workers` of a mission that is done, unless one is `known`.
+    /// The notes on named robots that are not among the `workers` of a finished mission. Robots that a note in `known`
+    /// already covers are left out.
     pub(crate) fn notes_on_replaced(&self, workers: &[String], known: &[String]) -> Vec<String> {
         let is_replaced = |named: &&[String]| {
             let is_known = known.iter().any(|note| note.starts_with(&opening(named)));

@@ -1,4 +1,7 @@
 //! What the instruction means: sub-goals with their order, and the goal that shall hold at the end.
+//!
+//! `MissionSpec` is what the readers of instructions produce and what planning takes. A *ban* is a prohibition or a
+//! constraint.
 
 use std::collections::BTreeSet;
 
@@ -99,7 +102,7 @@ pub(crate) struct MissionSpec {
     /// What was taken for granted.
     pub assumptions: Vec<String>,
     pub bans: Vec<Ban>,
-    /// Only the words of an instruction to a standing team give it one.
+    /// Empty unless the mission comes from an instruction to a standing team.
     pub extent: Extent,
 }
 
@@ -121,8 +124,8 @@ impl MissionSpec {
         ignored(&self.assumptions)
     }
 
-    /// The reason to give up, if a proof that the mission is impossible is none for its instruction: the mission is
-    /// narrower, by a choice of objects, a wider prohibition or a guess.
+    /// The reason to give up, if `proof` shows the mission impossible but not its instruction: the mission is narrower
+    /// than the instruction, by a choice of objects, a wider prohibition or a guess.
     pub(crate) fn unproved(&self, proof: &str) -> Option<String> {
         let note = self.assumptions.iter().find(|note| narrows(note))?;
         Some(format!(
@@ -142,7 +145,7 @@ impl MissionSpec {
             && self.bans.iter().filter(is_lasting).eq(other.bans.iter().filter(is_lasting))
     }
 
-    /// Takes the robots that a model has allocated in the first of these missions that asks the same.
+    /// Copies the model's choice of robots from the first of `others` that has equal goals, order and prohibitions.
     pub(crate) fn take_allocation(&mut self, others: impl IntoIterator<Item = MissionSpec>) {
         let mut forms = others.into_iter().flat_map(|other| [other.clone(), other.undivided()]);
         let Some(same) = forms.find(|other| self.asks_the_same(other)) else { return };
@@ -151,7 +154,7 @@ impl MissionSpec {
         }
     }
 
-    /// The same as one task: what is reached on the way, and in which order, is lost.
+    /// The mission as a single sub-task. Intermediate goals and their order are lost.
     pub fn undivided(self) -> Self {
         let lasting = || self.subgoals.iter().filter(|s| s.lasting);
         let texts: Vec<&str> = lasting().map(|s| s.text.as_str()).collect();
@@ -160,7 +163,7 @@ impl MissionSpec {
         };
         let (advice, mut meant_for) = (all_of(|s| &s.advice), all_of(|s| &s.meant_for));
         if lasting().any(|s| s.meant_for.is_empty()) {
-            // Some of it is anybody's.
+            // A part that any robot may do opens the whole to any robot.
             meant_for.clear();
         }
         let whole = Subgoal {

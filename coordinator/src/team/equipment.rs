@@ -1,7 +1,7 @@
 //! The equipment as planning sees it.
 //!
-//! Planners and bids treat an action without a robot as one of the robot that needs it. Only when steps get their times and
-//! their order does it occupy no robot, and go to a channel.
+//! Planners and bids treat an action without a robot as an action of the robot that needs it. Only when steps get their
+//! times and their order is such a step taken from the robot and given to a channel.
 
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
@@ -22,7 +22,7 @@ pub(crate) struct Channels {
 }
 
 impl Channels {
-    /// All of a team's.
+    /// All channels of a team, as idle.
     pub fn of(team: &Team) -> Self {
         Channels { idle: team.channels().collect(), ..Channels::default() }
     }
@@ -31,8 +31,8 @@ impl Channels {
         self.idle.is_empty() && self.busy.is_empty()
     }
 
-    /// The one for a step that begins at `start`, given when each has done its steps so far. A step waits for those before
-    /// it on its channel, and these may be late. So it gets the channel that has been free for longest.
+    /// The channel for a step that begins at `start`, given when each has done its steps so far. A step waits for those
+    /// before it on its channel, and these may be late. So it gets the channel that has been free for longest.
     pub fn choose<T: Ord + Copy>(&self, start: T, free_at: impl Fn(usize) -> Option<T>) -> Option<usize> {
         let rank = |channel: &usize| {
             let free_at = free_at(*channel);
@@ -78,7 +78,7 @@ impl Team {
         Act::new(&act.action, act.args.iter().skip(skipped)).to_string()
     }
 
-    /// The step in all its spellings: the equipment does the same for every robot.
+    /// The step with each robot that could be its first argument: the equipment does the same for every robot.
     pub(crate) fn equivalents(&self, act: &Act) -> Vec<Act> {
         let action = Name::new(&act.action);
         if !self.is_equipment_action(&action) {

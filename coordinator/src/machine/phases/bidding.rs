@@ -1,4 +1,7 @@
-//! Carries the auction's calls to the robots, and their bids back.
+//! The coordinator's bidding phase: carries the auction's calls to the robots, and their bids back.
+//!
+//! The auction is a coroutine that runs on a worker thread and stops for each round of calls. A `Package` is one call
+//! for a bid.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +17,7 @@ use crate::machine::{Coordinator, Objective};
 
 /// How long a robot may plan for one round, at least.
 const PLAN_MS: u64 = 60_000;
-/// The robots' searches end with two thirds of the time limit. An answer may take so much longer.
+/// The robots' searches end at two thirds of the time limit. A bid may arrive this much later before its robot is lost.
 const ANSWER_MS: u64 = 10_000;
 /// A robot repeats its report at least so often, also while it plans.
 const REPORT_MS: u64 = 2_000;
@@ -115,7 +118,8 @@ impl Coordinator {
     pub(crate) fn collect_bids(&mut self) {
         let Phase::Bidding(mut bidding) = self.take_phase() else { return };
         if let Awaited::Bids { calls, .. } = &bidding.awaited {
-            // This is called for each bid, so it goes on where it stopped. But a restarted robot has withdrawn its bids.
+            // This runs for each bid, so the count resumes where it stopped. A full count is checked from the start,
+            // since a restarted robot has withdrawn its bids.
             let answered_from =
                 |first: usize| first + calls[first..].iter().map_while(|call| self.bid(call)).count();
             bidding.answered = answered_from(bidding.answered);

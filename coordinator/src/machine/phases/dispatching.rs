@@ -1,4 +1,5 @@
-//! The team's plan is handed out.
+//! The step from planning to executing: checks a finished team plan against equipment, deadlines and prohibitions, and
+//! sends each robot its steps. A standing team's dispatcher is elsewhere, in `standing/dispatching`.
 
 use lamma_pddl::ast::Condition;
 use lamma_planner::{GroundAct, WorldState};
@@ -25,13 +26,14 @@ impl Coordinator {
         ground.is_ok_and(|ground| self.is_certain(state, &ground))
     }
 
-    /// Whether it holds in a state that a plan leads to.
+    /// Whether the goal holds in a state that a plan leads to. Assumed facts count as true.
     pub(crate) fn would_reach(&self, state: &WorldState, goal: &Condition) -> bool {
         let ground = self.interpreter.ground_condition(goal);
         ground.is_ok_and(|ground| self.interpreter.holds(state, &ground))
     }
 
-    /// If the first plan is late, plans again with the late sub-goals first, or ends the run before any step.
+    /// True if the first plan keeps its deadlines. Otherwise plans again with the late sub-goals first, or ends the
+    /// run.
     fn keeps_deadlines(&mut self, plan: &TeamPlan, bound: f64) -> bool {
         let Some(understanding) = &self.mission.understanding else { return true };
         let ended =
@@ -69,7 +71,7 @@ impl Coordinator {
             return;
         }
         if self.mission.first_plan.is_none() {
-            // Later plans start where the first has led: what is proved of them is not about the whole.
+            // Only the first plan's bound holds for the whole mission: later plans start from a later state.
             self.mission.lower_bound = Some(bound);
             let busy = plan.timeline.iter().map(|step| step.duration).sum();
             self.mission.first_plan = Some((plan.makespan, busy));

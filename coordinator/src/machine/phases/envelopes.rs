@@ -33,7 +33,8 @@ impl Unfinished {
 }
 
 impl Coordinator {
-    /// Whether simulated steps of the last epoch are still running.
+    /// Whether simulated steps of the last epoch are still running, which the arbiter allows only while an envelope is
+    /// open.
     pub(crate) fn has_open_envelopes(&self) -> bool {
         let status = self.fleet.view.status();
         !status.has_executors && !status.carried_over.is_empty()
@@ -53,7 +54,8 @@ impl Coordinator {
         })
     }
 
-    /// Goes on with the closed plan, of which each member has `begun` so many steps, or else asks for the next epoch.
+    /// Executes the part of the closed plan that lies within the open envelopes, or else asks for the next epoch.
+    /// `closed` has that plan, and how many of its steps each member has begun.
     pub(crate) fn finish_envelopes(&mut self, closed: Option<(TeamPlan, Vec<StepIndex>)>) {
         let may_replan = matches!(self.options.recovery, Recovery::Repair | Recovery::Replan);
         // What is left of a plan is checked against the steps' conditions, which say nothing of a mission's order.

@@ -1,4 +1,8 @@
-//! Robots act, and are watched.
+//! The coordinator's executing phase: follows the plan's progress, replans after a refused step or a disturbance, and
+//! checks the goal at the end. It also keeps the history of executed steps.
+//!
+//! `advance` calls `follow` after inputs. A *frame* is one published version of the world state, a *gate* is a
+//! precedence constraint, and a *disturbance* is a change of the world that the plan did not foresee.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +19,7 @@ use crate::mission::result::ActionResult;
 use crate::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 
 impl Coordinator {
-    /// Tells what was applied, and notices the end and refusals.
+    /// Reports the newly applied steps, and reacts to the plan's end, a refusal or a disturbance.
     pub(crate) fn follow(&mut self) {
         let Phase::Executing(mut following) = self.take_phase() else { return };
         let moved = self.tell_steps(&mut following);
@@ -171,7 +175,7 @@ impl Coordinator {
         self.replan("the goal is not reached");
     }
 
-    /// Members whose next step has open gates and does not come.
+    /// The members whose next step is ready to begin, but has not been applied.
     pub(crate) fn stuck(&self, steps: &[Vec<Step>]) -> Vec<AgentId> {
         let Some(frame) = self.fleet.view.frame() else { return Vec::new() };
         self.fleet
@@ -207,7 +211,8 @@ impl Coordinator {
         }
     }
 
-    /// A step that was carried over went into the history while it ran. If it fails, it leaves with those behind it.
+    /// A step that was carried over into a new epoch entered the history while it ran. If it fails, it is removed
+    /// again, with the robot's later steps.
     pub(crate) fn forget_failed_steps(&mut self) {
         for (attempt, _) in &self.fleet.view.status().failed {
             let failed = (attempt.agent, attempt.epoch, attempt.step);

@@ -1,4 +1,6 @@
-//! The outcome, put together.
+//! Ends a run: judges the goal on the final state, and builds the result with its metrics.
+//!
+//! Any phase may call `finish`. For a standing team, `finish` only notes how the plan ended and opens the next epoch.
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, WorldState};
@@ -160,8 +162,9 @@ impl Coordinator {
         }
     }
 
-    /// What the run is measured by: a makespan, and how busy the team is for it. A first plan that was carried out as
-    /// it was says nothing about itself, unless it is proved to be the shortest.
+    /// The reference for the scores `eff` and `ru`: a makespan and the sum of the steps' durations. The run's own first
+    /// plan serves only if it is proved shortest or the team has replanned, since the run would otherwise be compared
+    /// with itself.
     fn reference(&self) -> Option<(Reference, (f64, f64))> {
         let known = self.config.reference.map(|known| (Reference::BestKnown, known));
         // Where nothing had to be done there is nothing to measure.

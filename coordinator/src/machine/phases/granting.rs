@@ -1,4 +1,8 @@
-//! A new epoch is asked for; nothing is planned before a frame shows it.
+//! The coordinator's granting phase: asks the arbiter for a new epoch, and plans nothing before the world state shows
+//! it.
+//!
+//! It then accounts for the closed plan (history, failures, steps to keep for a repair) and chooses the next phase. A
+//! step is *carried over* if it keeps running into the new epoch.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +20,7 @@ use crate::mission::method::Steps;
 use crate::mission::result::OutcomeKind;
 use crate::plan::team_plan::{TeamPlan, TimedStep};
 
-/// Plans that may follow the first, beside one for each lost robot.
+/// How often a run may replan, plus once for each lost robot. More outlast more faults, but end a hopeless run later.
 const MAX_REPLANS: u32 = 24;
 
 impl Coordinator {

@@ -1,4 +1,5 @@
-//! A language model writes the plan, and what it wrote is carried out as it is.
+//! The coordinator's writing phase, for the baselines: a language model writes the plan, and the robots carry it out as
+//! written. A refused step is skipped, not repaired.
 
 use lamma_lm::Allotted;
 use lamma_pddl::ast::Condition;
@@ -31,7 +32,7 @@ impl Coordinator {
         self.enter(Phase::Writing(job, allocation));
     }
 
-    /// The sub-tasks go to whom the model has named.
+    /// Asks the model for the plan, with each sub-task given to the robots that the model has named.
     pub(crate) fn write_as_advised(&mut self) {
         let Some(understanding) = &self.mission.understanding else { return };
         let parts: Vec<Allotted> = understanding
@@ -55,7 +56,7 @@ impl Coordinator {
         self.write_plan(parts, Some(allocation));
     }
 
-    /// The sub-tasks go to whom the allocator has chosen.
+    /// Asks the model for the plan, with each sub-task given to the robots that the allocator has chosen.
     pub(crate) fn write_as_allocated(&mut self, allocation: Allocation) {
         let subgoals = self.mission.understanding.as_ref().map_or(&[][..], |u| &u.subgoals);
         let robots = |s| allocation.members_of(s).into_iter().map(|m| self.name_of(AgentId(m as u16)));
@@ -87,7 +88,7 @@ impl Coordinator {
         }
     }
 
-    /// An epoch is open: on with what is left of the written plan.
+    /// Carries out the rest of the written plan in the newly opened epoch.
     pub(crate) fn carry_on_written(&mut self) {
         let (Some(written), Some(facts)) = (&self.mission.written, self.fleet.view.state()) else { return };
         let (plan, end) = written.plan(&self.interpreter, &self.fleet.roster.available(), &facts);
@@ -100,7 +101,7 @@ impl Coordinator {
         self.carry_out(plan, &allocation, end, bound);
     }
 
-    /// What was refused, once nobody can do more without it.
+    /// The refused steps, once every robot is refused, done or waiting for another. Empty until then.
     pub(crate) fn skipped(&self, following: &Following) -> Vec<(AgentId, Refusal)> {
         let Some(frame) = self.fleet.view.frame().filter(|frame| frame.epoch() == self.fleet.epoch) else {
             return Vec::new();

@@ -1,4 +1,7 @@
-//! An epoch in which a standing team hands out a few steps at a time.
+//! The coordinator's side of dispatching: an epoch in which a standing team hands out a few steps at a time.
+//!
+//! `standing/dispatching` chooses the steps. The methods here send them and calls for bids to the robots, log them, and
+//! keep count of failing actions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,7 +55,7 @@ impl Service {
         (!is_usual_method).then_some("the team's method or recovery policy is defined on whole plans")
     }
 
-    /// Whether the language model has chosen a mission's robots, and may be asked once more after so many tries.
+    /// Whether the language model has chosen a mission's robots, and may be asked again after `tries` attempts.
     pub fn may_reallocate(&self, mission: &MissionSpec, tries: u32) -> bool {
         self.core.may_reallocate(mission, tries)
     }
@@ -73,7 +76,7 @@ impl Service {
         })
     }
 
-    /// Takes up the open epoch.
+    /// Enters the dispatching phase in the open epoch, with no steps handed out.
     pub fn begin_dispatching(&mut self) {
         self.clear_task();
         let steps = vec![Vec::new(); self.team().members.len()];
@@ -148,7 +151,7 @@ impl Service {
         self.core.bid(call)
     }
 
-    /// Whether an executor has a step of this epoch, and is known to be at it.
+    /// A test of whether a committed step of `epoch` is an open attempt that is not in doubt.
     pub fn is_open_in(&self, epoch: Epoch) -> impl Fn(&Committed) -> bool + use<> {
         let open = self.running_attempts().filter(|attempt| attempt.epoch == epoch);
         let open = BTreeSet::from_iter(open.map(|attempt| (attempt.agent, attempt.step)));

@@ -27,7 +27,7 @@ pub(crate) use queries::{Activity, Envelopes};
 pub(crate) struct Service {
     core: Coordinator,
     planning_limit_ms: u64,
-    /// They bind every plan beside the rules, and the arbiter does not know them.
+    /// Temporary prohibitions that bind every plan beside the standing rules. The arbiter does not know them.
     passing_bans: Vec<Ban>,
 }
 
@@ -147,7 +147,8 @@ impl Service {
         self.core.begin_epoch();
     }
 
-    /// Ends the making of a plan that avoids an action which has tries left. Says whether there is one.
+    /// Allows the avoided actions that have tries left again, and opens an epoch to plan with them. False if there are
+    /// none.
     pub fn retry_avoided(&mut self) -> bool {
         self.core.retry_avoided()
     }
@@ -165,7 +166,7 @@ impl Service {
         std::mem::take(&mut self.core.mission.kept)
     }
 
-    /// The plan no longer answers for these sub-goals.
+    /// Makes these sub-goals trivially true, so that the running plan is no longer judged by them.
     pub fn retire(&mut self, subgoals: impl Iterator<Item = usize>) {
         let Some(task) = &mut self.core.mission.understanding else { return };
         for index in subgoals {

@@ -1,4 +1,5 @@
-//! What a standing team may read of its coordinator.
+//! The read-only methods of `Service`, through which a standing team sees its coordinator: time, roster, world state
+//! and the running plan. A *frame* is one published version of the world state.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -70,7 +71,7 @@ impl Service {
         self.core.now
     }
 
-    /// That of the newest frame, unless it follows the wall clock.
+    /// The newest frame's logical time, plus the time since that frame if logical time follows the wall clock.
     pub fn logical_time(&self) -> f64 {
         let (core, status) = (&self.core, self.view().status());
         let since_frame =
@@ -127,7 +128,7 @@ impl Service {
         self.view().world_state(self.team())
     }
 
-    /// The same without a copy of the facts, for a reader that is done before the next frame.
+    /// Like `world_state`, but without a copy of the facts, for a reader that is done before the next frame.
     pub fn shared_state(&mut self) -> Option<Arc<WorldState>> {
         self.core.fleet.view.shared_state(&self.core.config.team)
     }
@@ -137,7 +138,7 @@ impl Service {
         self.core.expected_state()
     }
 
-    /// The same after all steps that are running.
+    /// The state after all running steps, of this epoch and of earlier ones.
     pub fn state_after_open_steps(&self) -> Option<WorldState> {
         let mut state = self.expected_state()?;
         for attempt in self.running_attempts().filter(|attempt| attempt.epoch == self.view().epoch()) {
@@ -292,19 +293,19 @@ impl Service {
         self.core.steps_left(plan, &vec![StepIndex(0); plan.steps.len()])
     }
 
-    /// A search's verdict as far as it is true of the task.
+    /// Weakens a search's verdict to "gave up" where it is no proof, as when a failing action or a robot was left out.
     pub fn qualify(&self, kind: OutcomeKind, why: String) -> (OutcomeKind, String) {
         let (kind, why) = self.core.qualify(kind, Some(why));
         (kind, why.unwrap_or_default())
     }
 
-    /// The request for a task from the expected state, with all available robots.
+    /// The planning request for a task from the state after all running steps, with all available robots.
     pub fn request_for(&self, task: &MissionSpec, reached: &BTreeSet<usize>) -> Option<Request> {
         // Beside a running plan: what a durative step has taken at its start is not gone for good.
         Some(self.request_from(self.state_after_open_steps()?, task, reached))
     }
 
-    /// The same from another state.
+    /// The planning request for a task from `state`. The sub-goals in `reached` count as done.
     pub fn request_from(&self, state: WorldState, task: &MissionSpec, reached: &BTreeSet<usize>) -> Request {
         let core = &self.core;
         let mut subgoals = task.subgoals.clone();

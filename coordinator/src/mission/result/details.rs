@@ -1,4 +1,5 @@
-//! The keys of a result that [`RunResult`] has no fields for.
+//! The keys of a run's JSON result that [`RunResult`] has no fields for. `RunResult` is released and cannot grow, so
+//! later keys are kept here and merged into the same JSON object.
 
 use std::ops::{Deref, DerefMut};
 
@@ -43,7 +44,7 @@ pub struct PlanDetails {
     /// The name of what made the first plan, if a planner did.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub allocator: Option<String>,
-    /// With `allocator`: those that were tried before it, and the scheduler if it left some jobs out.
+    /// Set with `allocator`: the allocators that were tried before it, and the scheduler if it left some jobs out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub declined: Option<Vec<Declined>>,
     /// The values of `--planner` that robots have bid with.
@@ -92,7 +93,7 @@ pub struct UnderstoodDetails {
     /// The mission in English, generated from the mission itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub read_back: Option<String>,
-    /// What a question offers, or a chat model in the place of a mission that has become impossible.
+    /// The readings that a question offers, or that a chat model proposes for a mission that has become impossible.
     pub readings: Vec<Reading>,
     /// The number of the reading that the user has chosen.
     #[serde(skip_serializing_if = "Option::is_none")]
