@@ -2,9 +2,9 @@
 //!
 //! For users: [`Bus`], its three implementations, and [`driver`]. The rest serves lamma's launcher.
 //!
-//! A [`Bus`] is the endpoint of one node of a run. Messages are levels: on every topic the newest wins, and
-//! who joins late still gets it. Everything that knows clocks, threads, shared memory or file descriptors
-//! is in this crate; the machines know none of it.
+//! A [`Bus`] is the endpoint of one node of a run. Messages are state snapshots: on every topic the newest wins, and a
+//! late joiner still gets it. A *frame* is the snapshot of the world state. Everything that knows clocks, threads,
+//! shared memory or file descriptors is in this crate; the state machines know none of it.
 //!
 //! ```
 //! use lamma_bus::{Bus, inproc::Hub};
@@ -81,8 +81,8 @@ pub trait Bus {
     /// Publishes bytes as they are: the primitive below [`Bus::publish`], also for what injects faults.
     fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError>;
 
-    /// As [`Bus::publish_bytes`], of what its readers learn by a frame anyway: a transport may let them sleep until
-    /// that comes.
+    /// As [`Bus::publish_bytes`], for a message whose content a frame will show anyway: a transport need not wake its
+    /// readers before that frame.
     fn publish_quietly(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
         self.publish_bytes(topic, bytes)
     }
@@ -90,16 +90,16 @@ pub trait Bus {
     /// Publishes the words of a world frame; one copy, into memory that all readers share.
     fn publish_frame(&mut self, words: &[u64]) -> Result<(), PublishError>;
 
-    /// Hands over the newest of each topic that has something new, in the order of [`Topic::all`], and
-    /// returns how many that were.
+    /// Hands over the newest of each topic that has something new, in the order of [`Topic::all`], and returns how many
+    /// items it has handed over.
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize;
 
     /// Sleeps until something may have arrived, [`Bus::waker`] is used, or the time is over (`None`:
     /// without limit). False if it was the time. May return early for no reason.
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError>;
 
-    /// Which frames need end a [`Bus::wait`] from now on. A hint: others may end it too, and whatever ends it, the
-    /// newest frame is received.
+    /// Sets which frames must end a [`Bus::wait`] from now on. It is a hint: other frames may end a wait too, and the
+    /// newest frame is always received.
     fn await_frames(&mut self, awaits: Awaits) {
         let _ = awaits;
     }

@@ -1,5 +1,6 @@
-//! What the processes of a run need from the operating system: a child must never outlive its parent,
-//! inherit nothing by accident, and have descriptors enough.
+//! What the processes of a run need from the operating system: a child must never outlive its parent, must inherit
+//! nothing by accident, and needs enough descriptors. Also limits, clocks and signals, for the launcher and for
+//! benchmarks.
 #![expect(
     unsafe_code,
     reason = "between fork and exec, for close_range, the allocator and a thread's clock, only the C interface can be used"
@@ -15,7 +16,7 @@ use std::time::Duration;
 use rustix::io::Errno;
 use rustix::process::{Pid, Resource, Rlimit, Signal};
 
-/// How a process ends when what it belongs to is gone.
+/// The exit code of a process whose launcher is gone, or that cannot restart itself after a memory fault.
 const ORPHANED: i32 = 30;
 
 /// Prepares `command` to start a member of a run: in a process group of its own (a Ctrl-C at the terminal
@@ -57,8 +58,8 @@ pub fn tie_self_to_parent() -> io::Result<()> {
     Ok(rustix::process::set_parent_process_death_signal(Some(Signal::KILL))?)
 }
 
-/// Has this process become the same program with other arguments when it writes to shared memory that cannot be had: it
-/// can do nothing more itself, not even clean up. Children that are tied to it end then.
+/// Installs a SIGBUS handler that executes this program anew with `arguments`. The signal comes when shared memory
+/// cannot be backed, after which the process cannot even clean up by itself. Children that are tied to it end then.
 pub fn become_on_memory_fault(arguments: &[&str]) -> io::Result<()> {
     let arguments = arguments.iter().map(|a| CString::new(*a)).collect::<Result<Vec<_>, _>>()?;
     if AFTER_FAULT.set(arguments).is_err() {
@@ -67,7 +68,7 @@ pub fn become_on_memory_fault(arguments: &[&str]) -> io::Result<()> {
     // SAFETY: a plain value of integers and an empty set of signals, for which zeros are valid.
     let mut action: libc::sigaction = unsafe { std::mem::zeroed() };
     action.sa_sigaction = begin_anew as extern "C" fn(i32) as libc::sighandler_t;
-    // Not blocked for the program that follows.
+    // SIGBUS must not stay blocked in the program that the handler executes.
     action.sa_flags = libc::SA_NODEFER;
     // SAFETY: the handler makes only calls that are allowed in one, and the pointer is of a value that outlives the call.
     match unsafe { libc::sigaction(libc::SIGBUS, &raw const action, std::ptr::null_mut()) } {
@@ -76,7 +77,7 @@ pub fn become_on_memory_fault(arguments: &[&str]) -> io::Result<()> {
     }
 }
 
-/// What the program is told when it begins anew, its name first.
+/// The arguments for `begin_anew`, the program's name first.
 static AFTER_FAULT: OnceLock<Vec<CString>> = OnceLock::new();
 
 /// The arguments that a handler has room for.
@@ -112,7 +113,7 @@ pub fn processes_limit() -> u64 {
     rustix::process::getrlimit(Resource::Nproc).current.unwrap_or(u64::MAX)
 }
 
-/// Whether the kernel knows of somebody who keeps its clock right.
+/// Whether the kernel reports its clock as synchronised, as by NTP.
 pub fn clock_is_synchronised() -> bool {
     // SAFETY: a plain value of integers, for which zeros are valid; none of them asks for a change.
     let mut clock: libc::timex = unsafe { std::mem::zeroed() };
@@ -121,8 +122,8 @@ pub fn clock_is_synchronised() -> bool {
     state >= 0 && clock.status & libc::STA_UNSYNC == 0
 }
 
-/// Whether this process ignores the signal, as who was started by `nohup` does with SIGHUP, and a job in the background
-/// of a shell script with SIGINT.
+/// Whether this process ignores the signal, as a process under `nohup` ignores SIGHUP, and a background job of a shell
+/// script SIGINT.
 pub fn ignores(signal: i32) -> bool {
     // SAFETY: a plain value of integers, for which zeros are valid.
     let mut now: libc::sigaction = unsafe { std::mem::zeroed() };
@@ -166,7 +167,7 @@ fn cpu_time_of(who: i32) -> Duration {
 /// The host's monotonic clock in microseconds: the same for all processes, whatever the time of day does.
 pub fn monotonic_us() -> u64 {
     let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
-    // SAFETY: as above.
+    // SAFETY: the pointer is of a value that outlives the call. The call cannot fail: the clock is there.
     unsafe { libc::clock_gettime(libc::CLOCK_MONOTONIC, &raw mut time) };
     time.tv_sec.cast_unsigned() * 1_000_000 + time.tv_nsec.cast_unsigned() / 1_000
 }

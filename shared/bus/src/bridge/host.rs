@@ -1,4 +1,8 @@
-//! One host's bridge at work: a thread for each node that it stands in for, and one that sends.
+//! One host's bridge, which connects its local bus with other hosts.
+//!
+//! For each node (process) on another host, a proxy thread opens an endpoint on the local bus: it publishes what that
+//! node has sent, and collects what that node reads. One more thread sends the collected messages as *parcels*, with a
+//! `Link` for each host. The caller of `Bridge::run` supplies the network.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -14,11 +18,10 @@ use crate::content::Content;
 use crate::driver::Stop;
 use crate::typed::Arrival;
 
-/// How often a thread looks at its flag when nothing wakes it.
+/// How often a thread checks the stop flag when nothing wakes it.
 const PULSE: Duration = Duration::from_secs(1);
 
-/// How long a bridge that has nothing left to carry stays to say again what it has heard: the other end waits for its last
-/// acknowledgement, which may have been lost.
+/// How long a bridge that has nothing left to send stays to repeat its last acknowledgement, which may have been lost.
 const LINGER: Duration = Duration::from_millis(300);
 
 /// The nodes that live on each of the other hosts, by the host's name.
@@ -34,7 +37,7 @@ pub struct Bridge {
 
 struct State {
     links: BTreeMap<String, Link>,
-    /// What has come for each node that is stood in for, to be said here in its name.
+    /// The messages that have arrived from each remote node, for its proxy to publish here.
     inboxes: BTreeMap<Node, BTreeMap<Topic, Content>>,
     wakers: BTreeMap<Node, Waker>,
     failed: Option<String>,
@@ -70,7 +73,7 @@ impl Bridge {
         self.lock().sent
     }
 
-    /// Takes in what has come from `host`. Bytes that are no parcel are dropped, and told.
+    /// Takes in what has come from `host`. Bytes that are no parcel are logged and dropped.
     pub fn receive(&self, host: &str, bytes: &[u8]) {
         let parcel = match Parcel::from_bytes(bytes) {
             Ok(parcel) => parcel,
@@ -80,7 +83,7 @@ impl Bridge {
         let Some(link) = state.links.get_mut(host) else { return };
         for (topic, content) in link.receive(parcel) {
             let node = topic.publisher();
-            // Nobody speaks for who does not live there.
+            // A host may only send the topics of its own nodes.
             if !self.away.get(host).is_some_and(|nodes| nodes.contains(&node)) {
                 continue;
             }
@@ -93,8 +96,9 @@ impl Bridge {
         self.changed.notify_all();
     }
 
-    /// Works until the supervisor's last word was carried, it is told to stop, or a node cannot be stood in for: says why. `open` gives the endpoint of a
-    /// node on this host's own bus, in the thread that calls it; `send` hands bytes for a host to the network.
+    /// Runs until the supervisor's stop command has been passed on, the bridge is told to stop, or a proxy fails, which
+    /// is an error. `open` gives the endpoint of a node on this host's own bus, in the thread that calls it; `send`
+    /// hands bytes for a host to the network.
     pub fn run<B: Bus>(
         self: &Arc<Self>,
         open: impl Fn(Node) -> Result<B, String> + Sync,
@@ -142,7 +146,7 @@ impl Bridge {
                 due = Some(state.spoke + LINGER);
             }
             let pause = due.map_or(PULSE, |due| due.saturating_duration_since(now)).min(PULSE);
-            // What is said between the poll and here holds the lock, so it is not missed.
+            // The lock is held from the poll until this wait, so no notification is missed.
             drop(self.changed.wait_timeout(state, pause).unwrap_or_else(PoisonError::into_inner));
             return;
         }
@@ -154,7 +158,7 @@ impl Bridge {
         }
     }
 
-    /// Hears on this host's bus what `node` would hear, and says there what `node` has said elsewhere.
+    /// The proxy of `node`: receives on this host's bus what `node` reads, and publishes there what `node` has sent.
     fn stand_in<B: Bus>(&self, node: Node, open: &impl Fn(Node) -> Result<B, String>) -> Result<(), String> {
         let mut bus = open(node)?;
         self.stop.register(&bus.waker());
@@ -180,7 +184,7 @@ impl Bridge {
         Ok(())
     }
 
-    /// Whether the run is over.
+    /// Notes that the run is over, if this is the supervisor's stop command.
     fn heed(&self, content: &Content) {
         if let Content::Bytes(bytes) = content
             && let Ok(Packet { payload: Payload::Stop(_), .. }) = decode(Topic::Command, bytes)
@@ -189,7 +193,8 @@ impl Bridge {
         }
     }
 
-    /// What `node` has heard, if it was said on this host and `node` is the first for whom it is to be carried.
+    /// A message that the proxy of `node` has received, if it has to be forwarded: it was published on this host, and
+    /// `node` is its first remote reader, so that it is forwarded only once.
     fn heard_here(&self, node: Node, received: Arrival<'_>) -> Option<(Topic, Content)> {
         let (topic, content) = match received {
             Arrival::Message(topic, packet) => {
@@ -205,7 +210,7 @@ impl Bridge {
         (first == Some(&node) && away.all(|n| *n != topic.publisher())).then_some((topic, content))
     }
 
-    /// Hands what was said here to all links behind which somebody reads it.
+    /// Hands local messages to the link of each host that has a reader for them.
     fn put(&self, news: Vec<(Topic, Content)>) {
         let mut state = self.lock();
         for (topic, content) in news {

@@ -1,6 +1,7 @@
-//! Levels over a bad link, many at once: each parcel states all that has changed since the last one the other side
-//! is known to have, so a parcel lost costs time and nothing else. After P. S. Almeida, A. Shoker, C. Baquero,
-//! "Delta state replicated data types" (JPDC 2018), section 6: delta intervals, with acknowledgements.
+//! The protocol between two bridges, which keeps the newest message of each topic (a *level*) in step over a lossy
+//! link. Each *parcel* has all levels that have changed since the last version that the other side has acknowledged, so
+//! a lost parcel costs only time. After P. S. Almeida, A. Shoker, C. Baquero, "Delta state replicated data types" (JPDC
+//! 2018), section 6: delta intervals, with acknowledgements.
 //!
 //! No clock and no socket in here: times are given, parcels are returned.
 
@@ -13,7 +14,8 @@ use super::Parcel;
 use super::parcel::{MAX_PARCEL_BYTES, OVERHEAD_BYTES, ParcelError};
 use crate::content::Content;
 
-/// How soon a parcel that is not acknowledged is followed by another, and how seldom in the end.
+/// The first and the longest pause before an unacknowledged parcel is followed by another. Shorter pauses recover
+/// sooner from a loss, but load a slow link.
 const FIRST_REPEAT: Duration = Duration::from_millis(100);
 const LAST_REPEAT: Duration = Duration::from_secs(1);
 /// Levels go together up to this size, and a larger one goes alone. A slow link drops long parcels more often.
@@ -23,12 +25,12 @@ const BATCH_BYTES: usize = codec::MAX_MESSAGE_BYTES;
 #[derive(Debug)]
 pub struct Link {
     session: u64,
-    /// Counts the statements made here.
+    /// Counts the changes of `levels`.
     version: u64,
-    /// What the other side is known to have of them.
+    /// The version that the other side has acknowledged.
     acked: u64,
     levels: BTreeMap<Topic, (u64, Content)>,
-    /// The other side's session, and what has come of it.
+    /// The other side's session, and the last of its versions that has arrived.
     peer: u64,
     seen: u64,
     owes_ack: bool,
@@ -53,8 +55,8 @@ impl Link {
         }
     }
 
-    /// Something was said here. Saying the same again changes nothing. What no parcel has room for is logged and dropped, since it
-    /// would hold up all that follows.
+    /// Sets a topic's newest message; an unchanged one is ignored. A message that fits no parcel is logged and dropped,
+    /// since it would hold up all that follows.
     pub fn put(&mut self, topic: Topic, content: Content) {
         let bytes = 2 * OVERHEAD_BYTES + size(&content);
         if bytes > MAX_PARCEL_BYTES {
@@ -67,25 +69,25 @@ impl Link {
         self.levels.insert(topic, (self.version, content));
     }
 
-    /// A parcel has come; gives what is new, to be said on this host.
+    /// Takes a parcel, and returns its new messages, to be published on this host.
     pub fn receive(&mut self, parcel: Parcel) -> Vec<(Topic, Content)> {
         if parcel.session < self.peer {
             // From before the other side's last start.
             return Vec::new();
         }
         if parcel.session > self.peer {
-            // It has begun anew and has nothing.
+            // The other side has restarted and has nothing.
             (self.peer, self.seen, self.acked) = (parcel.session, 0, 0);
             (self.again, self.pause) = (None, FIRST_REPEAT);
         }
-        // An acknowledgement that was overtaken makes more be said than need be, which does no harm.
+        // An acknowledgement that arrives out of order only causes more to be sent again, which does no harm.
         let heard_of_this = parcel.heard_session == self.session && parcel.heard <= self.version;
         if heard_of_this && parcel.heard != self.acked {
             self.acked = parcel.heard;
             (self.again, self.pause) = (None, FIRST_REPEAT);
         }
-        // News, news of what has happened since something that never came, or one who does not know of this side:
-        // say what is known here.
+        // An acknowledgement is owed for new levels, for a gap before this parcel, and to a peer that does not know
+        // this session.
         let stranger = parcel.heard_session != self.session;
         self.owes_ack |= !parcel.levels.is_empty() || parcel.base > self.seen || stranger;
         if parcel.upto <= self.seen || parcel.base > self.seen {
@@ -140,7 +142,7 @@ impl Link {
         })
     }
 
-    /// Whether the other side lacks something, be it only that this side is there.
+    /// Whether the other side lacks a level, or has not been heard from yet.
     fn has_news(&self) -> bool {
         self.version > self.acked || self.peer == 0
     }

@@ -1,4 +1,6 @@
-//! What bridges send each other, and its bytes.
+//! A *parcel*, which the bridges of two hosts send each other, and its encoding. It carries *levels*, each the newest
+//! message of a topic. A *session* identifies one start of a bridge, and *versions* count a bridge's changes of its
+//! levels.
 //!
 //! | bytes | content |
 //! |---|---|
@@ -26,13 +28,13 @@ const _: () = assert!(codec::MAX_MESSAGE_BYTES <= codec::MAX_FACT_TABLE_BYTES);
 pub struct Parcel {
     /// The sender's session.
     pub session: u64,
-    /// What the receiver must have of it already.
+    /// The sender's version that the receiver must have already.
     pub base: u64,
-    /// What the receiver has of it with this.
+    /// The sender's version that the receiver has with this parcel.
     pub upto: u64,
     /// The receiver's session, as far as the sender knows.
     pub heard_session: u64,
-    /// What the sender has of that.
+    /// The receiver's version that the sender has: the acknowledgement.
     pub heard: u64,
     /// What has changed from `base` to `upto`.
     pub levels: Vec<(Topic, Content)>,

@@ -1,4 +1,8 @@
-//! The machines of one driver: who hears what, when each wants to be woken, and what they have asked for.
+//! The state machines that one event loop (the *driver*) runs: routes inputs to them, keeps their timers, and collects
+//! their outputs.
+//!
+//! A driver has one machine, or many robots in one process. A *seat* is one machine with its bookkeeping, and a *frame*
+//! is one published version of the world state.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
@@ -16,25 +20,25 @@ pub(super) struct Crowd<'a, M: Machine> {
     places: BTreeMap<Node, usize>,
     /// When which machine wants its timeout.
     timers: BTreeSet<(Tick, usize)>,
-    /// What they have asked for and was not done yet, and who.
+    /// The outputs that have not been carried out yet, each with its machine's index.
     pub(super) pending: VecDeque<(usize, Output<M::Job>)>,
     /// The newest frame they want published: it replaces the one before it, and readers need only the last.
     pub(super) newest_frame: Option<(usize, Vec<u64>)>,
-    /// What they want kept, and where.
+    /// The records that wait to be appended to the journal.
     records: Vec<String>,
     journal: Option<Journal>,
-    /// The newest frame that many have been shown, without its facts, and how many there were.
+    /// With several machines: the newest frame without its facts, and how many frames have arrived.
     frame: Vec<u64>,
     frames: u64,
     unfinished: usize,
     /// The machines that have had input since the last flush.
     unflushed: BTreeSet<usize>,
-    /// How many wait for some frame.
+    /// How many machines wait for some frame.
     watching: usize,
     start: Instant,
     record: Option<Recorder<'a, M::Done>>,
     sink: Option<Sink<'a>>,
-    /// What has happened and was not written down yet.
+    /// The entries that wait to be written to the event log.
     entries: Vec<(Tick, Node, Box<Entry>)>,
     /// When the last input came.
     fed: Tick,
@@ -48,7 +52,7 @@ struct Seat<'a, M> {
     revision: Revision,
     timer: Option<Tick>,
     finished: bool,
-    /// How many frames there were when it was shown one.
+    /// The value of `frames` when this machine was last shown a frame.
     shown: u64,
     is_watching: bool,
 }
@@ -99,14 +103,14 @@ impl<'a, M: Machine> Crowd<'a, M> {
         Tick(u64::try_from(self.start.elapsed().as_micros()).unwrap_or(u64::MAX))
     }
 
-    /// Takes what the machines want before they have heard anything.
+    /// Collects the outputs that the machines have before any input.
     pub(super) fn begin(&mut self) {
         self.fed = self.now();
         (0..self.seats.len()).for_each(|machine| self.drain(machine));
     }
 
-    /// One mutation of one machine, then drain. If it waits for a frame now that was there before, it is shown it:
-    /// so a machine of many need not keep a frame for the time when it has something to do again.
+    /// Gives one input to one machine, and collects its outputs. If the machine now waits for a frame that has already
+    /// arrived, it is shown that frame, so that machines need not keep frames themselves.
     pub(super) fn handle(&mut self, machine: usize, input: Input<'_, M::Done>) {
         let was_watching = self.seats[machine].is_watching;
         // An order may be the first of an epoch whose frame has come before it.
@@ -157,7 +161,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
         self.set_timer(machine);
     }
 
-    /// Keeps what the machines want kept.
+    /// Appends the waiting records to the journal.
     pub(super) fn keep_records(&mut self) -> Result<(), JournalError> {
         match &mut self.journal {
             Some(journal) if !self.records.is_empty() => journal.append(self.records.drain(..)),
@@ -182,7 +186,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
         self.timers.extend(wanted.map(|tick| (tick, machine)));
     }
 
-    /// A message goes to whom the topic is for; who is alone hears all that the bus hands over.
+    /// Delivers a message to the machines that read its topic. A single machine gets all that the bus hands over.
     pub(super) fn message(&mut self, topic: Topic, packet: Packet) {
         match topic {
             _ if self.seats.len() == 1 => self.handle(0, Input::Message(topic, packet)),
@@ -201,8 +205,8 @@ impl<'a, M: Machine> Crowd<'a, M> {
         }
     }
 
-    /// Who is alone is shown each frame. Of many, those who wait for it: a team of thousands makes thousands of
-    /// frames, and most concern few.
+    /// Delivers a frame. A single machine gets every frame, and of several only those that wait for it: a team of
+    /// thousands makes thousands of frames, and most concern few robots.
     pub(super) fn frame(&mut self, frame: Frame<'_>) {
         if self.seats.len() == 1 {
             return self.handle(0, Input::Frame(frame));
@@ -263,7 +267,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
         !due.is_empty()
     }
 
-    /// How long there is nothing to do by itself; None: for ever.
+    /// The time until the next timer; `None` if there is none.
     pub(super) fn idle_time(&self) -> Option<Duration> {
         self.timers.first().map(|(tick, _)| Duration::from_micros(tick.since_us(self.now())))
     }
@@ -277,7 +281,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
         }
     }
 
-    /// Writes down what has happened. Called when everything is said, so that nobody waits for it.
+    /// Writes the waiting entries to the event log. Called after all messages are published, so that it delays none.
     pub(super) fn write_down(&mut self) {
         if let Some(sink) = &mut self.sink
             && !self.entries.is_empty()
@@ -301,7 +305,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
         }
     }
 
-    /// Whether all have.
+    /// Whether all machines have finished.
     pub(super) fn finished(&self) -> bool {
         self.unfinished == 0
     }

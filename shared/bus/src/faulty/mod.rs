@@ -1,12 +1,12 @@
 //! A bad network for any transport: [`FaultyBus`] loses, repeats, delays, reorders and corrupts what its owner
-//! publishes, and cuts it off in both directions, as a [`Plan`] says. Which statement is hit follows from a seed;
-//! times are the clock's.
+//! publishes, and cuts it off in both directions, as a [`Plan`] says. A *statement* is one published message or frame
+//! (a version of the world state). Which statement is hit follows from a seed; times are the wall clock's.
 //!
-//! Corrupt messages are such as the checksum finds. A world frame has none (it lies in shared memory, or travels
-//! over links with checksums of their own), so only its first word is hit, which every reader checks.
+//! A message is corrupted in a way that its checksum finds. A frame has no checksum (it lies in shared memory, or
+//! travels over links with checksums of their own), so only its first word is hit, which every reader checks.
 //!
-//! [`StagedBus`] adds the moment: a fault waits until its owner has come to a step, a phase or a time, and then befalls
-//! the link, or the process as a whole. What has landed is noted on a [`Board`].
+//! [`StagedBus`] adds timing: a fault waits until its owner has reached a step, a phase or a time, and then hits the
+//! link or the whole process. The faults that have happened are noted on a [`Board`].
 
 mod board;
 mod plan;
@@ -36,7 +36,7 @@ use crate::{Bus, PublishError, Received, Stats, WaitError};
 /// Statements that may be held back at once; the oldest goes first when there are more.
 const HELD: usize = 4_096;
 
-/// See the module.
+/// A bus that injects the faults of a [`Plan`] into the traffic of the bus that it wraps.
 pub struct FaultyBus<B> {
     inner: B,
     plan: Plan,
@@ -70,7 +70,7 @@ pub struct Faults {
 }
 
 impl Faults {
-    /// What was injected since it was like that.
+    /// The faults injected since the counts were `before`.
     #[must_use]
     pub fn since(self, before: Faults) -> Faults {
         Faults {
@@ -138,7 +138,7 @@ impl<B: Bus> FaultyBus<B> {
         FaultyBus { inner, plan, random, opened, held, overtaken, count: 0, faults, losing: false }
     }
 
-    /// What was done so far.
+    /// The faults injected so far.
     pub fn faults(&self) -> Faults {
         self.faults
     }
@@ -152,13 +152,15 @@ impl<B: Bus> FaultyBus<B> {
         self.plan.cuts(self.inner.node(), self.opened.elapsed())
     }
 
-    /// Draws; the numbers used do not depend on what came of earlier ones, so that plans can be compared.
+    /// True with the probability `share`. It always takes one number, so that different plans see the same random
+    /// sequence.
     fn hit(&mut self, share: f64) -> bool {
         self.random.share() < share
     }
 
-    /// Draws whether the next statement is lost: by itself, or after a chain with a good and a bad state (E. Gilbert,
-    /// "Capacity of a burst-noise channel", Bell System Technical Journal 39, 1960) of the same share in the long run.
+    /// Draws whether the next statement is lost: independently, or in bursts by a chain with a good and a bad state (E.
+    /// Gilbert, "Capacity of a burst-noise channel", Bell System Technical Journal 39, 1960) with the same loss rate in
+    /// the long run.
     fn loses(&mut self) -> bool {
         let Plan { loss, burst, .. } = self.plan;
         let share = match self.losing && burst > 1.0 {
@@ -188,7 +190,7 @@ impl<B: Bus> FaultyBus<B> {
             self.faults.repeated += 1;
             self.hold(topic, content.clone(), delay + self.plan.delay);
         }
-        // The one that waits goes after this one.
+        // A statement that was held back for reordering is sent after this one.
         let overtaken = self.overtaken.remove(&topic);
         if reordered && overtaken.is_none() {
             self.faults.reordered += 1;
@@ -251,7 +253,7 @@ impl<B: Bus> Bus for FaultyBus<B> {
 
     fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
         if topic.publisher() != self.node() || topic == Topic::Frame || bytes.len() > max_bytes(topic) {
-            // A refusal, which nothing may hold back.
+            // The inner bus will refuse this, and the caller must get that error at once.
             return self.inner.publish_bytes(topic, bytes);
         }
         self.inject(topic, Content::Bytes(bytes.to_vec()))
@@ -279,7 +281,7 @@ impl<B: Bus> Bus for FaultyBus<B> {
     fn wait(&mut self, timeout: Option<Duration>) -> Result<bool, WaitError> {
         let end = timeout.and_then(|t| Instant::now().checked_add(t));
         loop {
-            // A refusal now was told when the statement was made, or comes too late to be told.
+            // The publisher has already returned, so an error here can only be logged.
             if let Err(error) = self.flush() {
                 tracing::debug!("a delayed message could not be published: {error}");
             }

@@ -1,4 +1,8 @@
-//! How far a node is, as people count: steps from 1 over the whole run, whatever the epochs.
+//! Counts a node's steps from 1 over the whole run, across epochs, so that `StagedBus` can inject a fault at a given
+//! step.
+//!
+//! It watches the node's own traffic: requests, acknowledgements and *frames*, the published versions of the world
+//! state.
 
 use std::collections::BTreeSet;
 
@@ -11,10 +15,10 @@ use super::Grip;
 #[derive(Debug)]
 pub(super) struct Tally {
     agent: Option<AgentId>,
-    /// Steps judged for good in earlier epochs, and refused ones of this.
+    /// Steps that were applied or finally refused in earlier epochs, and those finally refused in this epoch.
     earlier: u64,
     epoch: Epoch,
-    /// Steps applied in this epoch; for who is no robot, the team's of the whole run.
+    /// For a robot, its steps applied in this epoch. For any other node, the team's steps in the whole run.
     progress: u64,
     /// The request that waits for its answer.
     asked: Option<Request>,
@@ -59,7 +63,8 @@ impl Tally {
             return;
         };
         if frame.epoch() > self.epoch {
-            // The frame tells how far the epoch before it came; who has slept longer keeps what it knew itself.
+            // A frame has the final count of the epoch just before it. A node that has missed more epochs keeps its own
+            // count.
             let closed = u64::from(frame.closed(agent).0);
             let last = if frame.epoch() == self.epoch.next() { closed } else { 0 };
             self.reach(last);
@@ -71,7 +76,7 @@ impl Tally {
         }
     }
 
-    /// Whether steps are being taken, as who is no robot sees it.
+    /// For a node that is no robot: whether the team has begun to take steps.
     pub(super) fn is_under_way(&self) -> bool {
         self.under_way || self.progress > 0
     }
@@ -85,7 +90,7 @@ impl Tally {
         match verdict {
             Verdict::Applied { .. } => self.reach(u64::from(step.0) + 1),
             Verdict::Refused(refusal) if !refusal.cause.is_transient() => {
-                // Said again, it is no second step: a robot that was refused asks no more in this epoch.
+                // A repeated refusal counts once: a robot that was refused asks for no more in this epoch.
                 if self.asked.take().is_some_and(|asked| asked.step == *step) {
                     self.earlier += 1;
                 }
@@ -106,7 +111,7 @@ impl Tally {
         }
     }
 
-    /// Whether the node holds the thing: what it last did with it that matters was to take it.
+    /// Whether the robot holds the object of `grip`: of its steps that take or leave that object, the last one took it.
     pub(super) fn holds(&self, grip: &Grip) -> bool {
         let known = |set: &BTreeSet<String>, action: &str| set.iter().any(|a| a.eq_ignore_ascii_case(action));
         let with_it = self.acts.iter().rev().filter(|(_, thing)| thing.eq_ignore_ascii_case(&grip.thing));

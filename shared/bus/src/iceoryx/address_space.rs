@@ -1,5 +1,7 @@
 //! How much address space the processes of a run map, for hosts that limit it (`ulimit -v`).
 //!
+//! A *party* is the owner of one endpoint, a *seat* is a party that runs robots, and a *line* is one iceoryx2 service.
+//!
 //! A publisher reserves room for the largest message in each sample that its readers may hold, and each reader maps all
 //! of it. Pages that nobody writes to cost no memory, but they count against `RLIMIT_AS`.
 
@@ -9,7 +11,7 @@ use rustix::process::{Resource, getrlimit};
 use super::layout::{Layout, Line, Party};
 use super::services::samples;
 
-/// For a process's code, heap and threads, when a team's size is chosen.
+/// Address space left for a process's code, heap and threads when a team's size is chosen. More allows fewer robots.
 const HEADROOM: u64 = 2 << 30;
 
 /// The address space that a process may map, in bytes, if it is limited.
@@ -44,7 +46,7 @@ pub fn spare_by_address_space(limit: u64, agents: u16, per_seat: u16, bridged: u
     Vec::from_iter(1..=wanted).partition_point(fits) as u16
 }
 
-/// What to do about something that could not be opened.
+/// Advice for the error message when shared memory could not be opened.
 pub(super) fn advice() -> String {
     match address_space_limit() {
         Some(limit) => format!(

@@ -1,4 +1,7 @@
-//! The sending half: what one party publishes on one service.
+//! The sending half of a shared-memory endpoint: what one *party* (the endpoint's owner) publishes on one *line* (an
+//! iceoryx2 service). The endpoint then wakes the readers that `send` returns.
+//!
+//! A *statement* is one published message or frame (a version of the world state).
 
 use std::collections::BTreeMap;
 
@@ -14,7 +17,7 @@ use super::services::{Handle, LineService};
 use super::variant::Ipc;
 use crate::PublishError;
 
-/// Bytes that a statement has room for, before its memory has to grow, where many of one publisher wait at once.
+/// The initial size of a sample, in bytes, for a publisher with many topics. Its memory grows for a larger statement.
 const ROOM_OF_MANY: usize = 256;
 
 type Port<T> = Publisher<Ipc, [T], Head>;
@@ -22,11 +25,11 @@ type Port<T> = Publisher<Ipc, [T], Head>;
 /// What a party publishes on one service.
 pub(super) struct Writer {
     port: WriterPort,
-    /// Whose bells to ring, and how.
+    /// The readers to wake, each with the id of the event that announces this line.
     readers: Vec<(Party, usize)>,
     /// Statements so far.
     sent: u64,
-    /// What was said last on each topic, where the transport's own history of one statement is too short.
+    /// The last message of each topic, if the publisher has several: the transport's own history holds only one.
     kept: Option<BTreeMap<Topic, Vec<u8>>>,
 }
 
@@ -56,7 +59,7 @@ impl Writer {
         Ok(Writer { port, readers, sent: 0, kept: many.then(BTreeMap::new) })
     }
 
-    /// Sends, and gives whose bells to ring, and how.
+    /// Sends, and returns the readers to wake, each with its event id.
     pub(super) fn send(
         &mut self,
         topic: Topic,
@@ -82,8 +85,8 @@ impl Writer {
         Ok(())
     }
 
-    /// Connects to readers that have come since, and hands them what was said last. True if there was
-    /// something.
+    /// Connects to readers that have joined since, and hands them the last message of each topic. True if anything has
+    /// been published.
     pub(super) fn welcome(&mut self) -> Result<bool, String> {
         let connected = match &self.port {
             WriterPort::Bytes(port) => port.update_connections(),
@@ -112,9 +115,9 @@ where
     sent.map(|_| ()).map_err(|e| PublishError::Transport { topic, reason: e.to_string() })
 }
 
-/// A statement has room for the largest message of its topic: what nobody writes to costs no memory, and a publisher whose
-/// memory never grows needs a page to speak with a reader where another needs a table for each time it may grow.
-/// Where many statements wait at once they lie closer together, and their memory grows with the largest.
+/// Creates the publisher. With one topic, a sample has room for the largest message: unwritten pages cost no memory,
+/// and memory that never grows needs less bookkeeping for each reader. With `many` topics, samples start small, and
+/// their memory grows with the largest.
 fn port<T>(handle: &Handle, line: Line, many: bool) -> Result<Port<T>, OpenError>
 where
     T: std::fmt::Debug + ZeroCopySend + 'static,
@@ -126,7 +129,7 @@ where
     let service: LineService<T> = handle.line(line, false)?;
     let builder = service.publisher_builder().initial_max_slice_len(room).max_loaned_samples(1);
     let builder = builder.allocation_strategy(strategy);
-    // Overflow makes it needless; it says that sending never waits whatever the service is set to.
+    // The service's overflow setting already keeps sending from blocking. This makes sure of it for any setting.
     let builder = builder.backpressure_strategy(BackpressureStrategy::DiscardData);
     builder.create().map_err(|e| handle.error(line, e))
 }

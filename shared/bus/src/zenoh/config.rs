@@ -1,4 +1,5 @@
-//! Settings of Zenoh sessions: what is not said here is Zenoh's default.
+//! The settings of lamma's Zenoh sessions, for a process that joins a run and for the router. All others are Zenoh's
+//! defaults.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -49,7 +50,7 @@ impl fmt::Display for RunId {
     }
 }
 
-/// Who a session is to its other end: files as `lamma new --secure` writes them, all of one folder.
+/// A session's TLS identity: files in one folder, as `lamma new --secure` writes them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Identity {
     /// The folder with `ca.pem`, `NAME.pem` and `NAME-key.pem`.
@@ -91,7 +92,7 @@ pub struct Join {
     pub patience: Duration,
 }
 
-/// The largest message that is put together from its parts: a bridge's list of facts, with some room for the heads.
+/// The largest message that Zenoh reassembles from fragments: a bridge's list of facts, with some room for headers.
 const LARGEST: usize = codec::MAX_FACT_TABLE_BYTES + (64 << 10);
 
 /// From this size on a message is large: the queue of a link may well have no room for all its parts at once.
@@ -100,15 +101,15 @@ pub(super) const LARGE: usize = 256 << 10;
 /// What a session does with a message for which the queue of its link has no room.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Room {
-    /// It drops it. On a busy host who sleeps for a moment gets its turn again after milliseconds, and what is
-    /// dropped is said again.
+    /// Drops the message at once. On a busy host even a short wait costs milliseconds, and a dropped message is
+    /// repeated anyway.
     AtOnce,
-    /// It waits for room, as a large message must on a slow link.
+    /// Waits for room, as a large message must on a slow link.
     Awaited,
 }
 
-/// How long a message may wait for room before it is dropped, in microseconds; and in all for the parts of a
-/// large one.
+/// The key for how long a message may wait for room before it is dropped. The two values below are in microseconds: the
+/// wait for a message, and the total for the fragments of a large one.
 const WAIT: &str = "transport/link/tx/queue/congestion_control/drop/wait_before_drop";
 const WAIT_BEFORE_DROP: u64 = 100;
 const WAIT_BEFORE_DROP_LARGE: u64 = 500_000;
@@ -116,8 +117,8 @@ const WAIT_BEFORE_DROP_LARGE: u64 = 500_000;
 /// Batches of 64 KiB that wait in the queue of a link: memory is taken only when they are needed.
 const QUEUE: usize = 16;
 
-/// Whether what is said to or by a team of this size goes out at once instead of being batched with what follows. It
-/// is a batch of its own then, so all that a team says at once must fit into the queue of one link.
+/// Whether a team of this size sends each message at once instead of batching it. Each message is then a batch of its
+/// own, so all that the team sends at one time must fit into the queue of one link.
 pub(super) fn at_once(agents: u16) -> bool {
     2 * usize::from(agents) <= QUEUE
 }
@@ -126,7 +127,7 @@ pub(super) fn at_once(agents: u16) -> bool {
 /// its link says no goodbye. On one host the kernel tells of every end, and a process may have to wait for its turn.
 const SIGN_OF_LIFE_MS: u64 = 2_000;
 
-/// Sessions that a router takes, and such as may be about to.
+/// The most sessions that a router accepts, and the most that may be pending.
 const SESSIONS: usize = 16_384;
 
 /// The settings of a session that joins a run.
@@ -143,7 +144,7 @@ pub(super) fn client(join: &Join, room: Room) -> Result<Config, OpenError> {
     let patience = i64::try_from(join.patience.as_millis()).unwrap_or(i64::MAX);
     set(&mut config, "connect/timeout_ms", patience)?;
     set(&mut config, "connect/exit_on_failure", true)?;
-    // Also after a lost connection: soon, and never too seldom.
+    // These retries also apply after a lost connection.
     let retry =
         serde_json::json!({ "period_init_ms": 100, "period_max_ms": 1_000, "period_increase_factor": 2.0 });
     set(&mut config, "connect/retry", retry)?;

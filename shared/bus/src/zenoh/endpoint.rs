@@ -1,4 +1,8 @@
-//! The endpoint of one process.
+//! The `Bus` of one process over Zenoh, as a client of a router.
+//!
+//! Zenoh may drop messages and keeps none for late joiners. So the endpoint keeps the last message of each topic and
+//! repeats it, with growing pauses and whenever a reader joins. Zenoh's threads leave what arrives in a `Mailbox`.
+//! Liveliness tokens tell which nodes are present.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -20,11 +24,12 @@ use super::{Join, OpenError, config, validity};
 use crate::typed::{Arrival, receive_released};
 use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 
-/// How soon a statement is said again, and how seldom it may be said in the end.
+/// The first and the longest pause before a message is repeated. Shorter pauses recover sooner from a loss, but add
+/// traffic.
 const FIRST_REPEAT: Duration = Duration::from_millis(100);
 const LAST_REPEAT: Duration = Duration::from_secs(2);
 
-/// How long joining may take after the connection stands, and leaving.
+/// How long the router may take to answer: when joining, and when leaving or between the parts of a message.
 const PATIENCE: Duration = Duration::from_secs(10);
 const LAST_PATIENCE: Duration = Duration::from_secs(1);
 
@@ -37,7 +42,7 @@ pub struct Endpoint {
     agents: u16,
     keys: Keys,
     session: Session,
-    /// For large messages, from the first on: it waits for room where the other drops.
+    /// A second session, opened for the first large message. It waits for room in the queue, where `session` drops.
     large: Option<Session>,
     join: Join,
     opened: u64,
@@ -56,8 +61,8 @@ struct Said {
     on: Publisher<'static>,
     large: bool,
     payload: ZBytes,
-    /// If it is sent in parts, how often it was: each time another part leads, so that a slow link does not always
-    /// lose the same ones.
+    /// If the message is sent in parts: how often it has been sent. Each time another part leads, so that a slow link
+    /// does not always lose the same parts.
     in_parts: Option<usize>,
     number: u64,
     again: Instant,
@@ -125,12 +130,13 @@ impl Endpoint {
         })
     }
 
-    /// Of the nodes that read what this one publishes: who is there.
+    /// The present nodes among the readers of this node's topics.
     pub fn present(&self) -> BTreeSet<Node> {
         self.mailbox.present()
     }
 
-    /// Of the same: who was there and is not, and for how long. It may have ended, or its link may be down.
+    /// The readers of this node's topics that were present and are gone, and for how long. A reader may have ended, or
+    /// its link may be down.
     pub fn absent(&self) -> BTreeMap<Node, Duration> {
         self.mailbox.absent()
     }
@@ -157,8 +163,8 @@ impl Endpoint {
         sent.map_err(fail)
     }
 
-    /// Where a publisher is declared, the router keeps the way for its key. For a key that it meets in messages only,
-    /// it works out the way of each message anew, from all the keys it knows.
+    /// Declares a publisher for a topic, so that the router caches the route for its key. Otherwise the router would
+    /// work out each message's route anew, from all the keys it knows.
     fn declare(&mut self, topic: Topic, large: bool) -> zenoh::Result<Publisher<'static>> {
         if large && self.large.is_none() {
             self.large = Some(zenoh::open(config::client(&self.join, config::Room::Awaited)?).wait()?);
@@ -168,7 +174,7 @@ impl Endpoint {
         on.congestion_control(CongestionControl::Drop).express(self.at_once).wait()
     }
 
-    /// Says again what is due, and to who has come all that it reads. Gives when to do so next.
+    /// Publishes again the messages that are due, and those that a newly joined node reads. Returns when to do so next.
     fn repeat(&mut self) -> Option<Instant> {
         let joined = self.mailbox.take_joined();
         let now = Instant::now();
@@ -251,7 +257,7 @@ fn deliver(keys: Keys, mailbox: Arc<Mailbox>) -> impl Fn(Sample) + Send + Sync +
     }
 }
 
-/// What a watch over tokens does with them.
+/// The callback for liveliness tokens: tells the mailbox of nodes that join and leave.
 fn meet(own: Node, keys: Keys, mailbox: Arc<Mailbox>) -> impl Fn(Sample) + Send + Sync + 'static {
     move |sample| {
         let token = keys.node_of_token(sample.key_expr()).filter(|(node, _)| *node != own);
@@ -266,7 +272,7 @@ fn meet(own: Node, keys: Keys, mailbox: Arc<Mailbox>) -> impl Fn(Sample) + Send 
 /// What came of asking the router whether it has seen all that this session sent before.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Heard {
-    /// It has, and takes this session for who it says it is.
+    /// The router has seen everything, and accepts this session's identity.
     Answered,
     /// The question has ended without an answer: the router is one that gives none, or its rules have dropped it.
     Ended,
@@ -341,7 +347,7 @@ impl Bus for Endpoint {
             let again = self.repeat();
             let until = [end, again].into_iter().flatten().min();
             if self.mailbox.wait(until) {
-                // Who has come is told what was said before the owner says more.
+                // A node that has just joined gets the last messages before the owner publishes new ones.
                 self.repeat();
                 return Ok(true);
             }
@@ -381,7 +387,7 @@ fn rank(topic: Topic) -> (u32, u8) {
 
 impl Drop for Endpoint {
     fn drop(&mut self) {
-        // Last words are heard: what was sent reaches the router before the session ends.
+        // Waits until the router has the last messages, before the session ends.
         for session in [Some(&self.session), self.large.as_ref()].into_iter().flatten() {
             let _ = sync(session, &self.keys, self.node, LAST_PATIENCE);
             if let Err(error) = session.close().wait() {

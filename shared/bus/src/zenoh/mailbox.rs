@@ -1,5 +1,7 @@
-//! What Zenoh's threads leave for the endpoint's own: the newest of each topic, who has come and who has gone.
-//! Its size follows from the team; nothing that arrives makes it grow beyond.
+//! What Zenoh's threads leave for the endpoint's own thread: the newest message of each topic, and which nodes have
+//! joined or left. Its size is bounded by the team, whatever arrives.
+//!
+//! To *ring* is to wake the endpoint's thread from `wait`. A *frame* is one published version of the world state.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -10,7 +12,7 @@ use lamma_protocol::{Awaits, Frame, Node, Topic, codec};
 
 use super::keys::Stamp;
 
-/// See the module.
+/// The state that Zenoh's threads share with the endpoint, and the condition variable that wakes it.
 #[derive(Debug)]
 pub(super) struct Mailbox {
     contents: Mutex<Contents>,
@@ -32,7 +34,7 @@ struct Contents {
     absent: BTreeMap<Node, Instant>,
 }
 
-/// Sessions of one node that are kept apart; who has more is told so by a late hint, no worse.
+/// The most sessions of one node that are tracked. With more, only the hint that the node has left may be wrong.
 const SESSIONS: usize = 16;
 
 #[derive(Debug, Default)]
@@ -44,9 +46,9 @@ struct Slot {
 /// What lies on a topic.
 #[derive(Debug)]
 pub(super) enum Content {
-    /// Bytes, to be decoded by who takes them.
+    /// Bytes that the endpoint has yet to decode.
     Bytes(Vec<u8>),
-    /// Bytes that were left where they were: why.
+    /// The message was not copied, for this reason.
     Refused(String),
 }
 
@@ -126,8 +128,8 @@ impl Mailbox {
         }
     }
 
-    /// Which frames ring from now on. Whether one has come that is awaited now and was not before, the owner learns by
-    /// looking: the next wait ends at once if there is any.
+    /// Sets which frames ring from now on. If an unread frame is here, the next wait ends at once, since that frame may
+    /// be awaited now.
     pub(super) fn await_frames(&self, awaits: Awaits) {
         let mut contents = self.lock();
         contents.awaits = awaits;
@@ -212,7 +214,7 @@ fn is_awaited(frame: &[u8], awaits: Awaits) -> bool {
     match awaits {
         Awaits::AnyFrame => true,
         Awaits::NoFrame => false,
-        // What is no frame is looked at, and refused, by the owner.
+        // Bytes that are no whole number of words wake the owner, which refuses them.
         Awaits::Opening(gate) => words(frame).is_none_or(|w| Frame::new(&w).is_ok_and(|f| f.open(gate))),
     }
 }

@@ -1,7 +1,8 @@
 //! Large messages in parts, for a router that cannot pass them on whole.
 //!
-//! Each part has the message's stamp. A reader keeps the parts of the newest message of a topic, so repetitions of that
-//! message fill the gaps that losses have left.
+//! The Zenoh endpoint labels each part with the message's *stamp*, its sender's session and sequence number. A reader
+//! keeps the parts of the newest message of a topic, so repetitions of that message fill the gaps that losses have
+//! left.
 
 use std::collections::BTreeMap;
 
