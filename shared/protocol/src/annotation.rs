@@ -1,4 +1,5 @@
-//! What [`Act`], [`Refusal`] and [`Entry`] hold in memory without a field for it. They are released, and cannot grow.
+//! Data that [`Act`], [`Refusal`] and [`Entry`] have no field for, encoded in their existing fields. These types are
+//! released, and cannot grow.
 //!
 //! | What | Where |
 //! |---|---|
@@ -6,9 +7,9 @@
 //! | a failed step, or one that meets hidden state | a refusal whose reason begins with [`FAILED`], or the like |
 //! | a further kind of record entry | [`Entry::Started`] with the role of no process |
 //!
-//! Trailing JSON follows a `;`, which starts a comment in PDDL and so no name. Journals store steps and refusals in this
-//! form, and the acts of a timed bid carry their slots so. The machines and the wire have the steps and refusals of
-//! [`crate::wire`], and the record has a kind for each entry.
+//! Trailing JSON follows a `;`, which starts a comment in PDDL and so cannot start a name. Journals store steps and
+//! refusals in this form, and the acts of a timed bid carry their slots in it. The state machines and the wire use the
+//! typed steps and refusals of [`crate::wire`] instead, and the event log writes each entry with its own kind.
 
 use serde::de::DeserializeOwned;
 use serde::ser::Error;
@@ -20,11 +21,11 @@ use crate::message::{Act, Refusal};
 use crate::record::Entry;
 use crate::timing::Slot;
 
-/// The role of no process.
+/// The role that marks an [`Entry::Started`] as the carrier of another kind of entry. No process has it.
 const CARRIER: &str = ";extension";
 
 pub(crate) fn json(value: &impl Serialize) -> String {
-    // Names and numbers do encode.
+    // Serialising names and numbers cannot fail.
     serde_json::to_string(value).unwrap_or_default()
 }
 

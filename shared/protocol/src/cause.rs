@@ -1,4 +1,5 @@
-//! Why the arbiter refuses a step.
+//! Why the arbiter refuses a step: the typed cause in a `Refusal`, by which robots and the coordinator decide to wait
+//! or replan.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +11,7 @@ use crate::attempt::FAILED;
 pub enum Cause {
     /// Another epoch is open.
     StaleEpoch,
-    /// A gate is closed, or an earlier step is not done.
+    /// A gate (a precedence constraint) is closed, or an earlier step is not done.
     TooEarly,
     /// The robot has no such skill, or the action is somebody else's.
     NotAllowed,

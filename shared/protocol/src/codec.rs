@@ -1,4 +1,5 @@
-//! Messages as bytes. The only file that names the encoding library.
+//! Messages as bytes, for the transports, and the encoding of the status in a frame (the published world state). The
+//! only file that names the encoding library.
 //!
 //! Layout: magic `LAMM`, wire version (u16, little endian), CRC-32 of the rest (u32), then the packet.
 //! Decoding is strict: other magic, version, checksum, trailing bytes or a length beyond the limit are
@@ -45,7 +46,7 @@ pub enum CodecError {
         "the sender speaks wire version {found}, this program {WIRE_VERSION}: use the same build on all ends"
     )]
     Version {
-        /// Theirs.
+        /// The sender's version.
         found: u16,
     },
     /// The checksum does not match.
@@ -120,7 +121,7 @@ enum Part {
     Held,
 }
 
-/// In the table of parts, the owner of the status without them.
+/// The owner id, in the table of parts, of the part with everything that belongs to no single robot.
 const TEAM: u64 = u32::MAX as u64;
 
 impl Status {
@@ -129,8 +130,8 @@ impl Status {
         self.clone().move_to(frame);
     }
 
-    /// The same without a copy. The words are the number of parts, a table with the owner (high half) and the length
-    /// (low half) of each, and the parts.
+    /// Like [`Status::append_to`], without a copy. The words are the number of parts, a table with the owner (high
+    /// half) and the length (low half) of each, and the parts.
     #[doc(hidden)]
     pub fn move_to(mut self, frame: &mut Vec<u64>) {
         let attempts = std::mem::take(&mut self.attempts).into_iter().map(|it| (it.agent, Part::Attempt(it)));
@@ -195,7 +196,7 @@ impl Frame<'_> {
 /// Appends a value to the words of a frame, padded with zeros, and gives their number.
 fn append_words(value: &impl serde::Serialize, buffer: &mut Vec<u8>, frame: &mut Vec<u64>) -> u64 {
     buffer.clear();
-    // Names and numbers do encode.
+    // Serialising names and numbers cannot fail.
     let _ = bincode::serde::encode_into_std_write(value, buffer, config());
     buffer.resize(buffer.len().next_multiple_of(8), 0);
     let (words, _) = buffer.as_chunks();

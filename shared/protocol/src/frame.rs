@@ -1,4 +1,5 @@
-//! The world frame: a header, the team's progress and the bits of the state, as 64-bit words.
+//! The world frame: one version of the world state as the arbiter publishes it, in 64-bit words. It has a header, the
+//! team's progress, and a bit for each fact of the *vocabulary*, the list of facts that is published separately.
 //!
 //! The words lie in shared memory and are read in place. Layout, in words:
 //!
@@ -59,7 +60,7 @@ pub struct FrameHeader {
     pub makespan: u64,
     /// Steps applied in this epoch, per agent.
     pub progress: Vec<StepIndex>,
-    /// Steps applied in the last epoch that had any before this one, per agent: what a new plan follows.
+    /// Steps applied in the epoch before this one, per agent: what a new plan follows.
     pub closed: Vec<StepIndex>,
     /// Facts in the vocabulary that this frame needs.
     pub facts: u32,
@@ -182,12 +183,12 @@ impl<'a> Frame<'a> {
         })
     }
 
-    /// Whether the gate is open.
+    /// Whether a gate (a precedence constraint) is open: the robot that it waits for has done enough steps.
     pub fn open(&self, gate: Gate) -> bool {
         self.progress(gate.agent) >= gate.done
     }
 
-    /// The words of a frame that says the same but knows no facts: what to keep of one that is to be looked at later.
+    /// The words of this frame without its facts: a smaller copy, to be looked at later.
     pub fn without_facts(&self) -> Vec<u64> {
         let mut words = self.words[..FIXED + 2 * self.agents].to_vec();
         words[5] = self.agents as u64;

@@ -1,4 +1,7 @@
 //! Steps that are granted while the robot's earlier ones are open, and what an executor is ready to take.
+//!
+//! An executor may ask for steps ahead, so that its robot need not stop between them. The arbiter publishes each open
+//! step's `Stage` and each executor's `Readiness` with the world state.
 
 use serde::{Deserialize, Serialize};
 
@@ -33,7 +36,7 @@ pub struct Readiness {
     /// The predicates whose facts about its robot it compares with what the robot reports.
     #[serde(default)]
     pub watches: Vec<String>,
-    /// Those facts, as they were before the robot's running step. Only the arbiter sets them.
+    /// The facts of `watches` about the robot, as they were before its running step. Only the arbiter sets them.
     #[serde(default)]
     pub watched: Vec<String>,
     /// Its answer, while the operator has its robot hold.

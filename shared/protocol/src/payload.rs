@@ -1,4 +1,5 @@
-//! The messages of the state machines, as they are on the wire.
+//! The messages of the state machines, as they are on the wire. The *supervisor* is the launcher, and a *frame* is one
+//! published version of the world state.
 //!
 //! The encoding is positional, so these types cannot use serde's `skip_serializing_if`, `flatten` or `tag`.
 
@@ -98,7 +99,7 @@ impl Payload {
         }
     }
 
-    /// Whether a frame comes with it that says the same, so that nobody need be woken twice.
+    /// Whether a frame with the same news comes with this message, so that its reader need not be woken twice.
     pub fn is_shown_by_a_frame(&self) -> bool {
         matches!(self, Payload::Ack(_, Ack { verdict: Verdict::Applied { .. }, .. }))
     }
@@ -188,12 +189,12 @@ pub struct ObjectChanges {
 pub enum ObjectEdit {
     /// It was added.
     Added(Object),
-    /// The one of this name was removed.
+    /// The object of this name was removed.
     Removed(String),
 }
 
 impl ObjectChanges {
-    /// Goes on to a later generation, if these last edits before it reach back far enough.
+    /// Advances to `generation` by the `edits` that led up to it. Does nothing if they do not reach back far enough.
     pub fn catch_up(&mut self, generation: u64, edits: &[ObjectEdit]) {
         let missed = generation.checked_sub(self.generation).and_then(|it| usize::try_from(it).ok());
         let Some(first) = missed.and_then(|missed| edits.len().checked_sub(missed)) else { return };
@@ -210,7 +211,7 @@ impl ObjectChanges {
 /// A robot that was added while the team was up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddedRobot {
-    /// Its place in the roster. A name keeps its place for ever.
+    /// Its place in the roster. A declared robot gets its old place back; any other robot gets the first free place.
     pub agent: AgentId,
     /// Its name.
     pub name: String,

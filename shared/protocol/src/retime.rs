@@ -1,7 +1,8 @@
 //! The times of a plan whose steps take longer than planned.
 //!
-//! No step starts before its planned time. In a flexible plan it also waits for its robot, its gates and the steps that it
-//! overlaps with; in any other for everything that was planned to happen before it. Executors run such plans the same way.
+//! No step starts before its planned time. In a *flexible* plan it also waits for its robot, its gates (precedence
+//! constraints) and the steps that it overlaps with. In any other plan it waits for everything that was planned to
+//! happen before it. Executors run such plans the same way. A *slot* is a step's start, duration and rank in the plan.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +30,7 @@ pub struct ScheduledStep {
 }
 
 impl ScheduledStep {
-    /// That of a step as it is sent.
+    /// The timing of a step as it is sent to its robot.
     pub fn of(step: &Step) -> Self {
         ScheduledStep { gates: step.gates.clone(), slot: step.slot, waits: step.waits.clone() }
     }
@@ -45,8 +46,8 @@ struct Moment {
     actual: Time,
 }
 
-/// The slots in which the steps really start, if each takes `factor` of its start times as long. The slots' durations
-/// stay as planned. Dependent happenings stay `separation` apart.
+/// The slots in which the steps really start, if each takes `factor(step, start)` times its planned duration. The
+/// slots' durations stay as planned. Dependent happenings stay `separation` apart.
 pub fn retime(
     plan: &ScheduledSteps,
     separation: Time,

@@ -1,4 +1,7 @@
 //! The part of the world state that follows the facts in a frame: time, numbers and open attempts.
+//!
+//! A *frame* is one version of the world state, which the arbiter publishes for the coordinator and the robots. The
+//! *fact table* names the frame's bits, and is published separately.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -47,10 +50,10 @@ pub struct Status {
     /// The generation of the fact table that the frame's bits refer to.
     #[doc(hidden)]
     pub generation: u64,
-    /// How often that table has been numbered afresh.
+    /// How often the fact table has been numbered afresh.
     #[doc(hidden)]
     pub numbering: u64,
-    /// The last facts of that table, if they are few and the table has not been published since they were added.
+    /// The last facts of the fact table, if they are few and the table has not been published since they were added.
     #[doc(hidden)]
     pub new_facts: Vec<String>,
     /// In a large world: the last changes of the objects, so that a reader need not wait for the whole table.
@@ -60,7 +63,8 @@ pub struct Status {
     /// If logical time follows the wall clock: the microseconds of one unit.
     #[doc(hidden)]
     pub time_unit_us: Option<u64>,
-    /// In that case, the time of the next timed literal. Steps that are planned to end after it wait for their time.
+    /// If logical time follows the wall clock: the time of the next timed literal. Steps that are planned to end after
+    /// it wait for their time.
     #[doc(hidden)]
     pub next_literal: Option<f64>,
     /// The changes of simulated robots' paces in the whole run.
@@ -78,7 +82,7 @@ pub struct Status {
     /// By id, the attempts that have not begun.
     #[doc(hidden)]
     pub stages: BTreeMap<String, Stage>,
-    /// Of the executors that take other than one step at a time.
+    /// What each robot's executor takes, where that differs from the default of one step at a time.
     #[doc(hidden)]
     pub readiness: BTreeMap<AgentId, Readiness>,
     /// How often the team has learned something of hidden state.

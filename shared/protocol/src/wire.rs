@@ -1,5 +1,9 @@
 //! Steps and refusals as the machines and the wire have them, and the messages that carry them. A time slot and a cause are
 //! fields here. The released types of the same names in [`crate::message`] have no room for those.
+//!
+//! The coordinator sends a robot a `Directive` and gets its `Report`. The robot sends the arbiter a `Request` and gets
+//! an `Ack`. A *gate* is a precedence constraint, a *package* is a call for a bid, and a *frame* is one version of the
+//! world state.
 
 use serde::{Deserialize, Serialize};
 
@@ -24,7 +28,7 @@ pub struct Step {
 }
 
 impl Step {
-    /// One that only its gates order.
+    /// A step that only its gates order.
     pub fn new(act: Act, gates: Vec<Gate>) -> Step {
         Step { act, slot: None, waits: Waits::default(), gates }
     }

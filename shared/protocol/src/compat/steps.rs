@@ -1,4 +1,8 @@
-//! Typed steps and refusals as the released types and back. Journals, a frame's status and released envelopes have those.
+//! Converts between the typed steps, refusals and directives of `wire` and the released types of `message`, which
+//! journals, the world state's status and released envelopes use.
+//!
+//! A released step has its slot as an annotation among its arguments, and a released refusal has its cause as a prefix
+//! of the reason.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -11,7 +15,8 @@ use crate::wire::{self, Refusal, Request, Step};
 /// Far more steps than a robot has in an epoch. It bounds what a wrong count in a message can allocate.
 const MOST_LEFT_OUT: usize = 1 << 20;
 
-/// The binary wire has a type's own fields, and text has its released form, so that stored files stay as they are.
+/// Serialises a type with its own fields in binary formats, and in its released form in text, so that stored files stay
+/// as they are.
 macro_rules! released_in_text {
     ($($name:ident),*) => {$(
         // `#[serde(remote = "Self")]` derives inherent functions, which take precedence over those of the traits.
@@ -79,7 +84,7 @@ impl From<message::Refusal> for Refusal {
     fn from(message::Refusal { step, act, kind, reason }: message::Refusal) -> Refusal {
         let by_prefix = |cause: Cause| {
             let rest = reason.strip_prefix(cause.prefix()?)?;
-            // Early releases went on after a comma.
+            // Early releases put a comma after the prefix.
             Some((cause, rest.strip_prefix(": ").or(rest.strip_prefix(", ")).unwrap_or(rest)))
         };
         let (cause, details) = match kind {
