@@ -1,4 +1,4 @@
-//! The auction in one process.
+//! Runs the auction in one process: calls for bids are answered by a local `Bidder`, and not sent to the robots.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;

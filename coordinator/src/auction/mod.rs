@@ -3,6 +3,9 @@
 //! Lots go to the scheduler all at once (`tender`) or, where it recognises no structure, through a sequential single-item
 //! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` lists the allocators and
 //! the improvers.
+//!
+//! A *lot* is one job's part of the goal. The coordinator drives an [`Auction`] as a coroutine: [`Auction::resume`]
+//! runs it until it needs further bids, enters another stage or is done.
 
 pub(crate) mod alone;
 mod bidding;
@@ -55,7 +58,7 @@ impl<'a> Auction<'a> {
         cancel: impl std::ops::Deref<Target = AtomicBool> + Send + Sync + 'a,
     ) -> Self {
         if request.allocator.is_some() && request.scope != Scope::KeptOnly {
-            // It can only balance the robots' work if it sees all that is left.
+            // The user's allocator can only balance the robots' work if it sees all that is left.
             request.kept.clear();
         }
         let exchange = Exchange::default();
@@ -73,7 +76,8 @@ impl<'a> Auction<'a> {
 }
 
 impl Auction<'static, Result<Offers, Undispatchable>> {
-    /// One that only collects bids. It fails, with the reason, in a world that is none for the dispatcher.
+    /// An auction that only collects bids, for the dispatcher. It fails, with the reason, in a world that the
+    /// dispatcher cannot handle.
     pub fn for_offers(enquiry: Enquiry, cancel: Arc<AtomicBool>) -> Self {
         let exchange = Exchange::default();
         let inner = exchange.clone();

@@ -1,4 +1,8 @@
 //! The auction for the dispatcher: robots bid for the parts of new missions, and nothing is awarded.
+//!
+//! A standing team sends an [`Enquiry`] and gets [`Offers`]. An *offer* is a job for the dispatcher: work steps with
+//! their places, without the travel between them. A *lot* is one job's part of the goal, and a *survey* is the world's
+//! recognised structure, kept between enquiries.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,7 +27,8 @@ pub(crate) struct Enquiry {
     pub request: Request,
     /// For each sub-goal of the request: the number of its mission.
     pub missions: Vec<usize>,
-    /// By mission: the plan of one that bids have not served. It is not bid for.
+    /// By mission: a plan that was made because bids gave no jobs. Nobody bids for such a mission; its jobs come from
+    /// the plan.
     pub plans: BTreeMap<usize, Vec<GroundAct>>,
     /// The last survey, if it is still good.
     pub survey: Option<Arc<Survey>>,
@@ -48,7 +53,7 @@ pub(crate) enum Undispatchable {
     Unfit(#[from] Unfit),
     #[error("the robots on duty have no map")]
     NoMap,
-    /// It tries a job's steps without the moves between them, so the load would stay behind.
+    /// The dispatcher tries a job's steps without the moves between them, so the load would stay behind.
     #[error("moves take loads along")]
     MovingLoads,
 }

@@ -1,4 +1,5 @@
-//! A quick proof that a goal is unreachable, for teams too large to be grounded.
+//! The public interface to `proof::relaxation`: a quick proof that a goal is unreachable, for teams too large to be
+//! grounded. `lamma show` and the fault experiments use it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

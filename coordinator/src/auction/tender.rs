@@ -2,6 +2,12 @@
 //!
 //! One bid stands for every robot that can do the same steps, so robots of another kind are asked only while they have no
 //! part in a lot. Winners that have not bid, and those of a central plan's legs, then plan their subjob themselves.
+//!
+//! [`hold`] is the entry for the scheduler, [`recipes`] for the dispatcher, and [`preview`] for inspecting a world. A
+//! *lot* is one job's part of the goal. An *excerpt* is the part of the world that a call shows, and an *outline* is
+//! its map, reduced to direct ways between the places that matter. A *recipe* is a bid's work steps, cut into *subjobs*
+//! for one robot each; the *catalogue* holds all recipes. Robots of one *kind* have the same actions, and those of one
+//! *group* can also do the same work in the present state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,17 +31,20 @@ use crate::plan::uncertainty::Uncertainty;
 const SMALL: usize = 32;
 /// In a larger market: how many robots are asked for a lot in each round, and whether they see the wide excerpt.
 const ROUNDS: [(usize, bool); 4] = [(1, false), (3, false), (12, false), (3, true)];
-/// The scheduler is not used if more than this share of the lots have bids that it cannot represent.
+/// The scheduler declines if more than this share of the lots have only bids that it cannot represent.
 const MOST_UNFIT: f64 = 0.25;
-/// It is not used either if so many have such bids while no lot has a recipe. The others would then be planned centrally,
-/// which takes seconds to show the same. Fewer would decline worlds in which only some jobs are odd.
+/// The scheduler also declines if this many lots have only bids that it cannot represent, while no lot has a recipe.
+/// Planning the remaining lots centrally would take seconds and end alike. A lower value would decline worlds in which
+/// only some jobs are odd.
 const ENOUGH_UNFIT: usize = 3;
 /// The largest task that is grounded for a coalition, in instances of actions and effects.
 const INSTANCES: usize = 200_000;
 /// The share of the effort that is spent where most of the plan is kept.
 const REPAIR: f64 = 0.1;
-/// The next discovery will replace a repair. So its rounds stop growing at so many jobs, until it has this part of its share.
+/// While facts are unknown, the next discovery will replace a repair. So beyond this many jobs, the repair's share of
+/// the effort shrinks with the square of their number.
 const PROVISIONAL_JOBS: f64 = 12.0;
+/// Under hidden state, a repair keeps at least this part of [`REPAIR`].
 const LEAST_PROVISIONAL: f64 = 0.1;
 
 /// The bids of one auction.
@@ -122,7 +131,7 @@ fn repair_share(uncertainty: Option<&Uncertainty>, jobs: usize) -> f64 {
 /// What the scheduler makes of a world and of the bids for some lots.
 pub(super) struct Preview {
     pub findings: Vec<Finding>,
-    /// Of actions, and of single jobs.
+    /// The reasons why actions, or single jobs, do not fit the scheduler.
     pub unfit: Vec<Unfit>,
     /// Why some or all jobs would not be scheduled.
     pub unscheduled: Option<Unfit>,
@@ -294,7 +303,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             self.groups = count_groups(&self.catalogue);
         }
         self.check_fit()?;
-        // In traffic, the router is of use for the final places alone.
+        // Fails if no job has a recipe, except in traffic: there the router still brings robots to their final places.
         let open = self.without_recipe();
         match open.first() {
             Some(&job)
@@ -473,7 +482,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         let analysis = self.catalogue.analysis;
         let mut ends = vec![None; analysis.members.len()];
         for (robot, place) in ending.iter().flat_map(|&lot| analysis.ends(&market.task.lots[lot])) {
-            // One that is out of reach, or taken, is left to the sale of its lot, which says why.
+            // A final place that is out of reach, or taken, is left to the sequential auction, which reports why.
             let is_taken = analysis.map.room.contains_key(&place) && ends.contains(&Some(place));
             if !is_taken && self.catalogue.can_go(robot, place) {
                 ends[robot].get_or_insert(place);
@@ -501,7 +510,8 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
     }
 
-    /// Has the robots plan the legs of central plans, and those that have not bid their first subjob. Says whether all did.
+    /// Asks the winners to plan their own parts: each subjob of a centrally planned job, and the first subjob or
+    /// journey of a robot that has had no call. Returns whether all found a plan.
     async fn confirm(&mut self, solution: &Solution) -> bool {
         let mut calls: Vec<Confirmation> = Vec::new();
         let mut busy = BTreeSet::new();

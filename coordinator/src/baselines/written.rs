@@ -1,8 +1,8 @@
 //! Plans that a language model has written step by step, carried out as they are.
 //!
-//! Nothing is planned anew here: a step that the simulator refuses is left out and the rest is tried, as in the
-//! simulators of the methods that work so. Each such step closes an epoch, when everybody has come as far as can be
-//! without it.
+//! This serves the baselines, which skip the auction. Nothing is replanned: a step that the simulator refuses is left
+//! out and the rest is tried, as in those methods' own simulators. Each refusal ends an epoch, once all robots have
+//! come as far as they can without the step.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -41,9 +41,9 @@ pub struct WriteInput {
 /// Why there is no plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotWritten {
-    /// The model has answered, and nothing that could be used.
+    /// The model's answer held no usable plan.
     Unusable(String),
-    /// It could not be asked.
+    /// The model could not be asked.
     Failed(String),
 }
 
@@ -57,7 +57,8 @@ pub struct WrittenPlan {
 }
 
 impl WriteInput {
-    /// Has `write` write the plan.
+    /// Gets the plan from `write`, and adds a lower bound. `write` is given a function that lists the faults of a
+    /// script.
     pub fn run(
         &self,
         write: impl FnOnce(&WriteInput, &dyn Fn(&Script) -> Vec<String>) -> Result<Script, NotWritten>,
@@ -149,7 +150,9 @@ impl Written {
         let mut steps: Vec<Vec<Step>> = vec![Vec::new(); self.steps.len()];
         let mut timeline: Vec<TimedStep> = Vec::with_capacity(order.len());
         let mut free = vec![0.0f64; self.steps.len()];
-        // When all steps with a smaller number are done, how many each member then has done, and that number.
+        // Steps with equal times in the script form a round, which waits for all earlier rounds. `number` is the
+        // current round's time in the script, `barrier` is when the earlier rounds end, and `before` counts each
+        // member's steps in them.
         let (mut barrier, mut before, mut number) = (0.0f64, vec![0u32; self.steps.len()], None);
         for (at, member, index) in order {
             if number != Some(at) {

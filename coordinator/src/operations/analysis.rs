@@ -1,4 +1,9 @@
-//! What is known of a world before any robot bids.
+//! What the scheduler and the dispatcher know of a world before any robot bids: its recognised structure, and queries
+//! about robots, places and goals in terms of that structure.
+//!
+//! A *member* is an index into the whole team, and a `RobotId` numbers only the available robots. A *lot* is one job's
+//! part of the goal. An *act* is an action's name with its arguments, the actor first. *Work* is any action that is no
+//! move, turn, refill or preparation of a move.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,7 +27,7 @@ pub(crate) struct Analysis<'a> {
     pub model: &'a Model,
     pub world: World<'a>,
     structure: Structure,
-    /// For each robot.
+    /// For each robot, its number in the team.
     pub members: Vec<usize>,
     /// By member.
     pub delays: &'a BTreeMap<usize, Delay>,
@@ -96,7 +101,7 @@ fn recognise(request: &Request, model: &Model, world: &World<'_>) -> Result<(Str
     let map = &mut structure.map;
     let mut order = Vec::from_iter(RobotId::all(request.available.len()));
     if map.has_traffic() {
-        // Like the places, so that their names do not decide ties.
+        // Robots are ordered by their start places, so that their names do not decide ties.
         order.sort_by_key(|&robot| map.starts[robot]);
     }
     map.reorder_robots(&order);
@@ -124,7 +129,7 @@ impl Analysis<'_> {
         self.structure.map
     }
 
-    /// What is kept of it for later requests with the same robots and prohibitions.
+    /// The part of this analysis that later requests with the same robots and prohibitions can reuse.
     pub fn survey(&self, request: &Request) -> Survey {
         let robots = self.all_robots().map(|robot| (self.members[robot], self.name(robot).clone()));
         Survey::new(self.structure.clone(), robots.collect(), self.model, &request.bans)
@@ -149,7 +154,7 @@ impl<'a> Analysis<'a> {
         Analysis::with_survey(request, model, state, lots, None)
     }
 
-    /// The same, with the structure of a survey for this request if there is one.
+    /// As [`Analysis::new`], but takes the structure from the survey, if one is given, instead of recognising it again.
     pub fn with_survey(
         request: &'a Request,
         model: &'a Model,
@@ -255,7 +260,7 @@ impl<'a> Analysis<'a> {
             sole.filter_map(|(object, members)| Some((object.clone(), *members.first()?))).collect();
     }
 
-    /// Why the first of these actions that fits no pattern does not.
+    /// The reason for the first of these actions that fits no recognised pattern.
     pub fn unfit_among<'n>(&self, mut actions: impl Iterator<Item = &'n Name>) -> Option<Unfit> {
         let unfit = |action: &Name| self.map.roles.unfit.iter().find(|unfit| unfit.action() == action);
         actions.find_map(unfit).cloned().map(Unfit::Action)
@@ -374,7 +379,8 @@ impl<'a> Analysis<'a> {
         })
     }
 
-    /// The rest of a lot, for these members. `None` if it asks for a battery's level, which all other work changes.
+    /// A lot as a job for these members, without the robots' final places and postures. `None` if it asks for a
+    /// battery's level, which all other work changes.
     pub fn goal(&self, lot: &Lot, members: &[usize]) -> Option<Goal> {
         self.goal_for(lot, self.robots_of(members))
     }
@@ -404,8 +410,8 @@ impl<'a> Analysis<'a> {
         (!lot.goal.leaves().iter().any(reads_battery)).then_some(Goal { lot, things, eligible })
     }
 
-    /// Whether a part of a goal says that a robot does not carry a load, and holds. A job puts down what moves take along
-    /// anyway, and with "no robot carries it" the job would be tied to one of those that this names.
+    /// Whether a part of a goal says that a robot does not carry a load, and already holds. Such a part is dropped: a
+    /// job puts its load down anyway, and the part would tie the job to the robot that it names.
     fn is_released(&self, part: &GroundCondition) -> bool {
         let GroundCondition::Literal(Literal { atom, holds: false }) = part else { return false };
         !self.map.roles.load_positions.is_empty()

@@ -1,4 +1,8 @@
 //! The work steps of a plan for one job, and their division into subjobs.
+//!
+//! A *chain* is a bid without its travel. It is replayed in a [`Sandbox`] to learn what each step changes, and then cut
+//! into [`Part`]s. Each part becomes a *subjob*, which the scheduler gives to one robot. An *excerpt* is the part of
+//! the world that the bidder was shown, and a *mark* is a lasting fact that arriving at a place brings about.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -64,7 +68,7 @@ pub(super) struct Hold {
 }
 
 impl Chain {
-    /// The chain of a plan for an excerpt; `None` if that names an unknown robot or way.
+    /// The chain of a plan for an excerpt; `None` if the plan names an unknown robot or way.
     pub fn of(analysis: &Analysis<'_>, excerpt: &Excerpt, goal: &Goal, acts: &[GroundAct]) -> Option<Chain> {
         let mut chain = Chain::default();
         let wanted = goal.lot.ground.literals();
@@ -160,7 +164,7 @@ pub(super) fn replay(
     }
 }
 
-/// What these steps take and give back, in either polarity.
+/// The shared facts and numbers that these steps take and give back. Taking may make a fact true or false.
 pub(super) fn holds(analysis: &Analysis<'_>, steps: &[&Replayed]) -> Vec<Hold> {
     let mut holds: Vec<Hold> = Vec::new();
     for (taken, step) in steps.iter().enumerate() {
@@ -187,7 +191,8 @@ pub(super) fn holds(analysis: &Analysis<'_>, steps: &[&Replayed]) -> Vec<Hold> {
     holds
 }
 
-/// Cuts a chain where its robot is as free as before, and either waits for another robot or has no way to go.
+/// Cuts a chain into parts. A robot's part ends where the robot is as it was before and holds nothing, if another
+/// robot's step comes next or the robot cannot move.
 ///
 /// It fails if a robot is left changed, with another tool for example: then jobs depend on their order in a way that the
 /// scheduler does not know. The [`tolerated_states`] are the exception. The `carrier` holds the job's object at the start.

@@ -1,4 +1,8 @@
 //! From the jobs to a valid sequence of steps: scheduled, routed, and replayed on the real state.
+//!
+//! The auction calls [`solve`] with a *catalogue*: the jobs with their *recipes*, which are the work steps from bids. A
+//! *frame* holds the deadlines, and the robots' start times and final places. The schedule becomes each robot's *stops*
+//! (work at a place), and the router or the shortest ways give the moves between them.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -24,18 +28,19 @@ use crate::plan::draft::is_done_already;
 use crate::plan::request::Request;
 use crate::plan::stages::PlanningStage;
 
-/// The router's effort at the scheduler's default effort.
+/// The router's effort at the scheduler's default effort. More shortens the routes, and delays the plan.
 const ROUTING: f64 = 1e7;
-/// The same where robots wait for a plan that the next mission will replace.
+/// The router's effort where robots wait for a plan that the next mission will replace.
 const ONLINE_ROUTING: f64 = 2e4;
-/// The scheduler does not see traffic, so a few jobs are scheduled several times, and the best routed result counts: so
-/// many jobs in all, and so many times at most.
+/// The scheduler does not see traffic, so a task with few jobs is scheduled several times, and the best routed result
+/// counts. The number of schedules is this budget divided by the number of jobs, up to [`MOST_RESTARTS`].
 const RESTARTED_JOBS: usize = 64;
 const MOST_RESTARTS: usize = 8;
 /// With fewer jobs than this, one schedule is enough.
 const LEAST_RESTARTED_JOBS: usize = 3;
-/// Where traffic makes the schedule so many times longer, the router chooses the robots, with this share of its effort.
+/// Where traffic makes the schedule this many times longer, the router tries to give the jobs to other robots.
 const CROWDED: f64 = 1.5;
+/// The share of the router's effort that giving jobs to other robots gets.
 const REASSIGNING: f64 = 0.3;
 
 /// What the search may spend.
@@ -136,7 +141,7 @@ pub(crate) fn solve(
             Settings { .. } => break,
         };
     }
-    // An action that fits no pattern is the cause behind whatever it has led to.
+    // If a job uses an action that fits no recognised pattern, that action is reported as the root cause.
     let acts = catalogue.recipes.iter().flatten().flat_map(|recipe| recipe.chain.acts());
     best.ok_or_else(|| catalogue.analysis.unfit_among(acts.map(|act| &act.action)).unwrap_or(failure))
 }
@@ -150,7 +155,7 @@ fn best_of(
     seeds: u64,
 ) -> Result<Solution, Unfit> {
     let mut best = attempt(catalogue, frame, settings, budget, 0)?;
-    // Where the router's choice is better than one schedule's, another schedule will not do.
+    // If the router's choice of robots has beaten one schedule, other seeds are unlikely to beat the router.
     if best.is_reassigned {
         return Ok(best);
     }
@@ -243,7 +248,7 @@ impl Scheduled<'_> {
         self.replayed(stops, starts).map(|(solution, _)| solution)
     }
 
-    /// The same, with the state that it leads to.
+    /// The solution of these stops and moves, with the state that it leads to. Fails if a step is not valid.
     fn replayed(
         &self,
         stops: &[Vec<Stop>],
@@ -394,7 +399,8 @@ impl Replay<'_> {
         turns.into_iter().try_for_each(|turn| self.apply(turn, robot))
     }
 
-    /// A pose that a robot cannot turn to is left to the other allocators.
+    /// Turns a robot to the posture that the goal asks for. A pose that it cannot turn to is left to the other
+    /// allocators.
     fn take_final_pose(&mut self, robot: RobotId, end: Option<Place>) {
         let (analysis, name) = (self.analysis, self.analysis.name(robot));
         let place = end.map(|end| Literal { atom: personal(&analysis.map.places[end], name), holds: true });

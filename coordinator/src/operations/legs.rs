@@ -2,6 +2,9 @@
 //!
 //! A robot that does not move may act within the leg of one that does, as an arm that loads a carrier. For a step of two
 //! moving robots, one ends its leg by waiting at its place, and the step begins a leg of the other.
+//!
+//! The steps come from a bid or a plan, and each leg becomes an [`Offer`], the dispatcher's form of a job. A *lot* is
+//! one job's part of the goal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -54,7 +57,7 @@ fn legs(analysis: &Analysis<'_>, steps: &[Replayed]) -> Option<Vec<Leg>> {
         let is_needed = |leg: &Leg| leg.steps.iter().any(|&earlier| clash(earlier, at));
         let mut after = BTreeSet::from_iter((0..legs.len()).filter(|&leg| is_needed(&legs[leg])));
         let mut robots = moving(at);
-        // Of two, the one that has worked last is there first.
+        // Of two moving robots, the one with the more recent leg is taken to be there first, and waits.
         robots.sort_by_key(|&robot| legs.iter().rposition(|leg| leg.robot == robot));
         let (robot, partner) = match robots[..] {
             [] => (step.robots[0], None),
@@ -91,7 +94,8 @@ fn leg_for(legs: &mut Vec<Leg>, robot: RobotId, mut after: BTreeSet<usize>, may_
 }
 
 impl Leg {
-    /// Whether any robot could take it: its own moves, has no other leg, and is left as it was.
+    /// Whether any robot could take this leg: its robot is mobile, is not named by the lot, has no other leg, and is
+    /// left as it was.
     fn is_open_to_all(
         &self,
         analysis: &Analysis<'_>,
@@ -115,7 +119,7 @@ impl Leg {
                 .all(|(atom, change)| *change == 0.0 || !analysis.is_own(atom, self.robot) || is_unread(atom))
     }
 
-    /// As a job for these robots.
+    /// This leg as a job that any of these robots may take.
     fn offer(
         &self,
         analysis: &Analysis<'_>,
@@ -183,7 +187,7 @@ impl Analysis<'_> {
             return None;
         }
         let mut offers = self.offers_of_steps(&steps, &replayed, &goal, None)?;
-        // A robot's final place would not outlast any work.
+        // A robot goes to its final place after all other jobs, since any work would take it away again.
         let after = BTreeSet::from_iter(0..offers.len());
         for (robot, place) in BTreeMap::from_iter(self.ends(lot)) {
             let stages: Vec<Stage> = vec![stage_at(self, Errand::Stand, Some(place))];

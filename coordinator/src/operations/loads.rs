@@ -1,4 +1,7 @@
-//! Loads that moves take along. Bids and the sandbox have no moves, so there a load goes wherever its robot works next.
+//! Support for domains in which a move also changes the place of the loads that its robot carries.
+//!
+//! Bids replace moves by direct *ways*, and the sandbox, in which work steps are tried, has no moves at all. So the
+//! functions here restate a move's effect on loads: a load goes wherever its robot works next.
 
 use std::collections::BTreeSet;
 
@@ -57,7 +60,7 @@ impl Analysis<'_> {
         step.action.literal_effects().filter_map(arrival).collect()
     }
 
-    /// The same among the objects of an excerpt.
+    /// The loads that may come to a place with a robot, among the objects that a call for bids shows.
     pub(super) fn arrivals_among(
         &self,
         robot: RobotId,
@@ -97,8 +100,8 @@ pub(super) fn effect_of_way(origin: &[Arrival], target: &[Arrival]) -> Effect {
     Effect::And(deletes.chain(target.iter().map(|arrival| when(arrival, Effect::Add))).collect())
 }
 
-/// A goal with the loads put down that it wants at a place, unless it wants them carried. They would leave again with their
-/// robot's next job.
+/// A goal that also asks for each delivered load to be put down, unless the goal wants it carried. Otherwise the load
+/// would leave again with its robot's next job.
 pub(super) fn with_loads_put_down<'a>(goal: &Goal, arrivals: impl Iterator<Item = &'a Arrival>) -> Condition {
     let wanted = goal.lot.ground.literals();
     let delivered = arrivals.filter(|Arrival { fact, carried }| {

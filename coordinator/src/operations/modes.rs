@@ -1,4 +1,8 @@
 //! The ways in which each group of robots can do a subjob, found by replaying it with other robots, stations and docks.
+//!
+//! [`Builder`] turns a *chain*, the work steps of a bid, into a [`Recipe`] for the scheduler. A *subjob* is a part of
+//! the chain that stays with one robot, and a *mode* is one way to do a subjob. A *group* is a set of robots that can
+//! do the same work. Steps are tried in a *sandbox*, a state without travel whose changes can be undone.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,7 +20,8 @@ use super::demands::{Capacities, Demands, Meter};
 use super::sandbox::{Sandbox, is_ruled_out};
 use super::unfit::Unfit;
 
-/// Instances that are tried for one step, and modes of a subjob for one group.
+/// The most instances that are tried for one step, and the most modes of a subjob for one group. More give the
+/// scheduler more choice, and take longer to replay and to schedule.
 const MOST_INSTANCES: usize = 12;
 const MOST_MODES: usize = 12;
 
@@ -33,8 +38,11 @@ pub(super) struct Subjob {
     pub robot: RobotId,
     /// For each operation: its step in the chain.
     pub steps: Vec<usize>,
+    /// The ways to do it.
     pub modes: Vec<Mode>,
+    /// Pairs of the index of an own operation and an operation of another subjob that must end before it.
     pub after: Vec<(usize, SubjobOperation)>,
+    /// The earlier subjobs that overlap with this one, and so need another robot.
     pub apart: Vec<usize>,
     /// What later steps or the goal need of it.
     pub outcome: Vec<Literal>,
@@ -88,7 +96,7 @@ pub(super) struct Builder<'a, 'b> {
     pub sandbox: &'b mut Sandbox<'a>,
     pub paths: &'b mut Paths<'a>,
     pub capacities: &'b mut Capacities,
-    /// For each robot.
+    /// For each robot, the number of its group.
     pub groups: &'b [usize],
     pub partition: &'b mut Partition,
     pub goal: &'b Goal,
@@ -117,7 +125,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         let steps = steps.ok_or_else(|| Unfit::InvalidBid { goal: self.goal.text() });
         let subjobs = steps.and_then(|steps| self.subjobs(&chain, &steps, carrier));
         self.sandbox.roll_back(start);
-        // An action that fits no pattern is the cause behind whatever it has led to.
+        // If the chain uses an action that fits no recognised pattern, that action is reported as the root cause.
         let cause = |unfit| self.analysis.unfit_among(chain.acts().map(|act| &act.action)).unwrap_or(unfit);
         let subjobs = subjobs.map_err(cause)?;
         Ok(Recipe { chain, subjobs, changes })
@@ -235,7 +243,8 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         let mut modes = Vec::new();
         for robots in groups {
             let robot = if robots.binary_search(&part.robot).is_ok() { part.robot } else { robots[0] };
-            // Where each robot has jobs of its own, the others would first try the earlier steps on theirs.
+            // If static facts rule out the last step, the group is skipped before the earlier steps are tried in vain.
+            // That is common where each robot has jobs of its own.
             if let [_, .., Work::Act(last)] = work[..]
                 && !subjob.is_joint
                 && is_ruled_out(self.analysis, last, robot, |arg| self.goal.lot.objects.contains(arg))

@@ -1,4 +1,8 @@
-//! The scheduler's problem for the jobs of a catalogue.
+//! Translates jobs into a `lamma_schedule::Problem`, and keeps what is needed to read its schedule back.
+//!
+//! A job has alternative *recipes*, each a list of *subjobs* for one robot. A subjob has alternative *modes*, each a
+//! list of operations. A *site* is a place that an operation, a robot or a charger uses. A *counter* is something that
+//! limits what a robot carries, such as its free slots; each is a dimension of the scheduler's load.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
@@ -15,7 +19,7 @@ use super::resources::Resources;
 
 /// What a tick of makespan counts for where the metric does not count time, relative to a typical cost.
 const TIE_BREAK: f64 = 1e-9;
-/// Combinations of time windows that one mode is tried in.
+/// The most combinations of time windows that one mode is tried in. Each becomes a further mode for the scheduler.
 const MOST_WINDOWS: usize = 16;
 
 /// What differs from one attempt to the next.
@@ -72,10 +76,11 @@ impl<'a> Translation<'a> {
 struct Translator<'a> {
     analysis: &'a Analysis<'a>,
     settings: Settings,
-    /// The place of each site but the first.
+    /// The site of each place. Sites count from 1, since 0 is `ANYWHERE`.
     sites: BTreeMap<Place, Site>,
     resources: Resources<'a>,
-    /// Each counter, and whether it is negated.
+    /// For each dimension of the load: its counter, and whether that is negated to turn a lower limit into an upper
+    /// one.
     dimensions: Vec<(&'a Counter, bool)>,
     groups: BTreeMap<&'a [RobotId], usize>,
 }
@@ -328,7 +333,8 @@ impl<'a> Translator<'a> {
         network
     }
 
-    /// The scheduler counts charge from the floor.
+    /// A refill as the scheduler's charger. The scheduler counts charge from the battery's floor, its least usable
+    /// level.
     fn charger(&self, battery: &Battery, refill: &Refill) -> schedule::Charger {
         let from_floor = |(constant, factor): (f64, f64), less: f64| OfCharge {
             constant: constant + factor * battery.floor - less,
@@ -380,7 +386,7 @@ impl<'a> Translator<'a> {
         }
     }
 
-    /// A robot starts with the facts taken that its carried jobs give back.
+    /// Adds to each robot's initial load what it already carries: the slots or hands that its carried jobs will free.
     fn start_with_loads(&self, jobs: &[Vec<Recipe>], robots: &mut [schedule::Robot]) {
         let subjobs = jobs.iter().filter_map(|recipes| recipes.first()).flat_map(|recipe| &recipe.subjobs);
         for subjob in subjobs.filter(|subjob| subjob.is_loaded) {

@@ -1,6 +1,10 @@
 //! The charge that robots keep: enough to reach a charger, and what a goal asks for.
 //!
 //! A plan that may be replaced at any step has to keep the reserve at every step, on detours and when making way too.
+//!
+//! The scheduler and the router get these [`Reserves`] as limits, and other allocators' plans are checked by
+//! [`stranding`]. Charge counts from a battery's *floor*, its least usable level. A *lot* is one job's part of the
+//! goal.
 
 use lamma_planner::WorldState;
 use lamma_structure::{Battery, Paths, Refill, RobotId, margins, personal};
@@ -10,7 +14,8 @@ use crate::plan::lots::Lot;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
 
-/// The scheduler does not see traffic, so it leaves each robot the charge for so many further moves.
+/// The scheduler does not see traffic, so it leaves each robot the charge for this many further moves. More allow
+/// longer detours, and make robots recharge sooner.
 const SPARE_MOVES: f64 = 4.0;
 /// How often one refill is repeated to reach a level, at most.
 const MOST_REPEATS: usize = 64;
@@ -20,7 +25,7 @@ pub(super) const TOLERANCE: f64 = 1e-5;
 /// What is asked of one robot's battery. Charge counts from the battery's floor.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Reserve {
-    /// It can reach a charger now, and no plan may end that.
+    /// The robot can reach a charger now, and must be able to after every step of the plan.
     pub is_binding: bool,
     /// What the scheduler leaves for the router's detours.
     pub spare: f64,
@@ -61,11 +66,12 @@ impl Reserves {
             let edges = &map.graph(robot).edges;
             reserve.spare =
                 SPARE_MOVES * edges.iter().map(|edge| edge.energy).sum::<f64>() / edges.len() as f64;
-            // One that has been pushed aside too often could soon not make way any more.
+            // A robot that has spent over half of its spare charge on making way has to recharge, or it soon could not
+            // make way.
             wanted
                 .extend((is_binding && slack < reserve.spare / 2.0).then_some(charge + reserve.spare / 2.0));
         }
-        // A level that is out of reach is left to the sale of its lot, which says why.
+        // A level that is out of reach is left to the sequential auction, which reports why.
         wanted.retain(|&level| {
             let attains = |refill| highest_charge(analysis, paths, robot, battery, refill) >= Some(level);
             charge >= level || battery.refills.iter().any(attains)

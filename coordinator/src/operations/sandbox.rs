@@ -1,5 +1,8 @@
 //! A state for trying work steps out: robots and their loads are wherever a step needs them, batteries are full, and changes
 //! can be undone.
+//!
+//! Bids are replayed here without their travel, to learn what each step changes and which other robots, slots or
+//! stations could serve. An *act* is an action's name with its arguments, the actor first.
 
 use std::collections::BTreeMap;
 
@@ -227,7 +230,8 @@ pub(super) fn is_ruled_out(
     join.extend(binding).is_some_and(|bindings| bindings.is_empty())
 }
 
-/// The same as [`instances`] for an act with its actor, where facts of the `positions` are not asked for.
+/// The variants of the act `own` whose positive preconditions hold in a state, the most similar first. Arguments for
+/// which `stays` is true are kept, and the actor's facts of the predicates in `positions` are not checked.
 pub(crate) fn like(
     world: &World<'_>,
     state: &WorldState,

@@ -1,7 +1,8 @@
 //! Set-ups: steps that change only a state of their robot which work needs, such as its tool.
 //!
-//! A bid has those that lead from the bidder's first state to its job. Once a robot's jobs are in order, others are needed, so
-//! they are found again.
+//! A bid has the set-ups that lead from the bidder's initial state to its job. Once the scheduler has ordered a robot's
+//! jobs, other set-ups are needed, so [`with_setups`] searches for them again before routing. A *stop* is a robot's
+//! work at one place.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -102,7 +103,7 @@ impl Mender<'_, '_> {
         self.predicates.contains(&fact.predicate) && fact.args.contains(self.analysis.name(self.robot))
     }
 
-    /// The set-up after a step, if this one allows it.
+    /// The robot's set-up after a step; `None` if `setup` does not allow the step.
     fn after(&self, setup: &Setup, action: &GroundAction) -> Option<Setup> {
         let mut needed = requirements(&action.precondition).into_iter().filter(|it| self.is_part(&it.atom));
         let mut after = needed.all(|it| setup.contains(&it.atom) == it.holds).then(|| setup.clone())?;
@@ -170,7 +171,8 @@ impl Mender<'_, '_> {
         None
     }
 
-    /// The stops with the set-ups that they need, and the new position of each. `None` if they need no others or there are none.
+    /// The stops with the set-ups that they need, and the new index of each given stop. `None` if the stops work as
+    /// they are, or if no set-ups are found.
     fn mend(&mut self, stops: &[Stop]) -> Option<(Vec<Stop>, Vec<usize>)> {
         let mut setup =
             Setup::from_iter(self.analysis.world.state.facts.iter().filter(|it| self.is_part(it)).cloned());
@@ -183,7 +185,7 @@ impl Mender<'_, '_> {
         let (mut mended, mut positions) = (Vec::new(), Vec::new());
         for stop in stops {
             let is_setup = stop.acts.iter().any(|act| self.actions.iter().any(|it| it.name == act.action));
-            // Other stops may wait for it, so an empty one takes its place.
+            // A set-up from a bid is dropped. Other stops may wait for it, so an empty stop takes its place.
             let stop = match is_setup {
                 true => {
                     Stop { operation: stop.operation, after: stop.after.clone(), ..pause(here, stop.start) }

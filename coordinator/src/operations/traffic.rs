@@ -1,4 +1,8 @@
-//! The moves between the stops, where places, lanes or zones hold only so many robots.
+//! Translates a schedule into a problem for the router (`lamma_traffic`), and its routes back into timed steps. It is
+//! used where places, lanes or zones hold only so many robots, or where robots have to turn.
+//!
+//! A *stop* is a robot's work at one place. A *cell* is the router's place; several of the map's places may be one
+//! cell. A robot's *reserve* is the charge to reach a charger, and is *binding* if it must be kept at every step.
 
 use lamma_schedule::NEVER;
 use lamma_structure::{Edge, Place, RobotId};
@@ -15,7 +19,7 @@ use super::unfit::Unfit;
 pub(super) struct Traffic<'a> {
     analysis: &'a Analysis<'a>,
     problem: traffic::Problem,
-    /// For each place: the router's.
+    /// For each place of the map, its cell.
     cells: Vec<traffic::Place>,
 }
 
@@ -114,7 +118,7 @@ impl<'a> Traffic<'a> {
         starts
     }
 
-    /// Robots that have no place are at an extra one.
+    /// The cell of a place. Robots without a place share an extra cell.
     fn cell(&self, place: Option<Place>) -> traffic::Place {
         place.map_or(self.cells.len(), |place| self.cells[place])
     }
@@ -158,7 +162,7 @@ impl<'a> Traffic<'a> {
         let graph = map.graph_of[robot];
         let is_binding = frame.reserves.robots[robot].is_binding;
         let reserve = |place| if is_binding { map.reserve(graph, place) } else { 0.0 };
-        // Where a refill adds to what is left, the detours before it are missing afterwards.
+        // Where a refill adds to the remaining charge, the charge spent on earlier detours is still missing after it.
         let mut refills = map.graph(robot).battery.iter().flat_map(|battery| &battery.refills);
         let missing = if refills.any(|refill| refill.level.1 > 0.0) { spec.spare } else { 0.0 };
         let rounding = if is_binding { TOLERANCE } else { 0.0 };

@@ -1,4 +1,7 @@
-//! Heuristic search for the whole team as one actor. (CoDMAP 2015 calls this the centralised track.)
+//! Heuristic search for all robots at once, as in the centralised track of CoDMAP 2015. [`JointSearch`] is an improver
+//! that offers a second opinion on the robots' plan, and [`search`] is the fallback where they have none.
+//!
+//! A [`Space`] is the task, grounded for the robots among which a better plan is sought.
 
 use lamma_bidding::internal::price;
 use lamma_bidding::schema::minimise_time;
@@ -18,11 +21,13 @@ use crate::proof::bound::JointTask;
 use crate::proof::reason::{Obstacles, why_infeasible, with_causes};
 use crate::team::problem::joint_problem;
 
-/// The limit of each search for a reason: without one, "infeasible" is still true.
+/// The most states that a search for the reason of infeasibility expands. If it gives up, the verdict stands with a
+/// plainer reason.
 const REASON_EXPANSIONS: u64 = 20_000;
 /// What one search may cost as a second opinion: operators times expanded states.
 const SECOND_OPINION: u64 = 20_000_000;
-/// A temporal or numeric task gets one up to so many operators, with so many expanded states.
+/// A temporal or numeric task gets a second opinion only up to this many operators, and with this many expanded states.
+/// Extra time from the user lifts both limits.
 const TIMED_OPERATORS: usize = 150;
 const TIMED_EXPANSIONS: u64 = 50_000;
 

@@ -20,7 +20,8 @@ use crate::proof::bound::JointTask;
 /// The largest team and task, in instances of actions and effects.
 const MOST_ROBOTS: usize = 20;
 const INSTANCES: usize = 50_000;
-/// Shorter plans are left to joint search, and in longer ones it makes too few edits.
+/// The lengths of the plans that are searched. Shorter plans are left to joint search, and in longer ones local search
+/// makes too few edits.
 const STEPS: RangeInclusive<usize> = 16..=250;
 /// Beyond so many steps, only a search that gains at once goes on, and a scheduler's plan is not worth the grounding.
 const LONG_PLAN: usize = 100;
@@ -28,8 +29,9 @@ const LONG_PLAN: usize = 100;
 const PER_STEP_PAIR: f64 = 100_000.0;
 const MOST_WORK: f64 = 400_000_000.0;
 
-/// Says whether it has searched. The search gives up unless it gains at once: on a scheduler's plan, and at normal effort
-/// also on any plan that keeps the robots busy.
+/// Replaces the plan if local search finds a better one, and returns whether a search has run. The search stops unless
+/// it gains early if the plan is scheduled or long, or if it keeps the robots busy and the user has asked for no extra
+/// effort.
 pub(crate) fn improve_locally(
     task: &DecomposedTask<'_>,
     plan: &mut Plan,

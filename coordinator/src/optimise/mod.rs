@@ -61,7 +61,8 @@ pub(crate) struct GroundedTask<'a> {
 }
 
 impl<'a> GroundedTask<'a> {
-    /// Also gives the plan a first lower bound. `None` if the task is too large to be worth it.
+    /// Grounds the task for improving a plan, and gives the plan a first lower bound. `None` if the task is too large
+    /// to be worth it.
     pub fn around(
         task: &'a DecomposedTask<'a>,
         plan: &mut Plan,
@@ -77,12 +78,13 @@ impl<'a> GroundedTask<'a> {
         grounded
     }
 
-    /// What is proved of some robots is no bound for all.
+    /// The bound for the whole team. It is 0 if the task is grounded for only some robots, since the others might be
+    /// quicker.
     fn bound_for_team(&self, plan: &Plan) -> f64 {
         if self.space.has_everybody() { self.bound.min(plan.makespan()) } else { 0.0 }
     }
 
-    /// Says whether the optimiser has searched.
+    /// Runs an optimiser if it suits, and updates the plan and its bound. Returns whether the optimiser has run.
     pub fn optimise(&mut self, optimiser: &dyn Optimiser, plan: &mut Plan) -> bool {
         let (space, model) = (&self.space, self.space.task.model);
         // A search among these robots may start from their own bound.
@@ -137,7 +139,7 @@ fn search_jointly(
         return temporal::search(task, countdown, expansions);
     }
     let (joint, mut plan) = joint::search(task, countdown, expansions)?;
-    // Here and not among the improvers, which would have to ground the task again.
+    // The plan is refined here and not by the auction's improvers, which would have to ground the task again.
     let mut grounded = GroundedTask::of(Space::whole(task, joint, countdown), &mut plan);
     if task.request.improvement.is_some() {
         grounded.refine(&mut plan);

@@ -1,4 +1,7 @@
 //! Where a better plan is searched for: among which robots, and with how much effort.
+//!
+//! A [`Space`] is grounded once and shared by all optimisers. Time is *bought* if the user has allowed extra time for a
+//! better plan.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
@@ -19,13 +22,17 @@ use crate::plan::task::DecomposedTask;
 use crate::proof::bound::JointTask;
 use crate::team::Team;
 
-/// Robots that a plan is improved among. Of a larger team: those that act and the next best bidders, up to `FEW`.
+/// The largest team that is searched whole, at thorough effort. More robots allow better plans, and enlarge the
+/// grounded task.
 const MOST_ROBOTS: usize = 12;
+/// The largest team that is searched whole at lower efforts. A larger team is cut to this many robots: those that act,
+/// and the next best bidders.
 const FEW: usize = 5;
 /// The largest task that is improved, in instances of actions and effects, and how much more if time was bought.
 const INSTANCES: usize = 300_000;
 const BOUGHT: usize = 20;
-/// An exact search gets through plans up to this makespan, or else through those of so many steps.
+/// An exact search is expected to finish for plans up to this makespan. With durations or a metric, the limit is
+/// [`STEPS`] steps instead.
 pub(super) const HORIZON: f64 = 30.0;
 const STEPS: usize = 24;
 
@@ -34,7 +41,7 @@ pub(crate) struct Hints<'a> {
     pub focus: &'a Focus,
     /// The available members, those with most bids first.
     pub bidders: Vec<usize>,
-    /// The scheduler's plans are beaten only where an exact search gets through.
+    /// Whether the plan is the scheduler's. Such a plan is only worth a search if it is short enough for an exact one.
     pub is_scheduled: bool,
 }
 
@@ -52,7 +59,8 @@ pub(crate) struct Space<'a> {
 }
 
 impl<'a> Space<'a> {
-    /// `None` if the task is too large to be worth it.
+    /// Chooses the robots for improving a plan, and grounds the task for them. `None` if it is too large to be worth
+    /// it.
     pub fn around(
         task: &'a DecomposedTask<'a>,
         plan: &Plan,
@@ -150,7 +158,7 @@ impl<'a> Space<'a> {
         MakespanLimits { time: self.countdown.left(), ..limits }
     }
 
-    /// The plan of these acts in place of another, if they are one.
+    /// The plan of these acts without needless errands, as a rival of `instead_of`. `None` if they are no valid plan.
     pub fn candidate(&self, acts: &[GroundAct], instead_of: &Plan) -> Option<Plan> {
         let draft = without_needless_errands(self.task, Draft::of(self.task.model, acts)?);
         Plan::new(self.task, draft, instead_of.origin.max(Origin::Improved)).ok()

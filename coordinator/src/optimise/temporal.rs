@@ -1,4 +1,7 @@
 //! Joint search in a temporal or numeric task, from the current state and time.
+//!
+//! It builds the whole team's PDDL task, runs the temporal planner on it, and divides the resulting steps among the
+//! robots.
 
 use std::sync::Arc;
 
@@ -33,7 +36,8 @@ pub(super) fn is_needed(task: &DecomposedTask<'_>) -> bool {
         || changes_numbers(&without_costs(&model.team.domain, &goal))
 }
 
-/// A robot does one step at a time, unless no such plan is found. Each search ends after so many `expansions`.
+/// Plans for the whole team. A robot does one step at a time, unless no such plan is found. Each search ends after so
+/// many `expansions`.
 pub(super) fn search(
     task: &DecomposedTask<'_>,
     countdown: Countdown,
@@ -71,7 +75,8 @@ pub(super) fn steps(
 ) -> Result<Vec<TimedStep>, NoAllocation> {
     let (team, goal) = (timed.team, task.final_goal().goal);
     let (available, facts) = (&task.request.available[..], &task.request.state.facts);
-    // Packed, the durative actions get the conditions on skills too.
+    // `pack` encodes the durative actions in the plain domain, so that `Team::joint` adds the conditions on skills to
+    // them too.
     let (mut packed, mut literals) = ((*team.domain).clone(), Vec::new());
     task.model.timing.pack(&mut packed, &mut literals);
     let (mut domain, skills) = Team { domain: Arc::new(packed), ..team.clone() }.joint(available);

@@ -6,7 +6,8 @@ use lamma_planner::Countdown;
 
 use crate::plan::task::DecomposedTask;
 
-/// The planner ends a search a tenth of its time early, and at most so much, to try a proof.
+/// The planner stops early to try a proof: by a tenth of its time, and at most by this duration. A search that returns
+/// within that margin counts as ended by the time limit.
 const MOST_EARLY: Duration = Duration::from_millis(500);
 
 /// Runs a search, which gets the time that is left of the countdown.

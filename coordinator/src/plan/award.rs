@@ -1,4 +1,6 @@
 //! Why a robot was given a part of a sub-task: who could have done it, and who could not.
+//!
+//! The auction makes an [`Award`] for each winner, and [`Award::tell`] words it for the event log.
 
 use std::collections::BTreeSet;
 
@@ -31,14 +33,14 @@ pub struct Award {
 }
 
 impl Award {
-    /// As the record tells it.
+    /// The award as an entry of the event log.
     pub fn tell(&self, team: &Team, subtask: &str) -> Awarded {
         let name = |member: usize| team.members[member].name.to_string();
         let unable = self.unable.iter().map(|(member, why)| {
             let needed: BTreeSet<_> = self.example.iter().map(|act| &act.action).collect();
             let lacks = needed.into_iter().filter(|skill| !team.members[*member].can(skill));
             let lacks: Vec<String> = lacks.map(ToString::to_string).collect();
-            // What a missing skill leads to is no reason of its own.
+            // Where a skill is missing, the planner's reason would only repeat its consequences.
             let why = lacks.is_empty().then(|| why.clone());
             Unable { robot: name(*member), lacks, why }
         });

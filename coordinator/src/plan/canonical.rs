@@ -92,7 +92,7 @@ fn first_words(condition: &Condition) -> Vec<Vec<Word>> {
     condition.conjuncts().into_iter().map(|part| natural(&part.to_string())).collect()
 }
 
-/// A run of digits after its length, or other text after 0.
+/// A piece of a sort key: a run of digits with its length, so that longer numbers come later, or other text with 0.
 type Word = (usize, String);
 
 /// A key by which `r2` comes before `r10`, whatever the letter case.

@@ -1,4 +1,5 @@
-//! Whether a plan depends on the host's speed.
+//! A flag that records whether a time limit has ended a search. The plan then depends on the host's speed, and may
+//! differ from run to run.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -1,4 +1,7 @@
 //! Lots: the parts of sub-goals that are auctioned one by one.
+//!
+//! Each sub-goal is grounded, its derived predicates are unfolded, and its conjuncts are grouped by the object that
+//! they are about. The work for one lot is a job.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -23,7 +26,7 @@ pub(crate) const UNFOLDINGS: usize = 4;
 pub(crate) struct Lot {
     pub subgoal: usize,
     pub goal: Condition,
-    /// The same, without what is static.
+    /// `goal` in ground form, with its static parts evaluated.
     pub ground: GroundCondition,
     /// The objects that it names.
     pub objects: BTreeSet<Name>,
@@ -40,7 +43,7 @@ impl Lot {
         model.interpreter.holds(state, &self.ground)
     }
 
-    /// Several at once, counted to the sub-goal of the first.
+    /// The conjunction of several lots. It belongs to the sub-goal of the first.
     pub fn all<'a>(lots: impl IntoIterator<Item = &'a Lot>) -> Lot {
         let all = Vec::from_iter(lots);
         Lot {

@@ -2,6 +2,9 @@
 //!
 //! Steps from any source become a [`Plan`] in one way: they are checked against the sub-goals and put on one timeline.
 //! Every later stage takes a `Plan` and returns one.
+//!
+//! A *lot* is one job's part of the goal. A *draft* is a valid sequence of steps that has no final times yet, and a
+//! *trace* says which steps serve which lots.
 
 pub(crate) mod access;
 pub(crate) mod allocation;
@@ -54,7 +57,7 @@ pub(crate) struct Plan {
     pub trace: Trace,
     pub end: WorldState,
     pub origin: Origin,
-    /// No plan is shorter.
+    /// A proved lower bound of the makespan, or 0.
     pub bound: f64,
 }
 

@@ -1,4 +1,7 @@
 //! The task as the auction simulates it: prohibitions compiled in, and static facts folded out of states and actions.
+//!
+//! A [`Model`] is built from a [`Request`], and is shared by all allocators and improvers. It is unrelated to a
+//! language model. A *ban* is a prohibition, and an *act* is an action's name with its arguments, the actor first.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +33,8 @@ pub(crate) struct Model {
     pub named: BTreeSet<Name>,
     /// What never changes.
     pub statics: WorldState,
-    /// The rest of the state at the start. Time windows that open later count as open: scheduling waits for them.
+    /// The changing part of the state at the start. Time windows that open later count as open: scheduling waits for
+    /// them.
     pub start: WorldState,
     /// Predicates and functions that may change.
     pub changing: BTreeSet<Name>,

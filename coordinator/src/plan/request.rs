@@ -44,7 +44,8 @@ pub(crate) struct Request {
     pub subgoals: Vec<Subgoal>,
     pub bans: Vec<Ban>,
     pub constraints: ActiveConstraints,
-    /// Set if the constraints are compiled into the team, the timing, the state and the sub-goals.
+    /// Set if the constraints are compiled, as hints for the planners, into the team, the timing, the state and the
+    /// sub-goals.
     pub hinted: Option<Arc<Hinted>>,
     /// Pairs of a sub-goal and a member that must not get it.
     pub excluded: BTreeSet<(usize, usize)>,
@@ -70,7 +71,7 @@ pub(crate) struct Request {
     pub cut: Cut,
     /// The task is MA-PDDL, where an agent among another's parameters may act meanwhile (a depot, say).
     pub ma_pddl: bool,
-    /// The limit of one search.
+    /// The most states that one search may expand.
     pub expansions: u64,
     /// What central improvement may spend; `None` switches it off.
     pub improvement: Option<MakespanLimits>,
@@ -122,7 +123,7 @@ impl Request {
         self.allocator.is_some() || self.has_own_planner
     }
 
-    /// The time that the user has bought for a better plan.
+    /// The extra time that the user allows for finding a better plan.
     pub fn extra_time(&self) -> Option<Duration> {
         self.improvement.as_ref()?.time
     }
@@ -141,9 +142,9 @@ impl Request {
 pub(crate) struct ActiveConstraints {
     /// Those of the problem and the standing rules, after the state that the plan starts from.
     pub monitors: Monitors,
-    /// The time of that state as constraints count it: without durations, in steps.
+    /// The time of the plan's initial state as constraints count it. In a task without durations, that is in steps.
     pub clock: f64,
-    /// The task's own, with the metric that counts violations.
+    /// The constraints that the task itself states, with the metric that counts violations.
     pub task: Arc<TaskConstraints>,
     /// The preferences about more than the last state that are planned for. The others are among the sub-goals.
     pub preferred: Vec<(Name, Formula)>,
@@ -151,10 +152,11 @@ pub(crate) struct ActiveConstraints {
     pub optional: Vec<(Condition, f64)>,
 }
 
-/// What the hints have added to a request.
+/// What the hints have added to a request. Hints are preconditions, effects and goals that are compiled from
+/// constraints.
 #[derive(Debug)]
 pub(crate) struct Hinted {
-    /// The request without them.
+    /// The request without the hints.
     pub written: Request,
     pub compiled: Compiled,
     /// What a robot must add to its own domain to bid: preconditions and effects by action, and their symbols.
@@ -170,7 +172,7 @@ pub(crate) struct Delay {
     /// The multiple of their durations that its steps take.
     pub pace: f64,
     pub overdue: Option<Overdue>,
-    /// The last plan has not allowed for it.
+    /// Whether the last plan was made without this delay.
     pub is_new: bool,
 }
 
@@ -234,7 +236,7 @@ pub(crate) struct KeptStep {
     /// Steps of one job are kept or dropped together.
     pub job: usize,
     pub subgoals: Vec<usize>,
-    /// Its times in that plan. Both are 0 in journals that were written without them.
+    /// The step's start and duration in the last plan. Both are 0 in journals that were written without them.
     #[serde(default)]
     pub start: f64,
     #[serde(default)]
@@ -245,7 +247,7 @@ pub(crate) struct KeptStep {
 #[derive(Clone, Debug)]
 pub(crate) struct Planned {
     pub plan: TeamPlan,
-    /// Where it leads.
+    /// The state after the plan.
     pub end: WorldState,
     pub allocation: Allocation,
     pub awards: Vec<Awarded>,

@@ -1,4 +1,5 @@
-//! The team's plan without side effects that an equally good step avoids.
+//! The auction's last pass over the team's plan: a step is replaced by an equally good one that changes fewer facts,
+//! such as towing by driving where nobody needs the trailer moved.
 
 use lamma_bidding::internal::{Alternatives, Replacement};
 use lamma_planner::GroundAction;
@@ -7,7 +8,8 @@ use super::Plan;
 use super::lots::Lot;
 use super::task::DecomposedTask;
 
-/// The plan with such steps replaced, at the same times. `None` if it has none, or would become invalid or worse.
+/// The plan with its needless side effects avoided, at the same times. `None` if no step can be replaced, or if the
+/// plan would become invalid or worse.
 pub(crate) fn without_side_effects(task: &DecomposedTask<'_>, plan: &Plan) -> Option<Plan> {
     let model = task.model;
     let acts = plan.acts();

@@ -64,7 +64,8 @@ const NAMES: [(PlanningStage, &str); 21] = [
     (PlanningStage::PebbleMotion, "pebble-motion"),
 ];
 
-/// It belongs to the process and not to a run's options, so that no stored run or team depends on it.
+/// The stages that are switched off. The set belongs to the process and not to a run's options, so that no stored run
+/// or team depends on it.
 static SWITCHED_OFF: OnceLock<BTreeSet<PlanningStage>> = OnceLock::new();
 
 impl PlanningStage {

@@ -1,4 +1,7 @@
 //! The team's plan as it is handed out: each robot's steps, with gates and times.
+//!
+//! A *gate* is a precedence constraint: a step waits until another robot has done so many steps. A *package* is a run
+//! of one member's steps that serve the same parts of the goal.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +24,7 @@ pub struct TeamPlan {
     pub timeline: Vec<TimedStep>,
     /// When each package is done.
     pub ends: Vec<PackageEnd>,
-    /// When the last step ends if everybody acts as soon as the order allows, in steps.
+    /// The logical time at which the last step ends if everybody acts as soon as the order allows.
     pub makespan: f64,
 }
 
@@ -30,11 +33,11 @@ pub struct TeamPlan {
 pub struct PackageEnd {
     /// The sub-tasks it serves, by index.
     pub subgoals: Vec<usize>,
-    /// Whose.
+    /// The member that does the package.
     pub member: usize,
     /// Steps of the member up to its end.
     pub done: StepIndex,
-    /// Nothing was left to do for it: others had done it.
+    /// Whether the package has no steps of its own, since nothing was left to do for it.
     pub idle: bool,
 }
 

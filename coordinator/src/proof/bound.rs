@@ -1,4 +1,8 @@
 //! How short a team's plan can be: the joint task, and bounds of its makespan.
+//!
+//! The *joint task* has the actions of all available robots, so that one search plans for them together. `Scheduler`
+//! here is the planner's search for short parallel schedules, not the coordinator's scheduler of jobs. A *floor* is a
+//! lower bound.
 
 pub(crate) mod critical_path;
 
@@ -14,8 +18,9 @@ use crate::proof::travel_bound::travel_floor;
 use crate::team::Team;
 use crate::team::problem::joint_problem;
 
-/// Sets of agents whose work is looked at for a bound: so many, and fewer where there are many operators.
+/// The most sets of robots whose work is examined for a bound. More may raise the bound, and take longer.
 const SETS: usize = 32;
+/// Large tasks get fewer sets: the number of sets times the number of operators stays near this limit.
 const OPERATORS_IN_ALL_SETS: usize = 50_000;
 
 /// The task of the whole team as one actor, grounded.
@@ -42,7 +47,7 @@ impl JointTask {
         JointTask::within(team, available, facts, goal, &GroundLimits::default())
     }
 
-    /// The same under these limits.
+    /// As [`JointTask::new`], under these limits on grounding.
     pub(crate) fn within(
         team: &Team,
         available: &[usize],

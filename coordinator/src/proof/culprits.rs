@@ -1,4 +1,7 @@
 //! Which of the things that are unavailable make a goal unreachable.
+//!
+//! A standing team runs an [`Examination`] when it checks a mission. Each [`Hindrance`] is one unavailable thing, such
+//! as a robot or a closed lane, and the *culprits* are a minimal set of them whose return would void the proof.
 
 use std::sync::atomic::AtomicBool;
 
@@ -55,7 +58,7 @@ fn set(state: &mut WorldState, literal: &Literal, holds: bool) {
 /// A bounded search for a proof that a request is impossible under some hindrances.
 #[derive(Debug)]
 pub(crate) struct Examination {
-    /// Without the bans of the hindrances.
+    /// The request, without the bans of the hindrances.
     pub request: Request,
     pub hindrances: Vec<Hindrance>,
 }
@@ -77,7 +80,8 @@ impl Examination {
         if all.is_empty() {
             return refute(&self.request, cancel).map_or(Finding::Undecided, Finding::Impossible);
         }
-        // The culprits take many further proofs to find, so those search only if the first one has to.
+        // Finding the culprits takes many further proofs. So the quick proof by relaxation is used for all of them if
+        // it suffices here.
         let hindered = self.without(&[]);
         let proofs = [refute_by_relaxation, refute];
         let Some(prove) = proofs.into_iter().find(|prove| prove(&hindered, cancel).is_some()) else {
@@ -96,7 +100,7 @@ impl Examination {
         for &position in lifted {
             self.hindrances[position].lift(&mut request);
         }
-        // These come last, since one robot may be absent for two reasons.
+        // The remaining hindrances are imposed after the lifting, since one robot may be absent for two reasons.
         for (_, hindrance) in self.hindrances.iter().enumerate().filter(|(at, _)| !lifted.contains(at)) {
             hindrance.impose(&mut request);
         }
@@ -104,8 +108,9 @@ impl Examination {
     }
 }
 
-/// A minimal subset of the `candidates` that is enough beside `given`, where all of them are enough and none is not. This is
-/// QuickXplain (Junker, AAAI 2004), which finds one among n with about log n tests.
+/// A minimal subset of the `candidates` that is enough together with `given`. It requires that `given` is enough with
+/// all candidates, and not enough alone. This is QuickXplain (Junker, AAAI 2004), which finds one among n with about
+/// log n tests.
 fn minimal_subset(given: &[usize], candidates: &[usize], is_enough: &dyn Fn(&[usize]) -> bool) -> Vec<usize> {
     if candidates.len() <= 1 {
         return candidates.to_vec();

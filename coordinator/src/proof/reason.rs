@@ -1,4 +1,7 @@
 //! Why a goal is out of reach, in words a person can use.
+//!
+//! It is called once a search has failed. [`why_infeasible`] looks for missing skills and known obstacles whose removal
+//! would allow a plan. [`Failed`] asks the planner's explainer for a missing fact or a resource that runs out.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
@@ -15,7 +18,7 @@ use crate::team::problem::joint_problem;
 use crate::team::problem::team_plan;
 use crate::team::{Relaxation, SKILL, Team};
 
-/// Whose obstacles are looked at.
+/// The team and the robots for which a failure is explained.
 #[derive(Clone, Copy)]
 pub(crate) struct Obstacles<'a> {
     /// The team.
@@ -24,10 +27,10 @@ pub(crate) struct Obstacles<'a> {
     pub available: &'a [usize],
 }
 
-/// What stands between the team and the goal: the skills nobody has and the obstacles the team knows of.
-/// Each is removed in thought; a smallest set (by leaving out one after the other) without which the goal
-/// stays out of reach is the reason. `None` if the goal is out of reach even without any of them. The caller knows
-/// that it is out of reach with all of them.
+/// Names what stands between the team and the goal, among the skills that nobody has and the obstacles that the team
+/// knows of. All are assumed away, and then put back one at a time as long as a plan remains. Those that cannot be put
+/// back are the reason. `None` if no plan is found even without all of them. The caller knows that the goal is out of
+/// reach as things are.
 pub(crate) fn why_infeasible(
     obstacles: Obstacles<'_>,
     facts: &BTreeSet<GroundAtom>,
@@ -81,7 +84,7 @@ pub(crate) fn with_causes(
     Failed { obstacles, timing: &Timing::default(), facts, goal }.with_causes(why)
 }
 
-/// What a search for the request's goal that has given up is likely to have failed for.
+/// The likely cause of a search's giving up on the request's goal.
 pub(crate) fn likely_cause(request: &Request) -> Option<String> {
     let team = &request.team.with_numbers(&request.state);
     let goal =

@@ -1,5 +1,8 @@
 //! Proofs that something cannot be reached, and the reason in words. They are always about the whole team and the
 //! state at the start: that nobody bids from where other plans lead proves nothing.
+//!
+//! The auction and a standing team's checks ask for them. A proof comes from a relaxation, which is quick, or from an
+//! exhaustive search. A *lot* is one job's part of the goal.
 
 use std::sync::atomic::AtomicBool;
 
@@ -16,10 +19,13 @@ use crate::plan::model::Model;
 use crate::plan::request::Request;
 use crate::plan::task::DecomposedTask;
 
-/// The largest task that is searched for a proof, in instances of actions and effects, and in bytes for a reason.
+/// The largest task that is searched for a proof, in instances of actions and effects. A higher limit proves more, and
+/// takes longer.
 const INSTANCES: usize = 400_000;
+/// The bytes that one search for a proof or a reason may use.
 const MEMORY: usize = 128 << 20;
-/// Of more lots than this, no smallest set that cannot hold together is looked for.
+/// How many lots are tested for removal from a set that cannot hold together. Each test is a search; lots beyond this
+/// number stay in the reported set.
 const MOST_LOTS: usize = 40;
 
 /// Why the final goal of a request is unreachable, if that can be proved. No robot is asked.
@@ -29,7 +35,7 @@ pub(crate) fn refute(request: &Request, cancel: &AtomicBool) -> Option<String> {
     })
 }
 
-/// The same without a search for the proof.
+/// As [`refute`], but only by relaxation, which is quicker and proves less.
 pub(crate) fn refute_by_relaxation(request: &Request, cancel: &AtomicBool) -> Option<String> {
     refute_by(request, cancel, |prover| prover.refute_any_quickly())
 }
@@ -56,7 +62,7 @@ fn refute_by(
 pub(crate) struct Prover<'a> {
     pub task: &'a DecomposedTask<'a>,
     pub focus: &'a Focus,
-    /// The limit of one search.
+    /// The most states that one search may expand.
     pub expansions: u64,
 }
 
@@ -135,7 +141,7 @@ impl Prover<'_> {
     }
 
     fn search(&self, goal: &Condition) -> Option<Unsolvable> {
-        // Steps one after the other are not all that a temporal task allows.
+        // A sequential search proves nothing in a temporal task, where steps may overlap.
         let joint = self.task.model.timing.is_empty().then(|| self.joint_task(goal, INSTANCES))??;
         let options = SearchOptions { improvement: Some(0), ..SearchOptions::default() };
         match lamma_planner::solve(&joint.task, &options, &self.limits(), self.task.cancel) {

@@ -23,7 +23,7 @@ use crate::plan::model::Model;
 const INSTANCES: usize = 1_000_000;
 const INSTANCES_WITH_MAP: usize = 200_000;
 
-/// What the relaxed task keeps.
+/// What the relaxed task keeps. The variants are the first, second and third relaxation described above.
 #[derive(Clone, Copy, PartialEq)]
 enum Detail {
     Goal,
@@ -37,7 +37,7 @@ pub(crate) fn is_unreachable(model: &Model, focus: &Focus, goal: &Condition, act
     if conjuncts(goal).iter().any(|c| stays(model, c, acting)) {
         return true;
     }
-    // It proves all that the others do.
+    // The most detailed relaxation proves all that the other two do, so its verdict is final.
     if model.has_closures
         && let Some(verdict) = has_no_plan(Detail::Robots)
     {
@@ -136,7 +136,7 @@ fn has_no_relaxed_plan(
     task.ok().map(|task| hmax_unit(&task).is_none())
 }
 
-/// The predicate that says that another's fact does not hold.
+/// The name of the predicate that holds where `predicate` does not.
 fn complement(predicate: &Name) -> Name {
     Name::new(format!("not {predicate}"))
 }
@@ -171,7 +171,7 @@ pub(super) struct Relax<'a> {
 }
 
 impl<'a> Relax<'a> {
-    /// One that keeps all tests of the `exact` symbols.
+    /// A relaxation that keeps all tests of the `exact` symbols.
     pub(super) fn keeping(model: &'a Model, exact: BTreeSet<Name>) -> Self {
         Relax { model, complemented: BTreeSet::new(), exact }
     }
@@ -214,7 +214,7 @@ impl<'a> Relax<'a> {
         }
     }
 
-    /// What follows from the condition, or from its negation.
+    /// A relaxed condition that is implied by `condition` if `holds` is true, and by its negation otherwise.
     pub(super) fn condition(&self, condition: &Condition, holds: bool) -> Condition {
         use Condition as C;
         let is_exact = |symbol: &Name, args: &[Term]| {

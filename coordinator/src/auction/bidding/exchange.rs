@@ -41,7 +41,8 @@ pub(crate) struct Exchange(Arc<Mutex<Shared>>);
 #[derive(Default)]
 struct Shared {
     round: Option<Round>,
-    /// Members by sub-goal and goal, which are the same in every attempt.
+    /// The member that the user's allocator has chosen for each lot. The key is the lot's sub-goal and goal text, which
+    /// stay the same from one allocation attempt to the next.
     assigned: BTreeMap<(usize, String), usize>,
     /// For each member of the auction, its number in the team. Empty if they are the same.
     addresses: Vec<usize>,

@@ -1,4 +1,7 @@
-//! Who does what and why, read from the plan that is carried out.
+//! Turns the auction's final plan into its result, [`Planned`]: who has won each lot and why, and after which steps
+//! each sub-goal counts as reached. The pipeline calls it last.
+//!
+//! A *lot* is one job's part of the goal. A *package* is a run of one robot's steps that serve the same lots.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -81,7 +84,7 @@ impl Market<'_> {
         }
     }
 
-    /// The reason, where comparing the bids does not give it.
+    /// Why a member works on a lot. `None` if comparing the bids explains the award.
     fn why(
         &self,
         lot: usize,
@@ -129,7 +132,7 @@ impl Market<'_> {
         Vec::from_iter(lots.iter().map(|&lot| self.task.lots[lot].subgoal).collect::<BTreeSet<_>>())
     }
 
-    /// A job is a robot's consecutive steps for the same lots, or one step of the equipment.
+    /// Where each package ends. Each step of the equipment is a package of its own.
     fn ends(&self, Plan { steps, trace, schedule, .. }: &Plan) -> Vec<PackageEnd> {
         let team = &self.model.team;
         let mut own: BTreeMap<usize, Vec<&BTreeSet<usize>>> = BTreeMap::new();
@@ -153,8 +156,8 @@ impl Market<'_> {
                 ends.push(PackageEnd { subgoals: self.subgoals_of(job[0]), member, done, idle: false });
             }
         }
-        // An intermediate goal counts as reached when all its ends are, so it needs one even if it takes no step, and
-        // one that never comes if it is left out.
+        // An intermediate goal counts as reached once all its packages have ended. So a goal that takes no step needs
+        // an empty package, and a goal that is left out needs a package that never ends.
         for (index, subgoal) in self.request.subgoals.iter().enumerate().filter(|(_, s)| !s.lasting) {
             let never = self.task.left_out.keys().any(|&lot| self.task.lots[lot].subgoal == index);
             let earlier = ends.iter().filter(|end| end.subgoals.iter().any(|s| subgoal.after.contains(s)));

@@ -1,4 +1,8 @@
-//! Calls for bids, and what has been heard of each lot.
+//! The state of one allocator's attempt: [`Market`] writes the calls for bids, checks and records the answers, and
+//! holds the steps awarded so far.
+//!
+//! A *lot* is one job's part of the goal. A *draft* is a valid sequence of steps, and a *trial* is a draft that would
+//! continue the awarded steps. A bid's *profile* serves to estimate what other robots would bid.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -24,14 +28,15 @@ use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::ground_act;
 use crate::proof::refute::Prover;
 
-/// Calls under way at once, and their bytes for one robot: bounds messages and shared memory.
+/// The most calls in one round. Larger rounds need fewer round trips, and more shared memory.
 const ROUND: usize = 48;
+/// A round is closed once its calls to one robot exceed this many bytes.
 pub(crate) const BYTES_PER_ROBOT: usize = 1 << 19;
 
 /// A plan, or why there is none.
 pub(super) type Bid = Result<Vec<GroundAct>, String>;
 
-/// Whether a problem has all objects.
+/// Whether a call's problem has only the objects that seem related to its lot, or the unrelated ones too.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum View {
     Focused,
@@ -54,29 +59,29 @@ pub(crate) struct BidRecord {
 /// The calls and bids of one attempt to auction all lots, and the steps awarded so far.
 pub(crate) struct Market<'a> {
     pub task: DecomposedTask<'a>,
-    /// Those of the task.
+    /// The request and the model of `task`.
     pub request: &'a Request,
     pub model: &'a Model,
     pub exchange: &'a Exchange,
     pub focus: Focus,
-    /// Only lots that are sold one by one need them.
+    /// The classes of interchangeable robots. Computed on demand, since only the sequential auction needs them.
     pub classes: LazyLock<Classes, Box<dyn FnOnce() -> Classes + Send + 'a>>,
     /// For each lot.
     pub bid_records: Vec<BidRecord>,
     pub draft: Draft,
-    /// The limit of one search.
+    /// The most states that one search may expand.
     pub expansions: u64,
     /// Whether some steps were planned centrally.
     pub joint: bool,
-    /// The name of the allocator that holds it.
+    /// The name of the allocator that runs this attempt.
     pub allocator: &'static str,
     /// Why the scheduler has left jobs to be awarded one after the other.
     pub unscheduled: Option<Unfit>,
     /// Whether the scheduler has made some of the plan.
     pub is_scheduled: bool,
-    /// How many steps it has made.
+    /// How many steps the scheduler has planned.
     pub scheduled_steps: usize,
-    /// Whether it has found that robots can be in each other's way.
+    /// Whether the scheduler has found that robots can be in each other's way.
     pub has_traffic: bool,
     /// For each member a number, equal for those with the same actions.
     pub kinds: Vec<usize>,
@@ -141,7 +146,7 @@ impl<'a> Market<'a> {
             .collect()
     }
 
-    /// Those of the members that a lot is about, or else all of them; and whether it is about some.
+    /// The `members` that the lot names, with `true`. If the lot names none of them, all `members`, with `false`.
     pub fn named_among(&self, lot: usize, members: Vec<usize>) -> (Vec<usize>, bool) {
         let objects = &self.task.lots[lot].objects;
         let named: Vec<usize> = self.model.members_in(objects).filter(|m| members.contains(m)).collect();
@@ -208,7 +213,7 @@ impl<'a> Market<'a> {
         self.exchange_calls(&members, |at| self.call(calls[at].0, calls[at].1, state, view)).await
     }
 
-    /// Sends each member the call of that position, in rounds of a bounded size.
+    /// Sends `call(i)` to `members[i]`, in rounds of a bounded size.
     pub async fn exchange_calls(
         &self,
         members: &[usize],

@@ -22,7 +22,7 @@ pub(crate) struct StageEntry {
     /// The share by which an improver has lowered the objective.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub gain: Option<f64>,
-    /// Set if the plan is now this stage's.
+    /// Which processes have planned, in words. Set only if this stage has produced the current plan.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub who: Option<&'static str>,
     /// Why an allocator has no plan.
@@ -52,6 +52,7 @@ impl StageLog {
 pub(crate) struct StageTimer(Countdown);
 
 impl StageTimer {
+    /// Elapsed time is read off a countdown from this duration, which no stage reaches.
     const LONGEST: Duration = Duration::from_secs(1 << 24);
 
     pub fn start() -> Self {

@@ -1,5 +1,8 @@
-//! An auction under constraints. It plans with hints; the monitors judge its plan, and no proof rests on a hint that
-//! may lose plans.
+//! The layer of the auction that handles PDDL 3 constraints. It is called by `search`, and plans through `delays`.
+//!
+//! Constraints are compiled into *hints*: further preconditions, effects and goals that guide the planners. The request
+//! without hints is called `written`. The monitors judge the resulting plan, and no proof rests on a hint that may
+//! exclude valid plans.
 
 use std::sync::atomic::AtomicBool;
 
@@ -131,7 +134,8 @@ fn gave_up(why: impl ToString) -> NoAllocation {
     NoAllocation::GaveUp(why.to_string())
 }
 
-/// Steps wait for timed literals by their position in time, and the arbiter does not have those of the hints.
+/// Corrects the numbers of the timed literals that steps wait for. Literals are numbered in order of time, and the
+/// arbiter does not know those that the hints have added.
 fn renumber_literals(plan: &mut TeamPlan, timing: &Timing, hinted: &Hinted) {
     let is_real = |literal: &&TimedLiteral| !hinted.has(&literal.atom.predicate);
     let mut literals = timing.literals.clone();

@@ -34,10 +34,10 @@ use crate::plan::stages::PlanningStage;
 /// The allocators, in the order of their use.
 fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
     if attempts.request.has_own_planner {
-        // The others plan steps themselves.
+        // The other allocators would plan steps without the user's planner.
         &[&SequentialAuction, &CarefulAuction]
     } else if attempts.request.allocator.is_some() {
-        // The others choose robots themselves.
+        // The other allocators would choose robots without the user's allocator.
         &[&Scheduler, &SequentialAuction, &CarefulAuction]
     } else if Insertion::comes_first(attempts) {
         &[&Scheduler, &Insertion, &SequentialAuction, &JointSearch]
@@ -50,7 +50,7 @@ fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
 const IMPROVERS: [&dyn Improver; 7] =
     [&Grounding, &optimise::JointSearch, &Windows, &Shortest, &Relocation, &Reinsertion, &LocalSearch];
 
-/// A repair that has turned out poor competes with a plan that keeps nothing.
+/// Allocates and improves. If the result repairs the last plan and is poor, it competes with a plan made from scratch.
 pub(super) async fn plan(
     request: &Request,
     exchange: &Exchange,
@@ -62,7 +62,7 @@ pub(super) async fn plan(
         return Ok(planned);
     }
     let timer = StageTimer::start();
-    // The repair is still to be carried out if this finds nothing.
+    // Half of the time is kept for carrying out the repair, in case no better plan is found.
     let time = countdown.left().map_or(request.time, |left| left / 2);
     let afresh = Request { kept: Vec::new(), time, ..request.clone() };
     let fresh = allocate_and_improve(&afresh, exchange, cancel).await.ok();
@@ -81,7 +81,7 @@ async fn allocate_and_improve(
     let mut declined = Vec::new();
     let attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
     let Sold { mut market, mut plan } = allocate(attempts, &mut declined).await?;
-    // The scheduler's own steps keep the reserves.
+    // Only steps from the scheduler are sure to leave each robot the charge to reach a charger.
     if request.is_online
         && market.scheduled_steps != plan.steps.len()
         && let Some(why) = stranding(request, model, &plan.end)

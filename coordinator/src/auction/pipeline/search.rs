@@ -1,6 +1,10 @@
 //! An auction under hidden state. It plans as if the assumptions were true, which is enough where robots see in passing
 //! what they need. If that plan would act on a fact that nobody has seen by then, or there is none, a search is planned
 //! instead: its goals are the conditions under which unknown facts are seen.
+//!
+//! Here a *search* is the robots' looking for hidden facts, not a planner's search. The *view* of a fact is the
+//! condition under which it is seen. A fact is *blind* if a plan relies on it before its view holds. This layer is
+//! called by `sorted`, and plans through `constrained`.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -20,7 +24,7 @@ use crate::proof::optimism::Polarities;
 use crate::proof::reason::likely_cause;
 use crate::proof::refute::refute;
 
-/// The plan for a state that is known. A search that gives up gets its likely cause.
+/// Plans for a state without hidden facts. If the planners give up, the likely cause is added to the reason.
 async fn plan_or_explain(
     request: Request,
     exchange: &Exchange,
@@ -142,7 +146,7 @@ impl Search<'_> {
         unknown: &mut BTreeSet<GroundAtom>,
         blind: &mut Vec<GroundAtom>,
     ) {
-        // Whether a thing is cold shows where the thing is found, so that place is needed too.
+        // A property such as `cold` is seen where its object is, so the object's hidden place is needed too.
         let independent = needed.iter().filter(|fact| self.uncertainty.hidden.group(fact).is_none());
         let views = independent.map(|fact| self.interpreter.ground_condition(&self.uncertainty.view(fact)));
         let premises =
@@ -163,7 +167,8 @@ impl Search<'_> {
         }
     }
 
-    /// The same for a goal that holds in this state.
+    /// If a goal holds in this state, adds to `blind` the unknown facts that the goal rests on and that are out of
+    /// view.
     fn note_assumed(
         &self,
         goal: &Condition,
@@ -213,7 +218,7 @@ impl Search<'_> {
             .partition(|(fact, _)| self.request.state.facts.contains(fact));
         let groups = BTreeSet::from_iter(assumed.into_iter().map(|(_, group)| group));
         let mut wanted = uncertainty.candidates(&self.request.state, |group| groups.contains(group));
-        // That a thing is not at a place shows there, wherever else it is.
+        // An object's absence from a place is seen at that place, wherever else the object is.
         wanted.extend(absent.into_iter().map(|(fact, _)| (fact.clone(), 1.0)));
         if wanted.is_empty() {
             wanted = blind.iter().map(|fact| (fact.clone(), 1.0)).collect();
@@ -263,7 +268,7 @@ impl Search<'_> {
         if !self.reaches_a_view(&request, &planned) || !self.blind_facts(&request, &planned).is_empty() {
             return None;
         }
-        // Its sub-goals are none of the mission's.
+        // The views are not sub-goals of the mission, so reaching them must not be reported as such.
         planned.plan.ends.clear();
         Some(Planned {
             allocation: Allocation::default(),

@@ -1,4 +1,5 @@
-//! An auction whose plan does not depend on the order in which the task is written.
+//! The outermost layer of the auction. It sorts the request, plans through `search`, and restores the request's
+//! numbering in the result. So the plan does not depend on the order in which the task is written.
 
 use std::sync::atomic::AtomicBool;
 

@@ -1,4 +1,4 @@
-//! A lot that no robot reaches alone.
+//! The sequential auction's fallback for a lot (one job's part of the goal) that no robot reaches alone.
 //!
 //! The coordinator plans it for the few robots concerned, cuts that plan where one robot hands over to another, and
 //! auctions the legs.
@@ -18,18 +18,19 @@ use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
 use crate::plan::order::{Demands, order};
 
-/// Robots of each class that are considered, in growing circles.
+/// How many robots of each class of interchangeable robots are considered, in successive tries. The robots of one try
+/// are a *circle*. A small circle is quick to ground, and may lack a robot that is needed.
 const CIRCLES: [usize; 3] = [2, 8, usize::MAX];
 /// The largest task that is grounded for one lot, in instances of actions and effects.
 const INSTANCES: usize = 1_000_000;
-/// Robots that compete for a leg with the one that the central plan has for it.
+/// How many other robots bid for a leg, beside its robot in the central plan. Each costs a call, and may be quicker.
 const RIVALS: usize = 2;
 
 /// One robot's steps between two hand-overs.
 struct Leg {
     member: usize,
     acts: Vec<GroundAct>,
-    /// What others, or the lot, need of it.
+    /// The literals that this leg brings about and that other robots' legs, or the lot, need.
     handed_over: Vec<Literal>,
 }
 

@@ -1,4 +1,7 @@
 //! The scheduler, the sequential auction and joint search as allocators.
+//!
+//! The pipeline tries allocators in turn on shared [`Attempts`]. Each returns a plan, declines with a reason, or ends
+//! the auction. A *lot* is one job's part of the goal, and to *sell* it is to award it to robots.
 
 use std::time::Duration;
 
@@ -20,7 +23,7 @@ use crate::plan::request::{Effort, LeftOut, Scope};
 use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
 
-/// How often lots that came too late are moved to the front.
+/// How often the sequential auction starts again with the failed lots first. Each time costs a whole further auction.
 const REORDERINGS: usize = 2;
 /// The work of joint search when a plan for a part of the goal is at hand, and when that plan misses only deadlines. More
 /// work finds more whole plans, and keeps the robots waiting where there is none.
@@ -173,7 +176,7 @@ impl Allocator for CarefulAuction {
     }
 }
 
-/// Plans for the whole team as one actor.
+/// Plans centrally for all robots at once.
 pub(crate) struct JointSearch;
 
 impl Allocator for JointSearch {

@@ -1,4 +1,7 @@
 //! What the allocators of one auction share, and what each attempt learns for the next.
+//!
+//! Here an *attempt* is one try to award (*sell*) all *lots*, the parts of the goal, on a fresh [`Market`]. It is
+//! unrelated to an executor's attempt at a step.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
@@ -19,7 +22,8 @@ use crate::plan::model::Model;
 use crate::plan::request::{LeftOut, Request};
 use crate::plan::task::DecomposedTask;
 
-/// The limit of one search in the first attempts. What takes more is tightly coupled, or impossible.
+/// The most states that one search expands in the first attempts. A lot that takes more is tightly coupled or
+/// impossible, and is left to later attempts.
 const QUICK: u64 = 5_000;
 /// Up to so many robots times lots, joint search is worth its time.
 const SMALL: usize = 1_000;
@@ -60,7 +64,7 @@ pub(crate) struct Attempts<'a> {
     pub failed: Vec<usize>,
     /// The reason of the latest failure.
     pub why: String,
-    /// The plan that leaves out least, of those that leave out what may be reachable.
+    /// The best incomplete plan so far: it leaves out the fewest lots, of which some are not proved unreachable.
     pub partial: Option<Sold<'a>>,
 }
 
@@ -139,7 +143,7 @@ impl<'a> Attempts<'a> {
         if sold.is_err() {
             return Err(self.declined());
         }
-        // A bundle's plan knows nothing of deadlines.
+        // `bundle` has a robot plan all its lots together, and that plan ignores deadlines.
         if is_fresh
             && !market.is_scheduled
             && self.request.is_unconstrained()

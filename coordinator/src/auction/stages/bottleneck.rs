@@ -1,7 +1,8 @@
 //! What keeps a plan long although most robots stand idle: work that they cannot do, or something that all must share.
 //!
-//! The loads are those of the plan's own steps. They bound other orders of these steps, but not all plans, so they only
-//! decide where to search, and are never reported.
+//! Here a *load* is the time for which robots or a resource are in use. Loads are summed over the plan's own steps, so
+//! they bound other orders of these steps, but not all plans. `Prospects` uses them only to decide whether to search
+//! for a better plan, and they are never reported.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -82,7 +83,7 @@ fn load_of_resource(model: &Model, plan: &Plan) -> f64 {
     loads.into_values().fold(0.0, f64::max)
 }
 
-/// Those of which a fact is a value.
+/// The state variables of which a fact is a value.
 fn variables(invariants: &[Invariant], fact: &GroundAtom) -> Vec<Variable> {
     let mut variables = Vec::new();
     for (number, invariant) in invariants.iter().enumerate() {

@@ -1,4 +1,5 @@
-//! What every way from a plan to a better one has in common.
+//! The [`Improver`] trait, through which the auction's pipeline runs each search for a better plan, and the adapters
+//! for the searches in `optimise`.
 
 use std::pin::Pin;
 

@@ -2,6 +2,10 @@
 //!
 //! A few robots each get the whole task with a seed of their own. They insert the jobs, remove a few and bid for them
 //! again, many times over, and answer with the team's plan. The interpreter checks the answers, and the best one counts.
+//!
+//! The search itself is in `lamma_timeline`. A *lot* is one job's part of the goal. *Whole bids* are the plans of the
+//! sequential auction, one for each lot. A *probe* is a short run of the search in the coordinator, which tells whether
+//! a full run by the robots is worth its time.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -39,13 +43,14 @@ const FEW_LOTS: usize = 4;
 const LARGE_TEAM: usize = 8;
 /// With more conditional effects than this, steps are slow to place and the robots' planners are the better guide.
 const MANY_CONDITIONAL_EFFECTS: usize = 16;
-/// The effort of a probe: for each step of the plan, at least, and at most.
+/// The effort of a probe: per step of the plan, and its lower and upper limit. Longer probes miss fewer gains, and
+/// delay plans that cannot be improved.
 const PROBE_PER_STEP: u64 = 2_500;
 const LEAST_PROBE: u64 = 400_000;
 const MOST_PROBE: u64 = 5_000_000;
-/// Above this share of the time at work, a team is not probed. An idle team is probed four times as long.
+/// A scheduled plan is not probed if its robots work more than this share of the makespan.
 const BUSY_TEAM: f64 = 0.8;
-/// A probe must gain so much for the full search to follow.
+/// A new plan counts as better only if its value is below this share of the old plan's value.
 const WORTHWHILE: f64 = 0.98;
 
 /// Inserts each job into the gaps that the others leave. It needs no recognised structure.
@@ -105,10 +110,11 @@ fn has_unreachable_goal(market: &Market<'_>) -> bool {
         && task.wanted().any(|lot| is_unreachable(model, focus, &task.lots[lot].goal, &request.available))
 }
 
-/// All that is left of the last plan, at its old distances in time and as a plan, if that still reaches the goal.
+/// The remaining steps of the last plan with their old spacing in time, and the checked plan that they make. `None` if
+/// they no longer reach the goal.
 ///
-/// It does where a failed step can simply be repeated. The market's draft would not have it all, since that is replayed
-/// one step after the other, and so loses steps that have to overlap.
+/// They still reach it where a failed step can simply be repeated. The market's draft may lack some of them: it is
+/// replayed one step after the other, and so loses steps that have to overlap.
 fn rest_of_last_plan<'a>(market: &Market<'a>) -> Option<(Vec<PlannedStep>, Checked<'a>)> {
     let kept = &market.request.kept;
     let first_start = kept.iter().map(|step| step.start).reduce(f64::min)?;
@@ -124,7 +130,8 @@ fn rest_of_last_plan<'a>(market: &Market<'a>) -> Option<(Vec<PlannedStep>, Check
     Some((steps, Checked { value: value(&task, &plan), task, plan }))
 }
 
-/// Whether this search is likely to do better than whole bids. The effects of hints each concern a few instances only.
+/// Whether insertion is likely to do better than whole bids. Conditional effects that were compiled from constraints
+/// are not counted, since each concerns only a few instances.
 fn suits(request: &Request, lots: usize) -> bool {
     let effects = request.written().team.domain.actions.iter().flat_map(|action| effects(&action.effect));
     // One lot, such as a total, may be work for many robots. The sequential auction would give it to one, or search jointly.
@@ -134,7 +141,7 @@ fn suits(request: &Request, lots: usize) -> bool {
         && effects.filter(|effect| matches!(effect, Effect::When(..))).count() <= MANY_CONDITIONAL_EFFECTS
 }
 
-/// Why the task is none for this search.
+/// Why insertion cannot be used for the task, if it cannot.
 fn objection(request: &Request, model: &crate::plan::model::Model, cut: Cut) -> Option<String> {
     if request.has_own_method() {
         Some("it would replace what the given allocator or planner has chosen".into())
@@ -160,14 +167,14 @@ impl Improver for Reinsertion {
     }
 
     fn improve<'s>(&'s self, work: &'s mut Improvement<'_, '_>) -> Improving<'s> {
-        // No later improver needs it, and this search may need the memory.
+        // No later improver needs the grounded task, and this search may need its memory.
         work.grounded = None;
         Box::pin(improve(work.market, &mut work.plan, &work.prospects, work.countdown))
     }
 }
 
-/// A short search here tells whether the robots' long one is worth its time. A poor plan gets the long one in any case,
-/// since the short one may end before it has a plan of its own.
+/// Probes, and has the robots search in full if the probe gains. A poor plan gets the full search in any case, since
+/// the probe may end before it has a plan of its own. Returns whether any search has run.
 async fn improve(
     market: &mut Market<'_>,
     plan: &mut Plan,
@@ -234,7 +241,7 @@ fn resume(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> boo
     true
 }
 
-/// `None` where a better plan is unlikely.
+/// The effort for a probe of this plan; `None` where a better plan is unlikely.
 fn probe_effort(market: &Market<'_>, plan: &Plan, utilisation: f64, has_choice: bool) -> Option<u64> {
     let effort = (PROBE_PER_STEP * plan.steps.len() as u64).max(LEAST_PROBE);
     if utilisation < IDLE_TEAM || has_choice {

@@ -1,4 +1,5 @@
-//! Cheap signs of how much an improver can gain.
+//! Cheap signs of how much an improver can gain on a plan: its distance from a lower bound, and how busy its robots
+//! are. The improvers ask them before they start a costly search.
 
 use std::sync::OnceLock;
 
@@ -12,7 +13,8 @@ pub(super) const IDLE_TEAM: f64 = 0.35;
 /// A plan of so many times the critical path, or the load of its bottleneck, is far above it. A lower value starts more
 /// full searches that gain nothing.
 const FAR_ABOVE: f64 = 2.0;
-/// A plan within this multiple is not worth a search: the rest is the thousandths between its steps.
+/// A makespan within this multiple of the lower bound is not worth a search: the excess is the gaps of 0.001 between
+/// dependent steps.
 const AT_THE_BOUND: f64 = 1.01;
 /// A job with more work steps than a pick and a drop may be shared among robots.
 const STEPS_OF_A_TRIP: usize = 2;
@@ -51,7 +53,8 @@ impl<'w, 'a> Prospects<'w, 'a> {
             && plan.makespan() > FAR_ABOVE * bottleneck::load(self.task, plan)
     }
 
-    /// The share of the time in which the robots work, of as many as there are trips.
+    /// The share of the makespan in which the robots work. No more robots are counted than there are trips (pairs of
+    /// work steps, or lots), so that spare robots do not lower it.
     pub fn utilisation(&self, plan: &Plan) -> f64 {
         let DecomposedTask { model, request, lots, .. } = self.task;
         let work = plan.steps.iter().filter(|step| !model.moves.contains(&step.action.act.action));

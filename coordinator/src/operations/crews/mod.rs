@@ -2,6 +2,9 @@
 //!
 //! No single robot has a bid for such a task, so its needs are read from the actions' conditions. A goal that needs anything
 //! else is left to the other allocators, usually at its first literal.
+//!
+//! The scheduler allocator calls [`schedule`] first. `templates` and `tasks` read the goal, `travel` reads the map,
+//! `lamma_schedule::crews` chooses the crews and their order, and `steps` turns the result into timed steps.
 
 mod steps;
 mod tasks;

@@ -1,4 +1,7 @@
 //! From tasks with crews to steps with times: robots travel, join, work and leave.
+//!
+//! This is the last stage of scheduling crews. A robot either has a *seat* in a task, as a parameter of its action, or
+//! *joins* the task by a step of its own, which makes it busy until it *leaves*.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +23,7 @@ const MOST_INSTANCES: usize = 10_000;
 
 pub(super) struct Steps<'s, 'a> {
     templates: &'s Templates<'a>,
-    /// After the steps so far, one after the other.
+    /// The state after the steps so far, applied one after the other.
     state: WorldState,
     /// By robot: when its next step can start.
     free: Vec<Thousandths>,
@@ -164,7 +167,7 @@ impl<'s, 'a> Steps<'s, 'a> {
     }
 }
 
-/// `None` if the robot has a seat in the task's own step.
+/// The step by which a robot joins a task for a need; `None` if the robot has a seat in the task's own step.
 fn join_for<'t>(task: &'t Task<'_>, robot: RobotId, need: usize) -> Option<&'t GroundAct> {
     task.joins[need.checked_sub(task.template.seats.len())?].get(&robot)
 }

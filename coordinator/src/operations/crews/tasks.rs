@@ -2,6 +2,9 @@
 //!
 //! A *task* is a step that brings about a fact and leaves its robots as they were. Its needs are its own robots, and those
 //! that must *join* it first: by steps that make a robot busy and change what the task's precondition reads.
+//!
+//! A *template* is an action whose parameters are bound except for its robots, and each robot parameter is a *seat*.
+//! The result goes to the scheduler of crews; `None` anywhere means that the goal does not suit that scheduler.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,10 +28,11 @@ pub(super) struct Task<'a> {
     pub needs: Vec<Need>,
     /// Each robot's step to join for a need. Later needs are joined first, since they were found as conditions of the earlier.
     pub joins: Vec<BTreeMap<RobotId, GroundAct>>,
-    /// Where all its robots must be, as an anonymous fact.
+    /// Where all its robots must be: a position fact with the robot's name left empty.
     pub place: Option<GroundAtom>,
-    /// That of its step, and the longest of a step that joins it.
+    /// The duration of the task's own step.
     pub duration: f64,
+    /// The longest duration of a step that joins the task.
     pub joining: f64,
     pub after: BTreeSet<JobId>,
 }
@@ -137,7 +141,7 @@ fn steps_until<'s>(
 }
 
 impl<'t, 'a> Tasks<'t, 'a> {
-    /// `None` if the goal needs anything else.
+    /// Reads a goal. `None` if it needs anything but tasks and final places.
     pub fn of(templates: &'t Templates<'a>, goal: GroundCondition) -> Option<Self> {
         let (all, final_places, writers, reads) = Default::default();
         let mut tasks = Tasks { templates, all, final_places, writers, reads };
@@ -252,7 +256,7 @@ impl<'t, 'a> Tasks<'t, 'a> {
                     }
                 } else {
                     let steps = allowed.iter().map(|&other: &JobId| &self.all[other].step);
-                    // With fewer, there would be a choice of predecessors.
+                    // All these tasks must be needed. If fewer were enough, there would be a choice of predecessors.
                     steps_until(self.templates.model, &condition, steps)
                         .filter(|&count| count == allowed.len())?;
                 }
@@ -311,7 +315,8 @@ impl<'t, 'a> Tasks<'t, 'a> {
                 |it| matches!(it, Outcome::Assign(_, number, _) if !templates.is_about_a_robot(number)),
             ))
         };
-        // Places are not alike if robots count for different amounts, or if one step serves two conditions.
+        // A need's robots must be interchangeable. They are not if they count for different amounts, or if one step
+        // serves two conditions.
         let serves_another = |other: &BTreeMap<RobotId, GroundAct>| {
             acts.iter().any(|(robot, act)| other.get(robot) == Some(act))
         };

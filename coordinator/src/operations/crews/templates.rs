@@ -1,4 +1,6 @@
-//! Steps whose robots are still open. Each robot's conditions are judged apart, so crews are never listed.
+//! Actions whose parameters are bound except for their robots, from which `tasks` reads the needs of a crew. Such an
+//! action is a *template*, and each robot parameter is a *seat*. Each seat's conditions are judged separately, so the
+//! combinations of robots are never enumerated.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,9 +32,9 @@ pub(super) struct Template<'a> {
 /// One robot of a template.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Seat {
-    /// Who can be it.
+    /// The robots that can take the seat.
     pub robots: Vec<RobotId>,
-    /// Where it must be, as an anonymous fact.
+    /// Where the robot must be: a position fact with the robot's name left empty.
     pub place: Option<GroundAtom>,
 }
 
@@ -160,7 +162,8 @@ impl<'a> Templates<'a> {
         self.model.members_in(&atom.args).next().is_some()
     }
 
-    /// The templates that give a fact this value, or that change a number if there is none. `None` if there are many.
+    /// The templates that give a fact this `value`, or that change a number if `value` is `None`. Returns `None` if
+    /// there are too many, or if a parameter stays unbound.
     pub fn changing(&self, fluent: &GroundAtom, value: Option<bool>) -> Option<Vec<Template<'a>>> {
         let mut all = Vec::new();
         for open in &self.open {

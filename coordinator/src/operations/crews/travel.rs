@@ -1,4 +1,5 @@
-//! The places of tasks and robots as the scheduler's sites, and the moves between them.
+//! Travel for the scheduler of crews. It numbers the places of tasks and robots as *sites*, gives the travel times
+//! between sites, and later the moves along the shortest ways.
 
 use lamma_planner::GroundAct;
 use lamma_schedule::crews::Robot;
@@ -79,7 +80,7 @@ impl<'a> Travel<'a> {
         })
     }
 
-    /// By graph, target and origin.
+    /// The travel times, indexed by graph, target site and origin site.
     pub fn times(&mut self) -> Vec<Vec<Vec<Time>>> {
         let mut times = vec![Vec::new(); self.graphs];
         for (graph, times) in times.iter_mut().enumerate() {

@@ -1,4 +1,8 @@
 //! From a timed plan to each robot's steps, with their precedence constraints and time slots.
+//!
+//! A *happening* is the start or the end of a step, or a timed literal. A step's *rank* is its position in the order of
+//! starts. A *gate* makes a step wait until another robot has ended so many steps, and *waits* order the starts and
+//! ends of steps that overlap. This file is unrelated to a standing team's dispatcher.
 
 use std::collections::BTreeMap;
 
@@ -61,7 +65,7 @@ struct Placed<'a> {
 }
 
 impl Placed<'_> {
-    /// The gate that it opens.
+    /// The gate that opens when this step ends.
     fn gate(&self) -> Gate {
         Gate { agent: AgentId(self.member as u16), done: self.index.next() }
     }
@@ -150,7 +154,7 @@ struct Precedence {
 }
 
 impl Precedence {
-    /// That of the step of this rank, in a plan in which each robot does one step at a time.
+    /// What the step of this rank waits for, in a plan in which each robot does one step at a time.
     fn of(task: &TimedTask<'_>, placed: &[Placed<'_>], rank: usize) -> Self {
         let (own, mut all) = (&placed[rank], Precedence::default());
         let is_continuous = |placed: &Placed<'_>| {
@@ -175,7 +179,8 @@ impl Precedence {
                 continue;
             }
             if before > rank {
-                // It cannot end before the other begins, so it does not set out while that one is held up.
+                // This step cannot end before `other` begins. So it also waits for the earlier steps that `other` waits
+                // for, and does not start while `other` is held up.
                 let earlier = other.after.iter().filter_map(|after| match *after {
                     (Moment::Start, Source::Step(earlier, _)) if earlier < rank => Some(&placed[earlier]),
                     _ => None,

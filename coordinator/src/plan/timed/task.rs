@@ -1,4 +1,7 @@
 //! A team's task at one point in time, and what a timed plan does to it.
+//!
+//! [`TimedTask`] wraps the validator's timed interpreter for the code that gives steps their times. A *happening* is
+//! the start or the end of a step, or a timed literal.
 
 use std::collections::BTreeMap;
 
@@ -42,7 +45,7 @@ pub enum ScheduleError {
 pub(crate) struct TimedTask<'a> {
     pub team: &'a Team,
     pub timed: TimedInterpreter,
-    /// Otherwise it is only numeric, and every action takes one time step.
+    /// Whether the task has durative actions or timed literals. If not, every action takes one time step.
     pub temporal: bool,
     pub start: WorldState,
     pub now: f64,
@@ -59,7 +62,7 @@ impl<'a> TimedTask<'a> {
         Ok(TimedTask { team, timed, temporal: !timing.is_empty(), start, now, channels: Channels::of(team) })
     }
 
-    /// At the start of the plan that is asked for.
+    /// The task at the state and time from which the request wants a plan.
     pub fn of(task: &DecomposedTask<'a>) -> Result<Self, ScheduleError> {
         let (model, request) = (task.model, task.request);
         let timed = TimedTask::new(&model.team, &model.timing, &request.state, request.now)?;

@@ -4,6 +4,9 @@
 //! This is h_max (Bonet & Geffner, "Planning as heuristic search", AIJ 129, 2001) with durations as costs, on a relaxed
 //! task. Deletes and changing numbers are ignored, and robots that look alike are merged into one that is everywhere they
 //! are. Every plan maps to a relaxed plan with the same times, even if its robots do several steps at once.
+//!
+//! The auction reports the bound, and uses it to decide whether a plan is worth improving. A *lot* is one job's part of
+//! the goal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,7 +34,7 @@ const GROUNDING_STEPS: u64 = 5_000_000;
 /// A goal of more lots seldom stays within these limits, so it is not tried.
 const MOST_LOTS: usize = 500;
 
-/// By robot, the one that stands for it.
+/// For each robot, the robot that it is merged into.
 type Merged = BTreeMap<Name, Name>;
 
 /// No plan for the wanted lots is shorter. `None` if the task is too large, or if a plan may leave out goals.
@@ -48,7 +51,8 @@ pub(crate) fn critical_path(task: &DecomposedTask<'_>) -> Option<f64> {
         let merged = merge(model, &skills, apart);
         longest_chain(&grounded(task, domain.clone(), &skills, &goal.ground, &merged)?)
     };
-    // Merged, a robot would be at its final place as soon as any other is. Apart, crews may have too many instances.
+    // Robots that the goal names are first kept apart, since a merged robot would be at its final place as soon as any
+    // other is. If the task is then too large, as with crews, they are merged after all.
     let names_robots = model.members_in(&goal.objects).next().is_some();
     names_robots.then(|| bound(&(&in_domain | &goal.objects))).flatten().or_else(|| bound(&in_domain))
 }
