@@ -1,4 +1,7 @@
 //! A robot's answer to a call: a plan in its own domain.
+//!
+//! Each robot's process passes the coordinator's calls for bids to a [`Bidder`]. A call is a PDDL problem with *terms*,
+//! such as the actor, further preconditions and prices, which are compiled into the domain before the search.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::AtomicBool;
@@ -21,7 +24,7 @@ use crate::side_effects::without_side_effects;
 const IMPROVEMENT: u64 = 600;
 /// Operators in the grounded tasks that one robot keeps: a few megabytes.
 const KEPT_OPERATORS: usize = 40_000;
-/// The same in tasks.
+/// The most grounded tasks that one robot keeps. More spare grounding, and take memory.
 const KEPT_TASKS: usize = 32;
 /// The largest task that a robot grounds, in instances of actions and effects. A whole team may be asked at once.
 const INSTANCES: usize = 2_000_000;

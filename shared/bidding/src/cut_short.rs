@@ -2,8 +2,9 @@
 
 use lamma_protocol::message::{Act, PlanResult};
 
-/// The action of a further step behind a plan, and the end of a reason.
+/// The action name of the pseudo-step that is appended to a plan as the mark.
 const LAST_STEP: &str = "lamma-cut-short";
+/// The text that is appended to a reason for giving up as the mark.
 const END_OF_REASON: &str = " (the time limit ended the search)";
 
 /// The answer of a search that the time limit has ended. A proof and an error stay as they are.

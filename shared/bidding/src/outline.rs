@@ -22,7 +22,7 @@ pub struct Outline {
 /// A robot's best way from one place to another.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Way {
-    /// Whose.
+    /// The robot that can take the way.
     pub robot: Name,
     /// Its duration, or its price under a metric.
     pub cost: f64,

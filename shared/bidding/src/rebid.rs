@@ -1,5 +1,8 @@
 //! A call to insert and re-bid jobs on the team's timelines, and its text: terms as comments, a PDDL problem, and the
 //! actions of the team.
+//!
+//! The coordinator's insertion sends a [`Rebid`] to a few robots. Each runs the search of `lamma_timeline`, which
+//! removes jobs and inserts them again, and answers with a plan for the whole team.
 
 use std::fmt;
 use std::sync::atomic::AtomicBool;
@@ -21,11 +24,11 @@ const DOMAIN: &str = "\n; the actions of the team\n";
 /// What a robot is asked.
 #[derive(Clone, Debug)]
 pub struct Rebid {
-    /// Each robot's steps come from its own skills.
+    /// The whole team's task, with each robot's skills.
     pub task: Task,
     /// The plan to edit.
     pub start: Start,
-    /// The counted effort.
+    /// The seed, and the effort in counted work.
     pub options: Options,
     /// The search's share of the user's time limit. After it, the best plan so far is the answer.
     pub time: Duration,
@@ -180,7 +183,7 @@ impl fmt::Display for Rebid {
     }
 }
 
-/// The lines after the first are about the same goal.
+/// Writes a `goal` line, and then a line for each of that goal's properties.
 fn write_goal(goal: &Goal, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     writeln!(f, "; goal {}", goal.condition.to_string().replace('\n', " "))?;
     goal.penalty.iter().try_for_each(|penalty| writeln!(f, "; penalty {penalty}"))?;

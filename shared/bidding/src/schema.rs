@@ -1,4 +1,4 @@
-//! Questions about action schemas whose first parameter is the actor.
+//! Queries and small edits on action schemas whose first parameter is the actor.
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Decimal, Domain, FunctionTerm, Metric, NumericExpr};
@@ -10,7 +10,8 @@ pub use lamma_structure::actions::{
 
 /// Adds a precondition.
 pub fn require(action: &mut Action, condition: Condition) {
-    // One level deeper for each would pass the planner's limit on nesting, where rules forbid hundreds of steps.
+    // The conjunction stays flat. Nesting each new condition would exceed the planner's limit on depth where rules
+    // forbid hundreds of steps.
     let mut parts = match std::mem::replace(&mut action.precondition, Condition::TRUE) {
         Condition::And(parts) => parts,
         single => vec![single],

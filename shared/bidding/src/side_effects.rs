@@ -1,6 +1,9 @@
 //! Replaces a step by one that is as good and changes less, such as towing by driving where nobody needs the trailer moved.
 //!
 //! Searches compare plans by time and cost alone, so the choice among such steps would be left to chance.
+//!
+//! Robots apply this to their bids, and the coordinator to the team's plan. An *act* is an action's name with its
+//! arguments, the actor first.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +13,8 @@ use lamma_planner::{GroundAct, GroundAction, GroundCondition, Interpreter, Liter
 
 use crate::schema::atoms;
 
-/// By so much a replacement may take longer. A way on an outline includes the ticks between its moves.
+/// How much longer than its step a replacement may take. It allows for the small gaps between moves, which the duration
+/// of a whole way in a call for bids includes.
 const TICKS: f64 = 0.01;
 /// Each parameter that no effect names multiplies the instances that are tried, so an action may have only so many.
 const MOST_FREE_PARAMETERS: usize = 2;
@@ -42,7 +46,8 @@ struct Candidate {
 }
 
 impl<'a> Alternatives<'a> {
-    /// `None` if no step has any, as in most domains. It looks only at the actions' text.
+    /// The alternatives for a plan's steps, from the action schemas alone. `None` if no step has any, as in most
+    /// domains.
     pub fn of(domain: &'a Domain, acts: &'a [GroundAct]) -> Option<Self> {
         let schemas = Vec::from_iter(domain.actions.iter().map(Schema::new));
         let of_step = |act: &GroundAct| {
@@ -151,11 +156,11 @@ type Binding<'a> = BTreeMap<&'a Name, &'a Name>;
 /// An action's effects on facts.
 struct Schema<'a> {
     action: &'a Action,
-    /// Those without a condition or quantifier, each with the value that it gives.
+    /// The effects without a condition or quantifier, each with the truth value that it gives.
     certain: Vec<(&'a Atom, bool)>,
-    /// How many there are in all.
+    /// The number of effects on facts, certain or not.
     size: usize,
-    /// Whether there are some, and all are certain.
+    /// Whether the action has effects on facts, and all of them are certain.
     is_plain: bool,
 }
 

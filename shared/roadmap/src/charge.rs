@@ -1,4 +1,7 @@
 //! The charge that a way needs where turns use the battery too, by Dijkstra's algorithm over places and poses.
+//!
+//! A *pose* is a robot's heading or similar state at a place. The router and the scheduler use the result to see
+//! whether a battery lasts to a target.
 
 use crate::dijkstra::{Dijkstra, round_down};
 use crate::graph::{Graph, Place};
@@ -6,7 +9,7 @@ use crate::turn::{Pose, turn_from};
 
 /// The moves of a graph from each pose, reversed.
 pub struct PoseGraph {
-    /// The nodes of each place. The last stands for an unknown pose.
+    /// The number of nodes for each place, one for each pose. The last node stands for an unknown pose.
     poses: usize,
     /// By node: the origin and the energy of each move that ends there.
     incoming: Vec<Vec<(usize, f64)>>,
@@ -45,7 +48,8 @@ impl PoseGraph {
         self.incoming.len()
     }
 
-    /// What it takes to get to a target, and to have there what is `needed` in the pose of arrival.
+    /// The least charge from each place and pose to reach a target, and still have `needed(pose)` in the pose of
+    /// arrival.
     pub fn least_charge(&self, target: Place, needed: impl Fn(Pose) -> f64) -> LeastCharge {
         let mut search = Dijkstra::new(self.size(), std::iter::empty());
         for pose in 0..self.poses {
@@ -62,12 +66,13 @@ impl PoseGraph {
 }
 
 impl LeastCharge {
-    /// For a robot in this pose.
+    /// The least charge that a robot needs at this place in this pose.
     pub fn at(&self, place: Place, pose: Pose) -> f64 {
         f64::from(self.charges[node(self.poses, place, pose)])
     }
 
-    /// What is enough in every pose that has a way, if one has.
+    /// The charge that is enough at a place in every pose from which the target can be reached. `None` if there is no
+    /// such pose.
     pub fn in_worst_pose(&self, place: Place) -> Option<f32> {
         let own = &self.charges[place * self.poses..][..self.poses];
         own.iter().copied().filter(|charge| charge.is_finite()).reduce(f32::max)

@@ -7,16 +7,18 @@ use std::collections::BinaryHeap;
 pub struct Dijkstra {
     /// By node: the least distance so far; infinite where no way is known.
     pub distances: Vec<f64>,
-    /// By the bits of the distance: those of floats that are not negative are ordered as their values.
+    /// The queue of nodes, keyed by the bits of their distances. The bits of non-negative floats are ordered as their
+    /// values.
     open: BinaryHeap<Reverse<(u64, usize)>>,
-    /// Nodes of one distance, with the least number last, and those of a greater one. On a map whose edges are all equally
-    /// long, these lists make the heap unnecessary.
+    /// A bucket beside the heap: the bits of the current distance and its nodes, with the least number last. On a map
+    /// whose edges are all equally long, the buckets make the heap unnecessary.
     level: (u64, Vec<usize>),
+    /// A bucket for one greater distance, still unsorted.
     next_level: (u64, Vec<usize>),
 }
 
 impl Dijkstra {
-    /// Among `count` nodes.
+    /// A search among `count` nodes, with the roots at distance 0.
     pub fn new(count: usize, roots: impl IntoIterator<Item = usize>) -> Self {
         let (open, level, next_level) = Default::default();
         let mut search = Dijkstra { distances: vec![f64::INFINITY; count], open, level, next_level };

@@ -1,4 +1,6 @@
 //! Places, and the moves between them. Times are of the type `T`: the router counts ticks, the dispatcher the world's units.
+//!
+//! A *pose* is a robot's heading or similar state, and a *turn* changes it on the spot before a move.
 
 use std::collections::BTreeSet;
 
@@ -42,9 +44,9 @@ pub struct Edge<T> {
 /// The directed moves of one kind of robot.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Graph<T> {
-    /// By origin. Searches break ties by their order.
+    /// The moves from each place. Searches break ties by their order.
     pub edges: Vec<Vec<Edge<T>>>,
-    /// By the id of a move. Empty if no move needs a pose.
+    /// The turns before each move, indexed by [`Edge::id`]. Empty if no move needs a pose.
     pub turns: Vec<Turns<T>>,
 }
 

@@ -1,4 +1,8 @@
 //! The problem with its operations, modes and subjobs numbered in flat lists.
+//!
+//! All searches of the scheduler work on this [`Model`]. A job has alternative *recipes*, each a list of *subjobs* for
+//! one robot. A subjob has alternative *modes*, each a list of operations for a group of robots. A *route* is one
+//! robot's sequence of operations, and a *site* is a numbered location.
 
 use std::cell::RefCell;
 use std::ops::Range;
@@ -160,7 +164,8 @@ impl<'a> Model<'a> {
     }
 }
 
-/// Other work may go after the operations at a subjob's first site.
+/// The index at which other work may be inserted into a mode: after the operations at its first site, and those tied to
+/// them.
 fn split(operations: &[Operation]) -> usize {
     let apart = |pair: &[Operation]| !pair[0].tied && pair[1].site != pair[0].exit;
     operations.windows(2).position(apart).map_or(operations.len(), |at| at + 1)

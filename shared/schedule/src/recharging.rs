@@ -1,6 +1,10 @@
 //! Where a robot recharges on a given route, by labelling: of the ways to get to each operation, those are kept that no
 //! other beats in both time and charge (the fixed-route vehicle charging problem: Montoya et al., "The electric vehicle
 //! routing problem with nonlinear charging function", Transp. Res. B 103, 2017).
+//!
+//! The scheduler's searches call [`plan`] for the routes of robots with batteries. A *route* is one robot's sequence of
+//! operations, and a *leg* is the way between two of them. A *label* is the time, cost and charge of one way to get so
+//! far.
 
 use std::collections::HashMap;
 
@@ -8,17 +12,18 @@ use crate::ids::{RobotId, Site};
 use crate::model::{Model, Outcome, resolve};
 use crate::problem::{Charger, NEVER, Network, Operation, Time};
 
-/// Labels that are kept at each operation.
+/// The most labels that are kept at each operation. More can find better recharging, and slow each evaluation of a
+/// route.
 const MOST_LABELS: usize = 6;
-/// Chargers that are tried on each leg.
+/// How many chargers are tried on each leg, those with the least detour first. Each adds labels.
 const NEAREST: usize = 3;
 /// How often a charger's action is repeated in one stay, at most.
 const MOST_REPEATS: usize = 64;
 /// Energies are single-precision sums.
 const TOLERANCE: f64 = 1e-6;
-/// The cache is emptied once its routes have so many operations in all, which takes a few megabytes. An entry counts as
-/// some more.
+/// The cache is emptied once its routes have this many operations in all, which takes a few megabytes.
 const CACHED_OPERATIONS: usize = 1 << 19;
+/// The overhead of one entry in the cache, counted in operations.
 const ENTRY_SIZE: usize = 16;
 /// Room for the recharges that are tried before one operation, so that the lists seldom grow.
 const USUAL_RECHARGES: usize = MOST_LABELS * NEAREST;
@@ -198,7 +203,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Adds the labels that those from `first` on become at a charger on the way to `target`.
+    /// For each of `labels[first..]`, appends the labels that result from recharging on the way to `target`.
     fn recharge(&mut self, labels: &mut Vec<Label>, first: usize, before: usize, target: Site) {
         let network = self.network;
         for at in first..labels.len() {

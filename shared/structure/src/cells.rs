@@ -12,7 +12,8 @@ use crate::ids::Place;
 use crate::map::{Edge, Map, Zone};
 
 impl Map {
-    /// For each place: the first that is the same spot. What counts the room says that it is the same.
+    /// The cell of each place: the number of the first place at the same spot. Places are at the same spot if one fact
+    /// or number limits the room of both.
     pub fn cells(&self) -> Vec<roadmap::Place> {
         let mut first = BTreeMap::new();
         let cell = |place| {

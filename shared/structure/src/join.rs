@@ -1,4 +1,8 @@
 //! The instances of an action that facts allow, by joining the atoms of its precondition.
+//!
+//! This is a join as in a database. It lists the instances of one action, such as a robot's moves, without grounding
+//! the task. Negative and numeric conditions are ignored, so callers check each instance. A method returns `None` if
+//! there are too many.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +26,8 @@ pub struct Join<'a> {
     pub action: &'a Action,
     /// The state for changing atoms. Without one, only static atoms are joined.
     pub state: Option<&'a WorldState>,
-    /// Atoms of these predicates are skipped, unless they are about an object other than the actor.
+    /// Predicates that locate a robot, each with the index of the robot's argument. Their changing atoms about the
+    /// actor are not joined, so the actor may be anywhere.
     pub positions: &'a BTreeMap<Name, usize>,
     /// With more bindings than this, the join fails.
     pub most: usize,

@@ -2,6 +2,10 @@
 //!
 //! A graph is the domain transition graph (Helmert, "The Fast Downward planning system", JAIR 26, 2006) of the robot's
 //! position.
+//!
+//! The scheduler, the router and the dispatcher all read this [`Map`], which `mapping` builds. An *anonymous* fact has
+//! an empty name in place of its robot. *Room* is the capacity for robots that is left. An *enabler* is a step that
+//! prepares a move, such as opening a door, and a *cabin* is a lift that the domain models as a place.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -26,18 +30,18 @@ pub struct Map {
     pub roles: Roles,
     /// The length of its ticks.
     pub clock: Clock,
-    /// The anonymous fact that says that a robot is there.
+    /// For each place, the anonymous fact that says that a robot is there.
     pub places: Vec<GroundAtom>,
     pub(crate) numbers: BTreeMap<GroundAtom, Place>,
     /// For each place with limited room: what counts the room, and for how many more robots there is some now.
     pub room: BTreeMap<Place, (GroundAtom, u32)>,
     /// Sets of places with limited room.
     pub zones: Vec<Zone>,
-    /// One for all robots that move and recharge alike.
+    /// One graph for each set of robots that move and recharge alike.
     pub graphs: Vec<Graph>,
-    /// For each robot: its graph, and its place if it has one.
+    /// For each robot, its index into [`Map::graphs`].
     pub graph_of: Vec<usize>,
-    /// See [`Map::graph_of`].
+    /// For each robot, its place if it has one.
     pub starts: Vec<Option<Place>>,
     /// For each robot: when it may move at all.
     pub shifts: Vec<Interval>,
@@ -67,9 +71,9 @@ pub struct Graph {
     pub incoming: Vec<Vec<usize>>,
     /// What makes moves possible.
     pub enablers: Enablers,
-    /// What they can do on the spot.
+    /// The turns that the graph's robots can make on the spot.
     pub(crate) poses: Arc<Poses>,
-    /// What they use up.
+    /// The battery that the graph's robots use up.
     pub battery: Option<Battery>,
 }
 
@@ -80,7 +84,7 @@ pub struct Edge {
     pub from: Place,
     /// Its target.
     pub to: Place,
-    /// With any robot of the graph as its actor.
+    /// The move's step, with any robot of the graph as its actor.
     pub act: GroundAct,
     /// Where `act` boards a cabin: the step that leaves it after the ride.
     pub leaving: Option<GroundAct>,
@@ -100,7 +104,7 @@ pub struct Edge {
     pub ride: Option<Ride>,
     /// The anonymous literals that it requires of its robot and that only work changes, such as being empty.
     pub restrictions: Vec<Literal>,
-    /// The number of what it needs of its robot's posture and does to it, among the graph's rules.
+    /// An index into the graph's posture rules: what the move needs of its robot's posture, and does to it.
     pub(crate) rule: usize,
     /// What has to be done on the spot before it.
     pub turns: Turns<Time>,
@@ -170,7 +174,7 @@ impl Map {
         robots.iter().map(|robot| places.get(robot).copied()).collect()
     }
 
-    /// The same step at another place.
+    /// The step with the objects of the place `from` replaced by those of `to`.
     pub fn relocated(&self, act: &GroundAct, from: Place, to: Place) -> GroundAct {
         let renamed = |arg| {
             self.objects(from).zip(self.objects(to)).find(|(old, _)| *old == arg).map_or(arg, |it| it.1)

@@ -1,4 +1,9 @@
 //! Builds the map from the instances of the move actions.
+//!
+//! [`Roles`] says which actions are moves. They are grounded once for each class of robots that move alike, and each
+//! instance becomes an edge. Here a *gate* is a changing literal that a move needs, such as an open door, and an
+//! *enabler* is a step that opens a gate. *Room* is the capacity for robots that is left at a place. A *cabin* is a
+//! lift that the domain models as a place. An *anonymous* fact has an empty name in place of its robot.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -42,7 +47,8 @@ impl Map {
         loop {
             let roles = Roles::find(world, &excluded, has_postures);
             let map = Mapper::new(world, windows, objective, roles).map()?;
-            // What a robot passes through once and for all are the stages of its work, not places.
+            // If no robot can ever come back to a position, these positions are stages of its work and not places. So
+            // other predicates are tried.
             if !map.roles.positions.is_empty() && !map.graphs.iter().any(has_cycle) {
                 excluded.extend(map.roles.positions.into_keys());
                 continue;
@@ -61,13 +67,14 @@ impl Map {
 struct Needs {
     /// Changing literals, such as an open door.
     gates: Vec<Literal>,
-    /// The names in what it holds while it runs.
+    /// The predicates, functions and objects that identify the lane which the move holds while it runs.
     lane: BTreeSet<Name>,
     /// Where its vehicle is before and after.
     boarded: Option<(Literal, Literal)>,
     /// What counts the room at its target, and for how many more robots there is some.
     room: Option<(GroundAtom, u32)>,
-    /// Where that counter is made of objects: the fact that it replaces, and the next.
+    /// Where the target's room is counted by objects, such as `n0` and `n1`: the fact that the move deletes, and the
+    /// one that it adds.
     level: Option<(GroundAtom, GroundAtom)>,
 }
 
@@ -280,7 +287,7 @@ impl<'a> Mapper<'a> {
         self.map.missing_numbers.entry(number.predicate.clone()).or_insert(number);
     }
 
-    /// For the move of a robot that has no charge in the state.
+    /// Records the battery of a move as a missing number, for a robot that has no charge in the state.
     fn note_missing_charge(&mut self, action: &GroundAction) {
         for number in compared(&action.precondition) {
             if self.map.roles.batteries.contains_key(&number.predicate) {
@@ -289,7 +296,7 @@ impl<'a> Mapper<'a> {
         }
     }
 
-    /// Replaces the moves into each cabin by trips through it. One with a robot in it stays a place.
+    /// Replaces the moves into each cabin by trips through it. A cabin with a robot in it stays a place.
     fn ride_through_cabins(&mut self, gated: &mut Vec<Gated>, enablers: &Enablers) {
         let mut trips = trips(gated, &self.map.places, enablers);
         let state = self.world.state;
@@ -499,7 +506,8 @@ impl<'a> Mapper<'a> {
                 if is_own && !enablers.can_make(gate) {
                     edge.restrictions.push(gate.clone());
                 } else if self.map.roles.shutting.contains(&gate.atom.predicate) && !is_own {
-                    // Each robot finds it shut, and one that cannot open it would pass once at most.
+                    // This door shuts behind each robot, so every passage includes opening it. A robot that cannot open
+                    // it gets no edge, since it would pass once at most.
                     let is_so = |literal: &Literal| literal != gate && holds(literal);
                     edge.preparation += enablers.steps(&self.map.places[edge.from], gate, is_so)?.1;
                 } else if !is_own && !self.windows.changes(&gate.atom) && !holds(gate) {

@@ -3,6 +3,10 @@
 //! A pose is a posture together with a place. The place matters where it holds the heading itself, so that one cell has several.
 //! The searches for routes get only the sum of the turns before each move. The steps are found again when the move is made, from
 //! the state as it is then.
+//!
+//! This is the last stage of building the map. A *cell* is one physical spot. A *stance* is a pose before it is
+//! numbered within its cell. A *rule* is what a step needs of a posture and does to it. A turn's need is *doubtful* if
+//! it may fail on the way, such as being empty.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -60,7 +64,8 @@ impl Candidate {
         Some(if other.duration > self.turn.duration { other } else { self.turn })
     }
 
-    /// Whether two differ only in the objects that their doubtful needs name, such as the load that is carried.
+    /// Whether two candidates differ only in the objects that their doubtful needs name, such as the load that is
+    /// carried.
     fn is_like(&self, other: &Candidate) -> bool {
         !self.doubtful.is_empty()
             && !other.doubtful.is_empty()
@@ -104,7 +109,8 @@ impl Exploration<'_> {
         after
     }
 
-    /// `None` if the cell has too many.
+    /// The number of a stance within its cell. A new stance is queued for exploration. `None` if the cell has too many
+    /// poses.
     fn pose(&mut self, stance: Stance) -> Option<Pose> {
         let own = &mut self.found[self.cells[stance.0]];
         if let Some(known) = own.iter().position(|(known, _)| *known == stance) {
@@ -160,7 +166,8 @@ impl Exploration<'_> {
         (self.can_undo_moves() && self.can_do_without_left_out()).then_some(())
     }
 
-    /// Whether other steps lead to the postures that the turns which are left out lead to.
+    /// Whether the turns that routes leave out can be replaced: moves and reliable turns make the same changes of
+    /// posture.
     fn can_do_without_left_out(&self) -> bool {
         let by_turns = self.by_turns.values().flat_map(|(_, changes)| changes);
         let changes = Changes::from_iter(by_turns.chain(&self.by_moves).copied());
@@ -366,7 +373,8 @@ impl Map {
         None
     }
 
-    /// A step that names another place of the robot's cell, at the robot's own place. That spares it a turn.
+    /// If a work step names another place of the robot's cell, the same step at the robot's own place. That spares the
+    /// robot a turn.
     pub fn without_turn(&self, action: &GroundAction, state: &WorldState) -> Option<GroundAct> {
         let robot = action.act.args.first()?;
         let mut needed = requirements(&action.precondition).into_iter().filter(|literal| literal.holds);

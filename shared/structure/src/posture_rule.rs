@@ -1,4 +1,7 @@
 //! One robot's posture in a state, and what a step needs of it and does to it. Both leave the robot's name out.
+//!
+//! A *posture* is a robot's state beside its place that moves depend on, such as its heading. The exploration of poses
+//! applies each [`Rule`] to each [`Posture`], and so needs no whole states.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,7 +38,7 @@ impl Posture {
         expression.value(&values.collect()).ok()
     }
 
-    /// A comparison with a number that is no part of the posture may hold.
+    /// Whether a condition may hold in this posture. A comparison with a number outside the posture counts as true.
     fn meets(&self, condition: &GroundCondition) -> bool {
         match condition {
             GroundCondition::And(parts) => parts.iter().all(|part| self.meets(part)),
@@ -103,7 +106,7 @@ impl Rule {
         Rule { effects: effects.collect(), condition: own(&action.precondition) }
     }
 
-    /// The posture after the step, if this one allows it.
+    /// The posture after the step; `None` if `before` does not allow the step.
     pub fn after(&self, before: &Posture) -> Option<Posture> {
         let mut after = before.meets(&self.condition).then(|| before.clone())?;
         let mut added = Vec::new();
@@ -121,7 +124,7 @@ impl Rule {
                         AssignOp::ScaleUp => old? * amount,
                         AssignOp::ScaleDown => old? / amount,
                     };
-                    // The sum makes one number of both zeros.
+                    // Adding 0.0 turns -0.0 into 0.0, so that equal numbers have equal bits.
                     after.numbers.insert(number.clone(), (new + 0.0).to_bits());
                 }
             }

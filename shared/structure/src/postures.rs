@@ -2,6 +2,9 @@
 //! and a gear are postures. A load is none, since only work changes it.
 //!
 //! The rest of the structure is read from the actions without their postures.
+//!
+//! This file finds the predicates and functions of postures from the action schemas, before the other roles are
+//! assigned. *Travel* is the moves and the turns, and *work* is every other action.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -207,7 +210,7 @@ impl<'a> Recogniser<'a> {
 }
 
 impl Postures {
-    /// Those of some actions, where the `excluded` predicates are no positions.
+    /// The postures that these actions use. The `excluded` predicates are not taken as positions.
     pub(crate) fn of(world: &World<'_>, actions: &[Action], excluded: &BTreeSet<Name>) -> Postures {
         let schemas =
             Vec::from_iter(actions.iter().map(|action| Schema::new(action, world.statics.changing)));

@@ -1,4 +1,9 @@
 //! The role of each action, predicate and function in getting around, read from the action schemas.
+//!
+//! The map is built on these [`Roles`]. A *transition* replaces one fact about its robot by another. It is *pure*, and
+//! may be a move, if all its other effects go with moving, such as taking room at the target. A *gate* is a shared fact
+//! that a move needs, such as an open door. A schema is *plain* if its effects are not quantified and do not depend on
+//! the state.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -86,7 +91,7 @@ impl Roles {
         Roles::find(world, excluded, true)
     }
 
-    /// The same. Unless the world `has_postures`, turns are work.
+    /// As [`Roles::new`]. If `has_postures` is false, no postures are recognised, and turns count as work.
     pub(crate) fn find(world: &World<'_>, excluded: &BTreeSet<Name>, has_postures: bool) -> Roles {
         let mut loads = load_positions(&world.domain.actions);
         let bare = Vec::from_iter(world.domain.actions.iter().map(|action| without_loads(action, &loads)));
@@ -201,7 +206,8 @@ impl Roles {
         self.zones = zones.cloned().collect();
     }
 
-    /// A constant, as in `(holds ?r nothing)`, stands for the lack of a load.
+    /// Finds [`Roles::switched`]. Atoms with a constant do not count: as in `(holds ?r nothing)`, a constant stands for
+    /// the lack of a load.
     fn find_switched(&mut self, schemas: &[Schema<'_>]) {
         let is_open = |atom: &Atom| atom.args.iter().all(|term| matches!(term, Term::Variable(_)));
         let transitions = schemas.iter().flat_map(Schema::transitions);

@@ -30,7 +30,8 @@ pub struct Finding {
 }
 
 impl Structure {
-    /// Analyses a world. It fails if robots have no map, though they may get around.
+    /// Analyses a world. It fails if a move has too many instances, or if no move is recognised while some action has a
+    /// `forall` effect, which may be how robots get around.
     pub fn of(world: &World<'_>, windows: Windows, objective: &Objective) -> Result<Structure, Unfit> {
         let map = Map::new(world, &windows, objective)?;
         let quantified = map.roles.unfit.iter().find(|unfit| matches!(unfit, Unfit::QuantifiedEffect { .. }));

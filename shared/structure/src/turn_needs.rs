@@ -1,6 +1,9 @@
 //! Whether a route can rely on what a turn needs beside its pose, such as an empty robot.
 //!
 //! Routes are found without the state that their robots will be in, so a need has to hold whenever a robot travels.
+//!
+//! The exploration of poses asks this, and keeps only the turns that are reliable. A need is an *anonymous* literal: it
+//! has an empty name in place of its robot.
 
 use std::collections::BTreeMap;
 

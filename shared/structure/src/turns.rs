@@ -1,4 +1,8 @@
 //! The ground steps that leave a robot in its cell, and the poses that they are known to lead to.
+//!
+//! A *cell* is one physical spot. A *rule* is what a step needs of a robot's posture and does to it. An *anonymous*
+//! fact has an empty name in place of its robot. This file grounds and stores the turns; `poses` explores where they
+//! lead.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +22,8 @@ use crate::world::{Robot, World, anonymous, personal, requirements};
 
 /// A turn with more instances than this is grounded only for the poses that robots can have. Then it may not need what others change.
 const MOST_TURNS: usize = 50_000;
-/// A step's rule is compared with so many earlier ones. Most worlds have only a few, whose results can then be kept.
+/// A step's rule is compared with at most this many earlier rules. Steps with equal rules share cached results, and the
+/// limit keeps grounding fast where there are many rules.
 const COMPARED_RULES: usize = 64;
 
 /// A step that leaves its robot in its cell.
@@ -39,7 +44,7 @@ pub(crate) struct OnTheSpot {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Poses {
     pub rules: Vec<Rule>,
-    /// By an anonymous fact that they need: their place, or else a part of the posture.
+    /// The steps, keyed by an anonymous fact that they need: their place, or else a part of the posture.
     pub steps: BTreeMap<Option<GroundAtom>, Vec<OnTheSpot>>,
     /// The turns with too many instances, each with the robot to ground it for.
     ungrounded: Vec<(Name, Name)>,
@@ -58,7 +63,7 @@ pub(crate) struct Grounding<'a> {
 }
 
 impl Poses {
-    /// With a robot's turns, and no poses yet.
+    /// Grounds a robot's turns. The poses are found later.
     pub fn new(grounding: Grounding<'_>, robot: &Robot) -> Poses {
         let Grounding { world, roles, .. } = grounding;
         let mut poses = Poses::default();

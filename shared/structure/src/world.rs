@@ -1,4 +1,5 @@
-//! A task as it is analysed, and ground actions without what is static.
+//! The input of the recognition of structure: a [`World`] is a task in one state, with its robots. Also helpers to
+//! evaluate the static parts of ground actions, and to compare facts across robots.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +25,7 @@ pub struct Robot {
 pub struct Statics<'a> {
     /// The static facts and numbers.
     pub state: &'a WorldState,
-    /// All other predicates and functions.
+    /// The predicates and functions that can change.
     pub changing: &'a BTreeSet<Name>,
 }
 
@@ -106,7 +107,7 @@ pub struct World<'a> {
     pub interpreter: &'a Interpreter,
     /// What never changes.
     pub statics: Statics<'a>,
-    /// The rest of the state.
+    /// The facts and numbers that can change.
     pub state: &'a WorldState,
     /// The robots that can act.
     pub robots: Vec<Robot>,

@@ -1,4 +1,8 @@
 //! Cuts goals into jobs by their causal structure.
+//!
+//! [`cut`] runs once, before insertion plans one job after the other. A *part* is a conjunct of a goal. A *variable* is
+//! a group of facts of which at most one holds, such as the places of a tote, and a *thing* is an object other than a
+//! robot. A *changer* is a ground action that changes a given fact or number.
 
 use crate::ground::Grounder;
 use crate::ground::condition::Condition;
@@ -8,7 +12,7 @@ use crate::ids::{Fluent, Id, JobId, Map, RobotId, Set, Table, VariableId};
 use crate::task::Task;
 use crate::value::{Change, Range, Ticks};
 
-/// No more parts than this stay together.
+/// The most parts of a goal that stay together in one job.
 const MOST_PARTS: usize = 8;
 /// A numeric goal is split into at most so many jobs.
 const MOST_INCREMENTS: f64 = 256.0;
@@ -29,8 +33,9 @@ pub(crate) struct Job {
     pub parks: Option<RobotId>,
     /// Jobs that are planned before this one. The search finds more.
     pub predecessors: Vec<JobId>,
-    /// Those of them whose goals are reached first in time too, and the jobs that follow this one so.
+    /// The predecessors whose goals must also be reached earlier in time than this job's.
     pub follows: Vec<JobId>,
+    /// The jobs that have this one in their `follows`.
     pub followers: Vec<JobId>,
     /// Whether the goal must still hold at the end.
     pub is_lasting: bool,
@@ -42,7 +47,7 @@ pub(crate) struct Job {
     pub robots: Option<Vec<RobotId>>,
     /// What the goal reads.
     pub fluents: Set<Fluent>,
-    /// What the goals read that it follows, and that it may undo.
+    /// What the passing goals in `follows` read. This job may undo those goals, but only after they are reached.
     fluents_before: Set<Fluent>,
 }
 

@@ -1,4 +1,9 @@
 //! The stages of one search, and the effort that each gets.
+//!
+//! Two planners compete. *Insertion* builds a plan job by job in the [`Editor`], and improves it by *edits*: jobs are
+//! removed and inserted again. *Forward search* builds a whole plan in each *pass*, under a *policy* for its choices.
+//! It is tried where insertion fails, or where the plan has *teamwork*: robots wait for each other or for machines, or
+//! share out a total. A *rival* is a plan that the caller wants beaten. *Effort* is counted work, not time.
 
 use std::ops::RangeInclusive;
 use std::sync::atomic::AtomicBool;
@@ -25,14 +30,16 @@ const MOST_LIMITS: u64 = 8;
 /// effort, as in a standing team, must give up sooner on a goal that is out of reach.
 const FORWARD_ALONE: RangeInclusive<f64> = 20_000_000.0..=80_000_000.0;
 const FORWARD_PER_SHARE: f64 = 800_000_000.0;
-/// The same where insertion has one, as a share of the effort for edits. With less, it may end just short of a plan that
-/// is much better.
+/// What forward search may take for a first plan where insertion already has a plan, as a share of the effort for
+/// edits. With less, it may end just short of a plan that is much better.
 const FORWARD_FIRST_SHARE: f64 = 0.85;
-/// Where robots work less than this share of their time in that plan, forward search gets what it would get alone. That does
-/// not hold for a search with less than this share of the normal effort: a standing team's robots may just have no work.
+/// If robots work less than this share of their time in insertion's first plan, forward search gets as much effort as
+/// if insertion had no plan.
 const POOR_UTILISATION: f64 = 0.3;
+/// A search with less than this share of the normal effort ignores [`POOR_UTILISATION`]: a standing team's robots may
+/// just have no work.
 const BRIEF_SHARE: f64 = 0.04;
-/// Above this share, forward search is unlikely to beat a rival plan by much.
+/// If robots work more than this share of their time in a rival plan, forward search is unlikely to beat it by much.
 const GOOD_UTILISATION: f64 = 0.5;
 /// The share of the time that forward search takes at most while insertion is still to follow.
 const FORWARD_TIME: f64 = 0.75;
@@ -47,7 +54,7 @@ const HOPELESS: f64 = 1.3;
 /// Forward search goes on if its plan is at most so many times as long as the edited one, with this share of the effort.
 const PROMISING: f64 = 1.2;
 const SECOND_SHARE: f64 = 0.7;
-/// The share of the effort for edits of its plan.
+/// The effort for editing the best plan after forward search, as a share of the effort of forward search.
 const POLISH: f64 = 0.25;
 
 /// The best plan that the search finds, in the order of the steps' starts. It ends early, with the best so far, once no
@@ -185,7 +192,8 @@ impl<'a> Stages<'a> {
         has_won
     }
 
-    /// Edits often insert what a first plan has missed, and forward search takes nothing from their effort.
+    /// Improves the plan by edits, with this effort. Edits often insert jobs that the first plan has missed. Where
+    /// forward search may follow, they take at most half of the time.
     fn edit(&mut self, effort: f64) {
         self.editor.allow(effort as u64);
         let may_follow =
@@ -235,8 +243,8 @@ impl Forward<'_> {
         editor.allow_time(1.0);
     }
 
-    /// How many times as much as the editor's plan its best one costs; 0 if only it has a complete one, and infinite
-    /// if it has none.
+    /// The cost of the best plan of forward search, divided by the cost of the editor's plan. It is 0 if only forward
+    /// search has a complete plan, and infinite if forward search has none.
     fn ratio(&self, editor: &Editor<'_>) -> f64 {
         let score = editor.score();
         match self.search.as_ref().and_then(ForwardSearch::objective) {
@@ -246,13 +254,14 @@ impl Forward<'_> {
         }
     }
 
-    /// Replaces the editor's plan if its own is better, and says so.
+    /// Replaces the editor's plan by that of forward search if this is better, and returns whether it did.
     fn offer(&self, editor: &mut Editor<'_>) -> bool {
         self.ratio(editor) < 1.0
             && self.search.as_ref().is_some_and(|search| editor.consider_placed(search.steps()))
     }
 
-    /// Goes on with this share of the normal effort, which it returns, and takes its plan if that is better.
+    /// Continues forward search with this share of the normal effort, and offers its plan to the editor. Returns the
+    /// effort allowed.
     fn improve(&mut self, editor: &mut Editor<'_>, share: f64) -> u64 {
         let Some(search) = &mut self.search else { return 0 };
         let steps = search.steps().len();
@@ -264,7 +273,8 @@ impl Forward<'_> {
         effort
     }
 
-    /// The same with this part of the search's share, and then the better plan is edited.
+    /// Continues forward search with `share` times the search's own share of the effort, and then edits the better
+    /// plan.
     fn finish(&mut self, editor: &mut Editor<'_>, share: f64) {
         editor.allow_time(1.0 - POLISH);
         let effort = self.improve(editor, share * self.options.share);

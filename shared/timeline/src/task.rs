@@ -1,4 +1,5 @@
-//! What is planned for, and what comes back.
+//! The input and output of [`search`](crate::search()): a team's task, the plan to start from, the options, and the
+//! resulting steps. *Effort* is counted work, not time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,7 +35,7 @@ pub struct Task {
     pub prices: Prices,
     /// Whether a robot among another's parameters is busy meanwhile.
     pub partners_are_busy: bool,
-    /// They guide the search. One that is wrong costs quality, but makes no plan invalid.
+    /// Mutex groups that guide the search. A wrong one costs quality, but makes no plan invalid.
     pub invariants: Vec<Invariant>,
 }
 
@@ -104,7 +105,7 @@ pub enum Start {
 /// How long and how a search runs.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Options {
-    /// Of its random choices.
+    /// The seed of the search's random choices.
     pub seed: u64,
     /// The multiple of the task's normal effort that improves the first plan.
     pub share: f64,
@@ -113,7 +114,7 @@ pub struct Options {
     pub limit: Option<u64>,
     /// More work follows, so robots end where they can refill what they have used up.
     pub keeps_reserve: bool,
-    /// Benchmarks switch it off to measure what it gains.
+    /// Whether forward search may run. Benchmarks switch it off to measure what it gains.
     pub uses_forward_search: bool,
 }
 

@@ -1,4 +1,7 @@
 //! The parts of a route, and a robot's state between them.
+//!
+//! The router's searches share these types. A *stop* is work that a robot does at a place, and a *leg* is the way to
+//! its next stop. An [`Action`] here is a timed move or stop, not a PDDL action.
 
 use crate::problem::{Pose, Robot, Routes, Step, Time};
 
@@ -18,7 +21,7 @@ pub(crate) struct Link {
     pub arrival: Option<Pose>,
     /// Lanes are numbered after the places.
     pub lane: Option<usize>,
-    /// If the objective is the makespan, the time spent driving.
+    /// What the link adds to the objective. If the objective is the makespan, this is the time spent driving.
     pub cost: f64,
     pub energy: f64,
 }

@@ -1,4 +1,7 @@
 //! Distances to the places that are stops or ends, by Dijkstra's algorithm on the reversed graph.
+//!
+//! The router's searches use them as heuristics. A *stop* is work that a robot does at a place, and its *end* is its
+//! final place. A *link* is an edge of the graph.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -1,4 +1,7 @@
 //! The legs of a robot's work, with the distances and the charge that each needs.
+//!
+//! A *stop* is work that a robot does at a place. The router computes the legs once, without traffic. Its searches use
+//! them as heuristics, and to drop states from which the battery would not last.
 
 use lamma_roadmap::{LeastCharge, Pose, PoseGraph};
 
@@ -65,7 +68,7 @@ fn charge_on_arrival(stop: &Stop, next: &Leg, pose: Pose) -> f64 {
     }
 }
 
-/// Built from the last leg to the first, since each depends on those after it.
+/// A robot's legs in order. They are built from the last to the first, since each depends on those after it.
 pub(crate) fn legs_of(
     robot: &Robot,
     objective: Objective,

@@ -1,4 +1,8 @@
-//! The problem in the form that the searches use.
+//! The routing problem in the form that the router's searches use: checked, with places, lanes and zones numbered as
+//! one list of resources, and with distances computed.
+//!
+//! A *stop* is work that a robot does at a place, and a *leg* is the way to a stop or to the robot's final place. A
+//! *link* is a move or a stop.
 
 use std::collections::BTreeMap;
 
@@ -18,11 +22,11 @@ pub(crate) struct Model<'p> {
     pub capacity: Vec<u32>,
     /// By place: its zone, as an index into `capacity`.
     pub zones: Vec<Option<usize>>,
-    /// By graph and origin.
+    /// The moves, by graph and origin.
     graphs: Vec<Vec<Vec<Link>>>,
     /// By graph, origin and pose: the same moves, each with the turn before it.
     turned: Vec<Vec<Vec<Vec<Link>>>>,
-    /// By robot: one more than it has stops.
+    /// Each robot's legs: one to each stop, and one to its end.
     pub legs: Vec<Vec<Leg>>,
     pub timing: Timing,
 }
@@ -109,7 +113,7 @@ impl<'p> Model<'p> {
         self.moves(robot, from).iter().find(|link| matches!(link.kind, Kind::Move { edge } if edge == index))
     }
 
-    /// The work of building it.
+    /// The work of building this model, in the router's units of effort.
     pub fn size(&self) -> usize {
         4 * self.robots.len() + 2 * self.graphs.len() * self.capacity.len()
     }

@@ -2,6 +2,9 @@
 //! Intelligence 2022), with swaps in corridors (Okumura, IJCAI 2023).
 //!
 //! Durations are ignored. A robot steps only after the one it pushes has, so the steps are valid one after the other.
+//!
+//! LaCAM calls this to get from one configuration of the robots to the next. A *stop* is work that a robot does at a
+//! place, and a *link* is a move or a stop. A robot's *turn* here is its time to choose, not a rotation.
 
 use lamma_roadmap::Random;
 
@@ -9,7 +12,8 @@ use crate::action::{Action, Link, State};
 use crate::model::Model;
 use crate::problem::Time;
 
-/// Bounds the recursion.
+/// The longest chain of robots that push each other, which bounds the recursion. Also the longest corridor that is
+/// followed to a junction.
 const LONGEST_PUSH: usize = 200;
 
 pub(crate) struct Round<'m> {
@@ -17,7 +21,7 @@ pub(crate) struct Round<'m> {
     pub states: Vec<State>,
     /// The steps so far, each with its robot.
     pub steps: Vec<(usize, &'m Link)>,
-    /// By place.
+    /// The robots at each place.
     occupants: Vec<Vec<usize>>,
     /// By robot: whether it has had its turn, or is having it.
     decided: Vec<bool>,
@@ -107,7 +111,8 @@ impl<'m> Round<'m> {
         (class, if class == 1 { link.turning + link.duration + distance } else { 0 }, self.is_full(link.to))
     }
 
-    /// To the robot's next stop or its end; 0 everywhere while it waits for other robots' stops.
+    /// The travel time from a place to the robot's next stop or its end; 0 everywhere while it waits for other robots'
+    /// stops.
     fn distance(&self, robot: usize, place: usize) -> Time {
         let leg = &self.model.legs[robot][self.states[robot].leg];
         if leg.stop.is_some() && self.is_idle(robot) { 0 } else { leg.time_from(place) }

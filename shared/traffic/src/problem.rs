@@ -16,7 +16,7 @@ const LONGEST: Time = 1 << 50;
 pub struct Problem {
     /// How many robots each place holds: 0 for an obstacle, or up to [`UNLIMITED`].
     pub capacity: Vec<u32>,
-    /// No place is in two.
+    /// Sets of places with a joint capacity. No place is in two zones.
     pub zones: Vec<Zone>,
     /// One graph for each kind of robot, all over the same places.
     pub graphs: Vec<Graph>,

@@ -1,11 +1,14 @@
 //! Who holds which place, lane or zone when, and the safe intervals that this leaves.
+//!
+//! The router plans one robot at a time, and enters each route here for the later searches to avoid. A *safe interval*
+//! is a longest time span in which a resource has room for one more robot.
 
 use crate::action::{Action, FOREVER, State};
 use crate::model::Model;
 use crate::problem::{Time, UNLIMITED};
 use crate::work::Work;
 
-/// Half-open.
+/// A time span that includes `from` and excludes `until`.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct Interval {
     pub from: Time,
@@ -71,7 +74,7 @@ impl Occupancy {
         ends.sort_unstable();
         self.safe.clear();
         let Some(others) = (self.capacity as usize).checked_sub(1) else { return };
-        // It is full from the start of a hold until all but `others` of the holds so far have ended.
+        // The resource is full from the start of a hold until all but `others` of the holds so far have ended.
         let mut from = 0;
         for ((held, _), &full_until) in self.held.iter().skip(others).zip(ends.iter()) {
             if held.from < full_until {

@@ -1,4 +1,7 @@
 //! Starts every action as early as the order of visits to each place allows (Hönig et al., ICAPS 2016).
+//!
+//! The router uses this to remove needless waits from routes, and to give times to steps that were planned without
+//! them. A *link* is a move or a *stop* (work at a place), and an *action* is a link with its start time.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -7,7 +10,7 @@ use crate::action::{Action, FOREVER, Link, Route};
 use crate::model::Model;
 use crate::problem::{Time, UNLIMITED};
 
-/// Valid routes stay valid, and no action starts later than before.
+/// The routes without needless waits. Valid routes stay valid, and no action starts later than before.
 pub(crate) fn compact<'m>(model: &Model, routes: &[Route<'m>]) -> Option<Vec<Route<'m>>> {
     schedule(model, in_order(routes).into_iter().map(|(robot, action)| (robot, action.link)))
 }

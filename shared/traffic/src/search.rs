@@ -2,6 +2,9 @@
 //!
 //! A search node is a place, one of its safe intervals, the robot's pose and the number of stops done. A node keeps every label that
 //! no other beats in time, in charge and, where it counts, in cost.
+//!
+//! The router calls [`Search::run`] for one robot at a time. A *stop* is work that the robot does at a place, a *leg*
+//! is the way to a stop or to its end, and a *link* is a move or a stop.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

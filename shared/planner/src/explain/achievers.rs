@@ -1,4 +1,7 @@
 //! Each effect of a domain with the conditions that it cannot happen without.
+//!
+//! The explanation of a failed search follows these *achievers* backwards from a fact or number. Nothing is grounded.
+//! The *flat* form of a durative action is its summary as one instantaneous action.
 
 use std::collections::BTreeSet;
 
@@ -79,7 +82,7 @@ fn added_predicates<'a>(domain: &'a Domain, timing: &'a Timing) -> BTreeSet<&'a 
 }
 
 impl Achiever {
-    /// Without conditions and without an effect.
+    /// An achiever with the action's parameters and numbers, to which conditions and an effect are still to be added.
     fn of(action: &Action) -> Achiever {
         let mut numbers = Vec::from_iter(action.duration.iter().flat_map(NumericExpr::functions));
         for effect in action.effect.conjuncts() {
@@ -115,7 +118,8 @@ impl Achiever {
             Effect::When(condition, inner) => self.clone().requiring(condition).collect(inner, all),
             Effect::Forall(variables, inner) => {
                 let mut inside = self.clone();
-                // The outer conditions would be read with the inner variable, if one has the name of an outer one.
+                // If a quantified variable shadows an outer one, the outer conditions would be misread, so they are
+                // dropped.
                 if variables.iter().any(|inner| self.variables.iter().any(|outer| outer.name == inner.name)) {
                     inside.conditions.clear();
                     inside.numbers.clear();

@@ -1,4 +1,7 @@
 //! The least and the greatest value that a number can ever have, by interval arithmetic.
+//!
+//! The explanation of a failed search uses these bounds to show that a numeric condition never holds. An *achiever* is
+//! one effect of an action, and a *scope* says which objects the variables may stand for.
 
 use lamma_pddl::ast::{ArithmeticOp, AssignOp, Comparison, FunctionTerm, NumericExpr};
 
@@ -42,7 +45,7 @@ impl Interval {
         }
     }
 
-    /// After any number of additions of a value from `step`.
+    /// The interval after any number of additions of a value from `step`.
     fn stepping(self, step: Interval) -> Interval {
         Interval {
             low: if step.low < 0.0 { f64::NEG_INFINITY } else { self.low },

@@ -1,4 +1,7 @@
 //! The objects and the initial state of a task, for looking up patterns.
+//!
+//! A *pattern* is a fact in which some arguments are any object of a type. The explanation of a failed search does
+//! these look-ups, and they count its work so that it can be bounded.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,6 +5,9 @@
 //! never made: they are an unfounded set (Van Gelder, Ross and Schlipf, JACM 38, 1991).
 //!
 //! The task is not grounded, and so a cause may be missed. What is said holds.
+//!
+//! An *achiever* is one effect with the conditions that it needs, and a *pattern* is a fact in which some arguments are
+//! any object of a type.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -80,7 +83,7 @@ fn length(causes: &[String]) -> usize {
     causes.iter().map(String::len).sum()
 }
 
-/// That no effect ever gives a fact of the pattern this truth value.
+/// The claim that no effect ever gives a fact of the pattern this truth value.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Claim {
     pattern: Pattern,
@@ -132,7 +135,7 @@ impl<'a> Explainer<'a> {
         })
     }
 
-    /// What an action needs that changes this predicate or function and is never applicable, if there is one.
+    /// Finds an action that changes this predicate or function and is never applicable, and says what it lacks.
     pub(super) fn unusable_change(&mut self, name: &Name) -> Option<String> {
         let achievers = Rc::clone(&self.achievers);
         let changes = |achiever: &&Achiever| match &achiever.effect {
@@ -192,7 +195,7 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    /// The same with the part's text before its reason.
+    /// Why a part of a condition never holds, with the part's text before the reason.
     fn why_part_is_false(&mut self, part: &Condition, scope: &Scope) -> Option<Why> {
         Some(match self.why_false(part, scope)? {
             circular @ Why::Circular { .. } => circular,
@@ -329,7 +332,8 @@ impl<'a> Explainer<'a> {
         let made = achiever.setting(true).map(|head| &head.predicate);
         let mut circle = None;
         for condition in &achiever.conditions {
-            // The places on the way to a locked door would fill the text.
+            // A condition on the predicate that the effect adds, as in a move, is left out of the text. Otherwise the
+            // places on the way to a locked door would fill it.
             let is_move = matches!(condition, Condition::Atom(atom) if Some(&atom.predicate) == made);
             match self.why_false(condition, scope) {
                 None => {}

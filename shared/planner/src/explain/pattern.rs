@@ -1,4 +1,5 @@
-//! Facts in which some arguments are left open.
+//! Facts in which some arguments are left open, and the scopes that bind variables. With them, a failed search is
+//! explained without grounding the task.
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term, TypedName};

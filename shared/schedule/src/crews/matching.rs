@@ -2,6 +2,9 @@
 //!
 //! The sets of robots that can be matched form a matroid. So taking robots in any order of preference, each if it can be
 //! added, gives the best crew by that order.
+//!
+//! A *need* asks for a number of robots from a given set, and each of those positions in the crew is a *place*. The
+//! timetable calls [`Matching::fill`] for each task, with the robots that arrive first in front.
 
 use super::project::Need;
 use crate::ids::RobotId;
@@ -11,7 +14,7 @@ pub(super) type Needs = u64;
 
 #[derive(Default)]
 pub(super) struct Matching {
-    /// Each robot with the needs that it can fill, and the one that it does.
+    /// Each chosen robot, with the needs that it can fill and the need that it is matched to.
     members: Vec<(RobotId, Needs, usize)>,
     /// For each need, its places that are still open.
     open: Vec<usize>,

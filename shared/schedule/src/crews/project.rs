@@ -1,4 +1,5 @@
-//! Tasks with precedences and needs, and the robots for them.
+//! The input and output of the scheduler of crews: tasks with precedences and needs, the robots for them, and each
+//! task's crew. A *site* is a numbered location, and a *network* is the travel times of one kind of robot.
 
 use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 use crate::problem::Time;
@@ -34,16 +35,16 @@ pub struct Task {
     pub duration: Time,
     /// The tasks that end before it starts.
     pub after: Vec<JobId>,
-    /// A robot fills one place of one need.
+    /// The robots that the task needs. Each robot of its crew counts for one need only.
     pub needs: Vec<Need>,
 }
 
-/// Places in a crew that the same robots can fill.
+/// A demand for a number of robots from a given set.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Need {
-    /// How many.
+    /// How many robots are needed.
     pub count: usize,
-    /// Who can.
+    /// The robots that qualify.
     pub robots: Vec<RobotId>,
 }
 

@@ -1,4 +1,6 @@
-//! Simulated annealing on the list of tasks, and on which robots they avoid.
+//! The search of the scheduler of crews: simulated annealing on the order of the tasks, and on *handicaps*. A handicap
+//! makes a robot count as arriving later at one task, so that the task takes another robot. A [`Generator`] turns each
+//! order into times and crews.
 
 use std::cmp::Reverse;
 
@@ -10,14 +12,17 @@ use crate::effort::Effort;
 use crate::ids::{JobId, RobotId};
 use crate::problem::Time;
 
-/// The default effort: changes for each pair of tasks, and robots looked at in all. The latter takes a second or two.
+/// The default effort: the search ends after this many changes for each pair of tasks, or after [`WORK`], whichever is
+/// first.
 const CHANGES_PER_PAIR: f64 = 100.0;
+/// The default limit on the robots looked at in all, which takes a second or two.
 const WORK: f64 = 3e7;
 /// The first and last temperature, as shares of the first makespan divided by the number of tasks. Colder searches get
 /// stuck on small projects, and hotter ones do not settle on large ones.
 const HOT: f64 = 0.6;
 const COLD: f64 = 0.06;
-/// The weight of the two means beside the makespan, which alone most changes leave as it is.
+/// The weight of the robots' mean finish and the tasks' mean bound beside the makespan. Most changes leave the makespan
+/// as it is, so it would not guide the search alone.
 const SMOOTHING: f64 = 0.5;
 /// The share of the changes that concern a crew instead of the order, and the largest handicap as a share of the makespan.
 /// Higher values disturb more of the later crews than they gain.
@@ -150,7 +155,7 @@ impl Change {
         }
     }
 
-    /// Gives the change that undoes it.
+    /// Makes the change, and returns the change that undoes it.
     fn apply(self, list: &mut TaskList) -> Change {
         match self {
             Change::Move { from, to } => {

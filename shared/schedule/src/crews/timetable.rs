@@ -1,4 +1,7 @@
 //! From a list of the tasks to their times and crews: the serial schedule generation scheme.
+//!
+//! The annealing search calls [`Generator::generate`] for each list that it tries. Each task in turn gets the crew that
+//! can begin first. A *need* asks for a number of robots from a given set.
 
 use super::matching::{Matching, Needs};
 use super::project::Project;
@@ -14,7 +17,7 @@ pub(super) struct TaskList {
     pub handicaps: Vec<Vec<Time>>,
 }
 
-/// By task.
+/// The result for one list. `ends` and `crews` are indexed by task.
 #[derive(Clone)]
 pub(super) struct Timetable {
     pub ends: Vec<Time>,

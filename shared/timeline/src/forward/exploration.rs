@@ -1,5 +1,9 @@
 //! How soon, and with how much work, each node can be reached if no step undoes anything (Knuth's form of Dijkstra's
 //! algorithm). Times combine by their maximum, and work by its sum.
+//!
+//! The forward search reads its relaxed plans from the resulting labels. A *node* is a condition in the delete
+//! relaxation. A *rule* reaches its *head* node once all its *needs* are reached, and a node's *supporter* is its best
+//! rule. A rule's *release* is the earliest start of its step.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -21,9 +25,9 @@ const FINAL: Ticks = -NEVER;
 pub(super) struct Label {
     pub time: Ticks,
     pub work: Ticks,
-    /// `None` if it holds, or has not been reached.
+    /// The rule that reaches the node best. `None` if the node already holds, or has not been reached.
     pub supporter: Option<RuleId>,
-    /// It is greater than those of its supporter's needs.
+    /// The position in the order in which nodes were settled. It is greater than the ranks of the supporter's needs.
     pub rank: u32,
 }
 
@@ -37,7 +41,7 @@ struct PackedRule {
     /// Whether it depends on the present values that the rule reaches its head.
     is_approach: bool,
     delay: Ticks,
-    /// Its delay and its work.
+    /// The sum of its delay and its work.
     cost: Ticks,
 }
 
@@ -61,11 +65,11 @@ impl Queued {
 
 pub(super) struct Exploration {
     pub labels: Table<NodeId, Label>,
-    /// The time and the work of each label, by which labels are compared.
+    /// The sum of the time and the work of each label, by which labels are compared.
     keys: Table<NodeId, Ticks>,
-    /// No rule's step starts earlier.
+    /// The earliest start of each rule's step.
     releases: Table<RuleId, Ticks>,
-    /// The stocks that a further supply has not made hold sooner, each with its time.
+    /// The nodes about stocks (see [`is_stock`]) that a further supply has not made hold sooner, each with its time.
     pub supplied: Map<NodeId, Ticks>,
     rules: Table<RuleId, PackedRule>,
     needs: Vec<NodeId>,
@@ -147,7 +151,7 @@ impl Exploration {
         self.releases[rule] >= BAN
     }
 
-    /// With these rules counting as so much more work.
+    /// Runs the exploration with `work` added to each of these rules.
     pub fn run_avoiding(&mut self, state: &mut State<'_>, rules: &[RuleId], work: Ticks) {
         rules.iter().for_each(|&rule| self.add_work(rule, work));
         self.run(state);
@@ -159,7 +163,8 @@ impl Exploration {
         self.run_from(state, |since| since);
     }
 
-    /// As if all that holds had always done so. Then the nearest way is taken, however long one has to wait for it.
+    /// Runs the exploration as if all that holds had held since time 0. Then the nearest way is taken, however long one
+    /// has to wait for it.
     pub fn run_without_waits(&mut self, state: &mut State<'_>) {
         self.run_from(state, |since| if since < NEVER { 0 } else { NEVER });
     }
@@ -238,7 +243,8 @@ fn without_open_needs(open_needs: &[u32], ready: &mut [RuleId]) -> usize {
     count
 }
 
-/// The same for the users of a node that has been reached, which then have one open need less.
+/// Takes one open need from each rule that uses a node just reached. Writes the rules that need nothing more to the
+/// front of `ready`, and returns their number.
 fn count_down(users: &[RuleId], open_needs: &mut [u32], ready: &mut [RuleId]) -> usize {
     let mut count = 0;
     for &rule in users {

@@ -1,4 +1,8 @@
 //! Large-neighbourhood search (Shaw, CP 1998): a few jobs are removed and bid for again, with all else fixed.
+//!
+//! This file has the [`Editor`], which holds the plan, its jobs and the budget; the submodules add its operations, and
+//! `stages` drives it. *Effort* is counted work, not time. To *bid* for a job is to search for a robot's steps in the
+//! gaps of the plan.
 
 mod anneal;
 mod bidders;
@@ -118,12 +122,12 @@ impl<'a> Editor<'a> {
         self.plan.jobs().values().flatten().map(|work| work.steps.len()).sum()
     }
 
-    /// Lets what follows spend so much.
+    /// Limits the next stage to this much further effort.
     pub fn allow(&mut self, effort: u64) {
         self.model.effort_limit = self.effort().saturating_add(effort).min(self.most_effort);
     }
 
-    /// Lets what follows take this share of the time that is left.
+    /// Limits the next stage to this share of the time that is left.
     pub fn allow_time(&mut self, share: f64) {
         self.spared =
             self.time_limit.left().min(Duration::from_secs(u64::from(u32::MAX))).mul_f64(1.0 - share);

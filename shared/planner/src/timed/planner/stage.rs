@@ -1,4 +1,10 @@
-//! One compilation of the task, and the searches that run on it.
+//! One stage of the temporal planner: one compilation of the temporal task into a classical one, and the searches on
+//! it.
+//!
+//! Compilations differ in which durative actions are split into a start and an end. The planner calls [`Stage::round`]
+//! with growing effort. A round seeks a plan that ignores time, then one that keeps all times, and improves it by
+//! simulated annealing. A *late* plan misses a time limit of the task. The *incumbent* is the best valid plan so far,
+//! and the *meter* tracks the caller's limits.
 
 use std::collections::BTreeMap;
 
@@ -28,13 +34,14 @@ const WORK: u64 = 10_000_000;
 /// Anytime search ends after so many runs without a better plan.
 const MAX_IDLE_RUNS: u32 = 60;
 
-/// A search that has to gain early ends after one such run at each temperature.
+/// A search that has to gain early ends after this many runs without a better plan: one at each temperature.
 const FEW_IDLE_RUNS: u32 = TEMPERATURES.len() as u32;
 
 /// A run has gained something if it brings the objective below this share.
 const EARLY_GAIN: f64 = 0.995;
 
-/// The first temperatures of successive runs.
+/// The initial temperatures of successive annealing runs, used in rotation. A hotter run accepts worse plans, and so
+/// strays further from its start.
 const TEMPERATURES: [f64; 4] = [0.004, 0.015, 0.002, 0.04];
 
 type Accept<'a> = dyn FnMut(&Prefix<'_>) -> bool + 'a;
@@ -104,7 +111,7 @@ impl Stage {
     }
 
     /// Searches with three times the effort of the round before, and improves a plan that it finds. Returns whether
-    /// another round could find one.
+    /// another round could find a plan.
     pub fn round(
         &mut self,
         input: &Input<'_>,
