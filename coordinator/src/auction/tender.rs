@@ -320,6 +320,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn bidders(&mut self, job: JobId, most: usize, is_wide: bool, is_first: bool) -> Vec<RobotId> {
         let (analysis, goals, kinds) = (self.catalogue.analysis, self.catalogue.goals, &self.market.kinds);
         let eligible = &goals[job].eligible[..];
+        debug_assert!(eligible.is_sorted(), "eligible robots are found by binary search");
         let has_recipe = self.catalogue.has_recipe(job);
         if is_wide && has_recipe || self.catalogue.included_in[job].is_some() {
             return Vec::new();

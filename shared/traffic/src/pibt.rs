@@ -34,6 +34,7 @@ impl<'m> Round<'m> {
     }
 
     pub fn begin(&mut self, states: &[State]) {
+        debug_assert_eq!(states.len(), self.model.robots.len(), "each robot needs a state");
         self.states.drain(..).for_each(|state| self.occupants[state.place].clear());
         self.states.extend(states);
         states.iter().enumerate().for_each(|(robot, state)| self.occupants[state.place].push(robot));

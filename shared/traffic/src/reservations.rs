@@ -69,6 +69,7 @@ struct Occupancy {
 
 impl Occupancy {
     fn update(&mut self, ends: &mut Vec<Time>) {
+        debug_assert!(self.held.is_sorted_by_key(|(held, _)| held.from), "holds must be sorted by start");
         ends.clear();
         ends.extend(self.held.iter().map(|(held, _)| held.until));
         ends.sort_unstable();

@@ -26,6 +26,7 @@ pub(super) struct Matching {
 impl Matching {
     /// Takes the first robots that fill all needs together, and says whether there are such.
     pub fn fill(&mut self, needs: &[Need], robots: impl IntoIterator<Item = (RobotId, Needs)>) -> bool {
+        debug_assert!(needs.len() <= Needs::BITS as usize, "each need takes one bit");
         self.members.clear();
         self.open.clear();
         self.open.extend(needs.iter().map(|need| need.count));

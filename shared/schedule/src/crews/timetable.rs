@@ -64,6 +64,7 @@ pub(super) struct Generator<'a> {
 impl<'a> Generator<'a> {
     /// `order` has each task after its predecessors.
     pub fn new(project: &'a Project, order: &[JobId]) -> Self {
+        debug_assert_eq!(order.len(), project.tasks.len(), "the order must list every task");
         let robots = project.robots.len();
         let mut able = Vec::new();
         let mut demand = vec![0.0; robots];
