@@ -4,7 +4,7 @@
 //! auction (`sale`; Lagoudakis et al., "Auction-based multi-robot routing", RSS 2005). `pipeline` lists the allocators and
 //! the improvers.
 //!
-//! A *lot* is one job's part of the goal. The coordinator drives an [`Auction`] as a coroutine: [`Auction::resume`]
+//! A *lot* is one job's part of the goal. The coordinator drives an `Auction` as a coroutine: `resume`
 //! runs it until it needs further bids, enters another stage or is done.
 
 pub(crate) mod alone;
