@@ -1,4 +1,6 @@
-//! Carrying out the robot's part of the team's plan: one step after the other, each behind its gates.
+//! A robot's progress through its steps of one epoch. The robot's state machine passes in each frame (a
+//! published version of the world state) and each answer of the arbiter, and gets back the next request to
+//! send. A step is requested only when its gates (precedence constraints) are open.
 
 use lamma_protocol::internal::{Ack, Cause, Refusal, Request, Step, Verdict};
 use lamma_protocol::message::{Act, Gate};
@@ -14,7 +16,7 @@ pub(crate) struct Execution {
     steps: Vec<Step>,
     done: StepIndex,
     asked: Option<StepIndex>,
-    /// Of the first step that was not asked for: a gate that was closed in the last frame.
+    /// A gate of the first unrequested step that was closed in the last frame.
     closed: Option<Gate>,
     refused: Option<Refusal>,
     /// How many steps the robot has checked, and the first that it will not take.
@@ -38,7 +40,8 @@ impl Execution {
         }
     }
 
-    /// Takes the steps from the index `first` on, before which all are done. True if there are new ones.
+    /// Adds `steps`, which begin at the index `first`. Earlier steps that it lacks are done. True if any step
+    /// is new.
     pub fn extend(&mut self, first: usize, steps: Vec<Step>) -> bool {
         let known = self.end();
         if first > known {
@@ -91,8 +94,8 @@ impl Execution {
         self.done.index() >= self.end()
     }
 
-    /// Looks at the world: the frame shows both what was applied of ours and which gates are open. Gives
-    /// the request to make, if a step has become possible.
+    /// Reads the robot's progress and the open gates from a frame. Returns the request to send, if a step has
+    /// become possible.
     pub fn look(&mut self, frame: &Frame<'_>) -> Option<Request> {
         if frame.epoch() != self.epoch || self.refused.is_some() {
             return None;
@@ -116,8 +119,8 @@ impl Execution {
         (self.asked.replace(self.done) != Some(self.done)).then(|| self.request(step))
     }
 
-    /// Which frame there is something to do in. While an answer is awaited, that is the frame which opens the next
-    /// step's gate, if it has one that is closed: it comes no sooner than the answer is of use.
+    /// The frame for which the robot must be woken. While a request is unanswered and the next step has a
+    /// closed gate, it sleeps until that gate opens: the answer is of no use before then.
     pub fn awaits(&self) -> Awaits {
         match self.closed {
             _ if self.finished() || self.refused.is_some() => Awaits::NoFrame,
@@ -129,7 +132,7 @@ impl Execution {
         }
     }
 
-    /// The request that is waiting for an answer, to be said again.
+    /// The request that is waiting for an answer, to be sent again.
     pub fn pending(&self) -> Option<Request> {
         let asked = self.asked.filter(|asked| *asked == self.done && self.refused.is_none())?;
         self.step(asked).map(|step| self.request(step))
@@ -152,7 +155,8 @@ impl Execution {
         }
         match &ack.verdict {
             Verdict::Applied { .. } => self.done = self.done.next(),
-            // Both pass by themselves: a frame opens the gate, or a directive brings the new epoch.
+            // A request that was too early, or of an old epoch, needs no repair: a frame opens the gate, or a
+            // directive brings the new epoch.
             Verdict::Refused(refusal) if refusal.cause.is_transient() => {
                 (self.asked, self.closed) = (None, None);
                 return false;

@@ -1,4 +1,9 @@
 //! The robot's state machine: joins, plans what it is given, carries out its steps.
+//!
+//! The coordinator's *directives* bring either *packages* (planning requests, which run as jobs outside the
+//! machine) or steps. The robot requests each step from the arbiter, and follows its progress in *frames*
+//! (published versions of the world state). It repeats its report to the coordinator, since messages may be
+//! lost.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -19,7 +24,7 @@ use lamma_protocol::{
 use crate::execute::Execution;
 use crate::planning::{RobotDone, RobotJob};
 
-/// What a robot is born with.
+/// The settings with which a robot starts.
 #[derive(Clone, Debug)]
 pub struct RobotConfig {
     /// Its place in the roster.
@@ -62,15 +67,16 @@ pub struct Robot {
     plans: Vec<PackageReport>,
     heard: Option<Revision>,
     answered: Option<Revision>,
-    /// What the last frame said of the team, if there was nothing to do in it: steps that come after it begin there.
-    /// `None` if its driver shows that frame again.
+    /// The last frame without its facts, kept while the robot has no step to take, so that new steps can
+    /// start without a further frame. `None` if the event loop delivers that frame again.
     seen: Option<Vec<u64>>,
     next_job: u64,
     /// When the last input came.
     now: Tick,
-    /// Of the report and of a request that waits for its answer.
+    /// When to repeat the report, and a request that waits for its answer.
     repeat: Repeat,
-    /// The least time from saying something to repeating it, in milliseconds, and when that is over.
+    /// The least time between sending a message and repeating it, in milliseconds. `quiet_until` is when that
+    /// time ends.
     repeat_ms: u64,
     quiet_until: Tick,
     outputs: VecDeque<Output<RobotJob>>,
@@ -115,14 +121,15 @@ impl Robot {
         Robot { checks_steps, ..self }
     }
 
-    /// Makes it repeat itself at most once in so many milliseconds.
+    /// Makes the robot repeat its messages at most once in `repeat_ms` milliseconds.
     #[doc(hidden)]
     #[must_use]
     pub fn repeating_after(self, repeat_ms: u64) -> Self {
         Robot { repeat_ms, ..self }
     }
 
-    /// Makes it keep no frame, since that grows with the team. Its driver must show it the newest one when it gets steps.
+    /// Makes the robot keep no frame, since a frame grows with the team. The event loop must then deliver the
+    /// newest frame whenever the robot gets steps.
     #[doc(hidden)]
     #[must_use]
     pub fn keeping_no_frame(self) -> Self {
@@ -179,7 +186,8 @@ impl Robot {
             Order::Continue { first, steps } => self.execute(first.index(), steps),
             Order::Leave => self.leave(),
         };
-        // An order said again is no news: a large team that answered each would keep its coordinator busy for ever.
+        // A repeated directive gets no report: a large team that answered each would keep its coordinator
+        // busy for ever.
         if entered || new {
             let entry = Entry::Ordered { epoch: self.epoch.0, order, count };
             self.outputs.insert(before, Output::Record(Box::new(entry)));
@@ -207,7 +215,7 @@ impl Robot {
         true
     }
 
-    /// A new epoch voids everything of the old.
+    /// A new epoch voids the jobs, plans and steps of the old one.
     fn enter(&mut self, epoch: Epoch) {
         self.cancel_jobs();
         self.epoch = epoch;
@@ -253,7 +261,7 @@ impl Robot {
             return false;
         }
         self.cancel_jobs();
-        // Who hands out steps has heard the plans: they need not be said again and again.
+        // A coordinator that sends steps has received the plans, so reports need not repeat them.
         self.plans.clear();
         let was_working = matches!(&self.phase, Phase::Executing(execution) if !execution.finished());
         if let Phase::Executing(execution) = &mut self.phase {
@@ -368,7 +376,8 @@ impl Robot {
     }
 }
 
-/// Why a step is none of this domain. Its conditions are the arbiter's to check, since only that has the world's state.
+/// Why a step is no action of this domain, if it is none. Preconditions are left to the arbiter, which has
+/// the world state.
 fn objection(domain: &Domain, act: &Act) -> Option<String> {
     // Where domains use one name for different actions, the team's name for it says whose it is.
     let own = own_name(&act.action, act.args.first().map_or("", String::as_str));
@@ -422,7 +431,7 @@ impl Machine for Robot {
     fn awaits(&self) -> Awaits {
         match &self.phase {
             Phase::Executing(execution) => execution.awaits(),
-            // Directives come first.
+            // Without steps, the robot waits for a directive and needs no frame.
             Phase::Idle | Phase::Left => Awaits::NoFrame,
         }
     }

@@ -1,10 +1,13 @@
 //! Passes the operator's hold on to the executor, and keeps its answer.
+//!
+//! The robot's `Link` feeds in each frame (a published version of the world state) and the executor's
+//! messages. It sends the `hold` or `proceed` that is due, and reports `state` to the arbiter.
 
 use lamma_protocol::internal::Hold;
 
 use super::wire::ToExecutor;
 
-/// The last message on the present connection.
+/// Which of `hold` and `proceed` was last sent on the present connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Sent {
     #[default]
@@ -15,20 +18,21 @@ enum Sent {
 
 #[derive(Debug, Default)]
 pub(super) struct Holding {
-    /// What the newest frame asks for; `None` before the first frame.
+    /// Whether the newest frame asks for a hold; `None` before the first frame.
     is_wanted: Option<bool>,
     sent: Sent,
     /// The executor may have been sent `hold` on an earlier connection, also by an earlier process of this robot.
     was_ever_held: bool,
     /// No frame so far is known to be newer than a hold that an earlier process of this robot may have passed on.
     may_be_stale: bool,
-    /// What the arbiter is told. It is `None` again only once the executor has been let go.
+    /// The state of the hold as the arbiter is told it; `None` while the executor is not asked to hold.
     pub state: Option<Hold>,
 }
 
 impl Holding {
-    /// Takes a frame's request, and the state that it `shows`. If the team `is_under_way` at the first frame, an earlier process
-    /// of this robot may have held the executor, and died before the arbiter heard of it.
+    /// Takes from a frame whether a hold `is_wanted`, and the state of the hold that the frame `shows`. If
+    /// the team `is_under_way` at the first frame, an earlier process of this robot may have held the
+    /// executor, and died before the arbiter heard of it.
     pub fn see(&mut self, is_wanted: bool, shows: Option<&Hold>, is_under_way: bool) {
         if self.is_wanted.replace(is_wanted).is_none() {
             self.state = shows.cloned();
@@ -62,7 +66,8 @@ impl Holding {
                 self.state = Some(Hold::Asked);
                 return Some(ToExecutor::Hold);
             }
-            // A frame that shows this answer was made after it, and so has every hold that was ordered before.
+            // Do not release the executor on a frame that may be stale. Report `Asked` first: a frame that
+            // shows it is newer, and so has every hold that was ordered before.
             (false, true) if self.may_be_stale => self.state = Some(Hold::Asked),
             (false, true) if self.was_ever_held && self.sent != Sent::Proceed => {
                 self.sent = Sent::Proceed;

@@ -1,7 +1,13 @@
-//! The robot's account of its executor and of its open attempts.
+//! A robot's view of its executor and of its open attempts. `LinkedRobot` feeds in frames (published versions
+//! of the world state) and events of the connection. It takes out commands for the executor, reports for the
+//! arbiter and entries for the event log.
 //!
-//! The robot keeps no journal. The arbiter binds each attempt to the session that asked for it, and only that session
-//! starts it, on first sight. Any later session can only ask what became of it.
+//! The robot keeps no journal. A *session* is one start of its process. The arbiter binds each attempt to the
+//! session that asked for it, and only that session starts it, when a frame first shows it. A later session
+//! can only ask the executor what became of it.
+//!
+//! A vehicle's executor *watches* some predicates: it is sent their facts about its robot, and corrects them.
+//! Its first comparison is the *survey*.
 
 use std::collections::VecDeque;
 
@@ -17,13 +23,15 @@ use super::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor, VERSIO
 
 /// Unacknowledged observations beyond which the executor's messages are left unread.
 const MAX_OBSERVATIONS: usize = 16;
-/// Missed heartbeats after which a step is in doubt.
+/// Missed heartbeats after which a step is in doubt. Fewer would notice a dead executor sooner, and doubt a
+/// slow one.
 const MISSED_HEARTBEATS: f64 = 3.0;
 /// The shortest time between two progress entries in the record, in milliseconds.
 const PROGRESS_MS: u64 = 200;
-/// How long a frame is taken to be the newest, in milliseconds.
+/// On a timeout, the robot asks for a new frame if its last one is older than this, in milliseconds.
 const FRESH_MS: u64 = 20;
-/// Every frame carries the reason why a robot is not available, or cannot be held.
+/// Reasons why a robot is unavailable or cannot be held are cut to this length, since every frame carries
+/// them.
 const MAX_REASON_CHARS: usize = 200;
 
 #[derive(Debug, Default)]
@@ -67,7 +75,7 @@ impl Open {
         matches!(self.state, AttemptState::Ended(_))
     }
 
-    /// Whether the next step may count on it.
+    /// Whether the attempt is running or has succeeded, so that a further step may be queued behind it.
     fn may_succeed(&self) -> bool {
         matches!(self.state, AttemptState::Running | AttemptState::Ended(Ending { failure: None, .. }))
     }
@@ -87,12 +95,13 @@ pub(super) struct Link {
     connection: Option<Connection>,
     /// The version of the newest frame: an older one could show an attempt again that is over.
     version: u64,
-    /// The robot sleeps through other robots' frames, but not before it has seen one of this version.
+    /// The frame version that the robot waits for. Once it has seen that version, it sleeps through other
+    /// robots' frames.
     wanted: u64,
     seen_at: Tick,
-    /// In their order. The arbiter hears only of the first, so it gets their ends in that order.
+    /// The open attempts, oldest first. Only the first is reported, so the arbiter gets their ends in order.
     open: Vec<Open>,
-    /// What the newest frame says that the executor takes.
+    /// The executor's readiness for steps, as the newest frame shows it.
     shown: Readiness,
     /// See [`Readiness::watches`].
     watches: Vec<String>,
@@ -169,15 +178,16 @@ impl Link {
         self.open.is_empty() && self.has_room() && self.broken.is_none()
     }
 
-    /// The last open attempt, if a step may be asked for behind it. Without look-ahead that is one that has ended, and
-    /// only `with_end`.
+    /// The last open attempt, if a further step may be requested behind it. Without look-ahead, that needs
+    /// `with_end`, and the attempt must have ended.
     pub fn attempt_to_follow(&self, with_end: bool) -> Option<&Attempt> {
         let looks_ahead = with_end || self.connection.as_ref()?.readiness.ahead > 1;
         let last = self.open.last().filter(|_| looks_ahead && self.has_room() && self.broken.is_none())?;
         Some(&last.attempt)
     }
 
-    /// The arbiter applies a report's observations before its outcome, so what follows an `end` has to wait.
+    /// Whether the executor's next message must stay unread. The arbiter applies a report's observations
+    /// before its outcome, so what follows an `end` has to wait.
     pub fn is_congested(&self) -> bool {
         self.observations.len() >= MAX_OBSERVATIONS || self.open.first().is_some_and(Open::has_ended)
     }
@@ -187,7 +197,7 @@ impl Link {
         ExecutorReport { session: self.session, attempt, observations: self.observations.clone() }
     }
 
-    /// What the executor takes, if the arbiter does not know.
+    /// The executor's readiness for steps, if the newest frame shows a different one.
     pub fn new_readiness(&self) -> Option<Readiness> {
         let readiness =
             Readiness { hold: self.holding.state.clone(), ..self.connection.as_ref()?.readiness.clone() };
@@ -305,7 +315,7 @@ impl Link {
         }
     }
 
-    /// The run is over.
+    /// Asks the executor to stop all open attempts, since the run is over.
     pub fn leave(&mut self) {
         self.open.iter_mut().for_each(|open| open.attempt.stop = true);
         self.instruct();
@@ -434,7 +444,8 @@ impl Link {
     }
 
     pub fn timeout(&mut self, now: Tick) {
-        // A wake may be lost. Most buses bring the newest frame with the timeout.
+        // The arbiter's message that a frame has news may be lost. Most buses bring the newest frame with the
+        // timeout.
         if now >= self.seen_at.after_ms(FRESH_MS) {
             self.want_frame(None);
         }

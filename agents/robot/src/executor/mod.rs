@@ -1,4 +1,8 @@
-//! A robot whose steps an outside program carries out.
+//! A robot whose steps an outside program, its executor, carries out.
+//!
+//! [`LinkedRobot`] wraps the robot's state machine. `lamma-team` owns the connection: it passes in
+//! [`LinkEvent`]s and sends the commands that it polls. The robot learns of its attempts from frames
+//! (published versions of the world state), and the arbiter sends it a *wake* when a frame has news for it.
 
 mod hold;
 mod link;
@@ -15,7 +19,8 @@ use crate::planning::{RobotDone, RobotJob};
 use link::Link;
 use wire::{LinkEvent, ToExecutor};
 
-/// While a step runs, the report only shows that the robot lives. The arbiter waits five times as long.
+/// The interval of reports without news while a step runs. The arbiter doubts the step after five times as
+/// long.
 const SIGN_OF_LIFE_MS: u64 = 2_000;
 
 /// What reaches a [`LinkedRobot`] from outside the bus.
@@ -60,8 +65,8 @@ impl LinkedRobot {
         }
     }
 
-    /// Lets it ask for its next step together with the end of the last, which saves a round trip. Fault experiments
-    /// need the two apart, to kill a robot between its steps.
+    /// Lets the robot request its next step in the report that ends the previous one, which saves a round
+    /// trip. Fault experiments need separate messages, to kill a robot between its steps.
     #[doc(hidden)]
     #[must_use]
     pub fn asking_with_end(self, asks_with_end: bool) -> Self {
@@ -76,8 +81,9 @@ impl LinkedRobot {
         self
     }
 
-    /// Its executor gets the facts of these predicates that name the robot. The robot joins the team only when the
-    /// executor has corrected them, so that nothing is planned or judged on the problem's word.
+    /// Its executor gets the facts of these predicates that name the robot. The robot joins the team only
+    /// when the executor has corrected them, so that nothing is planned or judged on the problem's initial
+    /// facts alone.
     #[doc(hidden)]
     #[must_use]
     pub fn watching(mut self, predicates: Vec<String>) -> Self {
@@ -149,7 +155,7 @@ impl LinkedRobot {
         is_due
     }
 
-    /// News is said at once, and repeated until a frame shows it.
+    /// Whether to publish `request` now. A changed one is sent at once, and repeated until a frame shows it.
     fn is_due(&mut self, request: &Payload, now: Tick) -> bool {
         let repeat = self.repeat.get_or_insert_default();
         if self.published.as_ref() == Some(request) {

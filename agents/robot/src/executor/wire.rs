@@ -29,9 +29,9 @@ pub struct Assignment {
 #[serde(tag = "type", rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum ToExecutor {
-    /// Carry this out. Sent at most once for an id.
+    /// Carry out this step. Sent at most once for an id.
     Start(Assignment),
-    /// Say what became of this.
+    /// Report what became of this attempt.
     Recover(Assignment),
     /// End this attempt early, if that is possible.
     Stop {
@@ -47,9 +47,11 @@ pub enum ToExecutor {
     Watched {
         /// The ids of the robot's open attempts.
         attempts: Vec<String>,
-        /// The watched facts about the robot, as they were before the first of those.
+        /// The facts about the robot that the executor compares with its vehicle, as they were before the
+        /// first open attempt.
         facts: Vec<String>,
-        /// Those about the other robots, while an attempt is asked to stop or the robot is not available.
+        /// The facts that other robots' executors compare. Sent while an attempt is asked to stop or the
+        /// robot is not available.
         others: Vec<String>,
     },
 }
@@ -86,7 +88,7 @@ pub enum FromExecutor {
     Progress {
         /// Its id.
         id: String,
-        /// For people.
+        /// A description of the progress, for people.
         text: Option<String>,
         /// From 0 to 1.
         fraction: Option<f64>,
@@ -97,9 +99,9 @@ pub enum FromExecutor {
         id: String,
         /// Whether the action had its effects.
         ok: bool,
-        /// Why not.
+        /// Why the action has failed.
         reason: Option<String>,
-        /// PDDL literals and assignments that are so now.
+        /// PDDL literals and assignments that hold now.
         #[serde(default)]
         observations: Vec<String>,
     },
@@ -107,19 +109,19 @@ pub enum FromExecutor {
     Unknown {
         /// Its id.
         id: String,
-        /// Why not.
+        /// Why the outcome is not known.
         reason: Option<String>,
     },
-    /// What is so now.
+    /// An observation of the present state.
     Observe {
         /// PDDL literals and assignments.
         observations: Vec<String>,
     },
     /// Whether the robot takes steps.
     Available {
-        /// It does.
+        /// True if the robot takes steps.
         ok: bool,
-        /// Why not.
+        /// Why the robot takes no steps.
         reason: Option<String>,
     },
     /// The optional answer to [`ToExecutor::Hold`].
@@ -127,7 +129,7 @@ pub enum FromExecutor {
         /// The robot stands.
         #[serde(default = "yes")]
         ok: bool,
-        /// Why not.
+        /// Why the robot cannot be held.
         reason: Option<String>,
     },
     /// A sign of life, as is any message of an unknown type.
