@@ -1,7 +1,13 @@
 //! The arbiter: the only linearisation point of the world.
 //!
-//! It interprets the lifted domain directly (the plain semantics), so a grounding bug of a planner shows
-//! up here as a refusal, not as a wrong world.
+//! It takes robots' requests for steps, the coordinator's grants of epochs and outside input. It interprets
+//! the lifted domain directly, so a grounding bug of a planner shows up here as a refusal, not as a wrong
+//! world. This file has the state, the handling of inputs and the publishing of facts; the submodules have
+//! the rest.
+//!
+//! A *frame* is one published version of the world state, with a bit for each fact. The *vocabulary*, or fact
+//! table, is the list of facts that those bits refer to, and is published separately. To *say* a message is
+//! to publish it.
 
 pub(crate) mod edits;
 mod epochs;
@@ -69,17 +75,19 @@ use objects::Declared;
 use paces::Paces;
 use requests::FromLink;
 
-/// How often the arbiter looks whether something is to be said again, in milliseconds.
+/// How often the arbiter checks whether a message is due to be repeated, in milliseconds.
 const REPEAT_MS: u64 = 100;
 
-/// Rest between two vocabularies, in microseconds for each fact in it: several times what it takes to send one.
+/// The pause between two publications of the fact table, in microseconds for each fact in it: several times
+/// what it takes to send one.
 const VOCABULARY_PAUSE_US: u64 = 5;
-/// While frames can carry what is new, a large table is published after so many times that rest.
+/// Multiplies the pause between publications of a large fact table, as long as frames can carry its changes.
 const LARGE_VOCABULARY_PAUSES: u64 = 8;
-/// During that pause, a standing team's frames carry up to so many new facts. Otherwise a fleet that keeps coming to new
-/// places would make nearly every frame unreadable.
+/// A standing team's frames carry up to this many facts that the published table lacks. Otherwise a fleet
+/// that keeps coming to new places would make nearly every frame unreadable.
 const NEW_FACTS_IN_FRAME: usize = 64;
-/// A larger table is published more rarely, so a frame may have one new fact for so many in it.
+/// A frame may also carry one new fact for this many in the table, since a larger table is published more
+/// rarely.
 const FACTS_PER_NEW_FACT: usize = 16;
 
 /// The journalled state of the schedule and of outside input. See [`Status`] for the fields that frames show.
@@ -88,16 +96,16 @@ struct StepState {
     /// The clock of temporal plans.
     time: Time,
     next_rank: u32,
-    /// When the step of that rank begins: the clock may run so far.
+    /// When the step of `next_rank` begins: the clock may run up to this time.
     horizon: Option<Time>,
     /// A step of this epoch was aborted, so the schedule is void.
     halted: bool,
     /// How many timed literals have happened.
     literals: usize,
-    /// Later ones that have happened too, since a step needed them.
+    /// The indices of timed literals that have happened ahead of the clock, since a step needed them.
     #[serde(default)]
     literals_ahead: BTreeSet<usize>,
-    /// The steps of a plan that does not keep to the clock, once its last one has begun.
+    /// The number of steps in a plan that does not keep to the clock, once its last step has begun.
     #[serde(default)]
     planned: Option<usize>,
     #[serde(default)]
@@ -124,7 +132,7 @@ struct StepState {
     held: BTreeSet<AgentId>,
 }
 
-/// A world that cannot be.
+/// The world cannot be set up from its configuration or its journal.
 #[derive(Debug, Error)]
 #[error("the world cannot be set up: {0}")]
 pub struct ArbiterError(String);
@@ -137,7 +145,7 @@ pub struct Arbiter {
     temporal: bool,
     /// The microseconds of a unit of logical time, if that follows the wall clock.
     time_unit_us: Option<u64>,
-    /// `None` where the objects are fixed.
+    /// The world as its files declare it. Only a standing team has this; otherwise the objects are fixed.
     declared: Option<Declared>,
     objects: ObjectChanges,
     observable: Observable,
@@ -147,11 +155,12 @@ pub struct Arbiter {
     variables: OnceLock<Variables>,
     /// False only while the journal of a release is replayed that took observations literally.
     completes_observations: bool,
-    /// The truth.
+    /// The true world state, hidden facts included.
     state: WorldState,
     belief: Belief,
     sight: Sight,
-    /// The logical time of the last change, which is also that of what it has brought into view.
+    /// The logical time of the last change. Hidden facts that the change brings into view are seen at this
+    /// time.
     changed_at: Time,
     watched: Watched,
     numbers: Numbers,
@@ -195,7 +204,8 @@ pub struct Arbiter {
     frames: Frames,
     frame_repeat: Repeat,
     vocabulary_repeat: Repeat,
-    /// When the vocabulary may be said the next time, and whether it has grown since it was said.
+    /// The earliest time at which the fact table may be published again. `vocabulary_owed` says that it has
+    /// changed since.
     vocabulary_free: Tick,
     vocabulary_owed: bool,
     /// How many facts the last published table had.
@@ -204,9 +214,9 @@ pub struct Arbiter {
     object_edits: Vec<ObjectEdit>,
     /// The generation of the objects and the numbering in the last published table.
     published: (u64, u64),
-    /// When the held requests are looked at, if a change has not been followed by that yet.
+    /// When the waiting requests are next reconsidered, if that is still due after a change.
     release_at: Option<Tick>,
-    /// How many changes were kept since all of it was; `None` if nothing is to be kept.
+    /// The number of journal records since the last snapshot; `None` if no journal is kept.
     since_whole: Option<u32>,
     outputs: VecDeque<Output<()>>,
 }
@@ -315,7 +325,7 @@ impl Arbiter {
         Ok(arbiter.into_first_version())
     }
 
-    /// Makes it repeat what it has said to a robot at most once in so many milliseconds.
+    /// Makes the arbiter repeat its answers to robots at most once in `ack_repeat_ms` milliseconds.
     #[doc(hidden)]
     #[must_use]
     pub fn repeating_after(self, ack_repeat_ms: u64) -> Self {
@@ -369,7 +379,8 @@ impl Arbiter {
         self.outputs.extend(acks.map(|(agent, ack)| Payload::Ack(agent, ack).publish()));
     }
 
-    /// Lets happen what happens before the agent's next step; true if that step fails.
+    /// Applies the scripted events that are due before the agent's next step. True if one of them makes that
+    /// step fail.
     fn happen(&mut self, recording: &Recording, agent: AgentId) -> bool {
         let mut failed = false;
         for happening in self.events.take(agent) {
@@ -388,7 +399,8 @@ impl Arbiter {
         failed
     }
 
-    /// An action that is nobody's, if it is possible; `before` the step of one of the team.
+    /// Applies an action that no robot has requested, if it is applicable. `before` is the robot whose step
+    /// it precedes, for the event log.
     fn befall(&mut self, recording: &Recording, act: &GroundAct, before: Option<AgentId>) {
         let action = self.interpreter.instantiate_in(&self.state, act);
         if let Err(limit @ ActError::TooLarge { .. }) = &action {
@@ -426,7 +438,8 @@ impl Arbiter {
         self.follow_as(from, to, change, true);
     }
 
-    /// The same. Unless the team `is_told`, it learns of a change of hidden facts only when it sees them.
+    /// Updates what is derived from the state after a change. Unless the team `is_told`, it learns of a
+    /// change of hidden facts only when it sees them.
     fn follow_as(&mut self, from: Time, to: Time, change: &Change, is_told: bool) {
         self.changed_at = to;
         let visible = self.hides().then(|| self.follow_hidden(change, is_told));
@@ -439,7 +452,8 @@ impl Arbiter {
         change.added.iter().chain(&change.deleted).for_each(|fact| self.open.keep_on_abort(fact));
     }
 
-    /// Says a vocabulary that has grown, but not again and again while it grows: the message is the whole list.
+    /// Publishes a changed fact table once its pause is over. The message is the whole list, so it is not
+    /// sent for each change.
     fn tell_new_words(&mut self) {
         if self.vocabulary_due().is_some_and(|due| due <= self.now) {
             // Frames have told readers most of a large table, so it is repeated as rarely as old news.

@@ -48,7 +48,7 @@ pub use arbiter::{Arbiter, ArbiterError};
 pub use config::{AgentSpec, WorldConfig, WorldOptions};
 pub use events::{Event, Happening};
 
-/// What lamma's crates share among themselves. It is no interface, and may change in any release.
+/// What lamma's crates share among themselves. It is no stable interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
     pub use crate::arbiter::after_open_steps;

@@ -1,4 +1,8 @@
-//! Statements about the world state from outside: parsed, checked against the domain, and applied whole.
+//! Observations: statements about the world state by an executor or the operator. The arbiter has them
+//! parsed, checked against the domain and the size limits, and applied whole.
+//!
+//! A *complement* is a negated fact written as a fact of its own, so that it can be the value of a state
+//! variable.
 
 use std::collections::BTreeMap;
 
@@ -12,9 +16,10 @@ use thiserror::Error;
 
 use crate::complements::{is_complement, negation};
 
-/// The facts are one message. The rest of it is for stale facts and for what steps add.
+/// The limit on the text of all facts, which travel in one message. The rest of that message is for stale
+/// facts and for what steps add.
 const MAX_FACT_BYTES: usize = MAX_FACT_TABLE_BYTES / 8 * 5;
-/// The numbers are part of a frame.
+/// The limit on the size of all numbers, which must fit into the message with the world state.
 const MAX_NUMBER_BYTES: usize = MAX_MESSAGE_BYTES / 8 * 5;
 
 /// Facts and numbers with the values that they are to have.
@@ -36,13 +41,13 @@ impl ObservationError {
         ObservationError { text, why }
     }
 
-    /// The same problem with a fact that was taken.
+    /// The error's text for an observation that was applied in spite of it.
     pub fn applied_anyway(&self) -> String {
         format!("{}, but {}", self.text, self.why)
     }
 }
 
-/// The predicates and functions that have a value of their own.
+/// The predicates and functions that can be observed: all that are not derived.
 #[derive(Debug)]
 pub(crate) struct Observable(Vec<Signature>);
 
@@ -115,12 +120,12 @@ impl Observable {
 }
 
 impl Observation {
-    /// What it states, with each negated fact as its complement.
+    /// The stated facts, with each negated fact as its complement.
     pub fn values_stated(&self) -> impl Iterator<Item = GroundAtom> {
         self.facts.iter().map(|(fact, holds)| if *holds { fact.clone() } else { negation(fact) })
     }
 
-    /// Whether a fact or a complement holds, if it says.
+    /// Whether a fact or a complement holds according to this observation; `None` if it is not mentioned.
     pub fn says(&self, value: &GroundAtom) -> Option<bool> {
         match is_complement(&value.predicate) {
             true => self.facts.get(&negation(value)).map(|holds| !holds),
@@ -128,13 +133,14 @@ impl Observation {
         }
     }
 
-    /// States a fact or a complement, unless it says otherwise.
+    /// Adds a fact or a complement, unless the observation states the opposite.
     pub fn imply(&mut self, value: &GroundAtom) {
         let holds = !is_complement(&value.predicate);
         self.facts.entry(if holds { value.clone() } else { negation(value) }).or_insert(holds);
     }
 
-    /// Refuses to let facts or numbers, whose text has so many bytes, grow beyond what a message holds.
+    /// Fails if the observation would let the facts or the numbers outgrow a message. `fact_bytes` and
+    /// `number_bytes` are their present sizes.
     pub fn check_room(
         &self,
         state: &WorldState,
@@ -164,7 +170,7 @@ impl Observation {
         Ok(())
     }
 
-    /// Makes it so, and gives what was different.
+    /// Writes the observation into `state`, and returns what has changed.
     pub fn apply(&self, state: &mut WorldState) -> Change {
         let mut change = Change::default();
         for (atom, holds) in &self.facts {

@@ -1,4 +1,5 @@
-//! A step between its begin and its end.
+//! What the arbiter keeps of a step between its begin and its end, including how to undo its start if it is
+//! aborted. A step that is *granted ahead* is queued behind its robot's running step, and counts as open too.
 
 use std::collections::BTreeMap;
 
@@ -48,7 +49,8 @@ pub(crate) struct Begun {
     /// The state has changed outside the plan since it was checked, so its effects may meet observed facts.
     #[serde(default)]
     pub is_disturbed: bool,
-    /// Of a step that encloses others: those that have failed meanwhile and were repeated, once for each time.
+    /// For a step that encloses others: the steps that have failed meanwhile and were repeated, once for each
+    /// repetition.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repetitions: Vec<(AgentId, StepIndex)>,
 }
@@ -108,7 +110,8 @@ pub(crate) fn ground_act(act: &Act) -> GroundAct {
 pub(crate) struct Undo {
     /// Facts with their former truth values.
     facts: BTreeMap<String, bool>,
-    /// The bits of what was added to each number; others may add to it meanwhile.
+    /// What the start has added to each number, as the bits of an `f64`. Other steps may add to the number
+    /// meanwhile.
     shifts: BTreeMap<String, u64>,
 }
 

@@ -1,4 +1,5 @@
-//! The open steps, indexed so that a request costs what it touches and not what the team is doing.
+//! The arbiter's collection of the steps that have begun and not ended. Its indexes make the cost of a
+//! request depend on the facts and robots that it touches, and not on the number of open steps.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Index, IndexMut};
@@ -15,7 +16,7 @@ use crate::reservation::{HashedUse, Reservation};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct StepKey(u64);
 
-/// The steps that have each value, in their order.
+/// An index from a value to the steps that have it, in the order in which they were opened.
 struct Lookup<T>(BTreeSet<(T, StepKey)>);
 
 impl<T> Default for Lookup<T> {
@@ -54,7 +55,7 @@ pub(crate) struct OpenSteps {
     by_attempt: Lookup<Option<Name>>,
     /// By the facts and numbers that an abort would take back.
     by_undo: Lookup<Name>,
-    /// Some may have left the clock since.
+    /// The steps that were put on the clock of a temporal plan. Some may have left it since.
     clocked: BTreeSet<StepKey>,
 }
 
@@ -94,7 +95,7 @@ impl OpenSteps {
         }
     }
 
-    /// The same for what may change.
+    /// Adds to the indexes, or takes from them, what may change while the step is open.
     fn list_state(&mut self, key: StepKey, begun: &Begun, is_listed: bool) {
         self.by_attempt.set(begun.attempt.as_ref().map(|attempt| Name::new(&attempt.id)), key, is_listed);
         for text in begun.undo.texts() {
@@ -107,7 +108,7 @@ impl OpenSteps {
         }
     }
 
-    /// No step takes back this fact or number any more.
+    /// Makes sure that no abort of an open step takes back this fact or number.
     pub fn keep_on_abort(&mut self, atom: &GroundAtom) {
         if self.by_undo.0.is_empty() {
             return;
@@ -147,7 +148,7 @@ impl OpenSteps {
         self.by_agent.get(agent)
     }
 
-    /// Those that have this object among their arguments after the first.
+    /// The steps that have this object among their arguments after the first.
     pub fn naming(&self, name: Name) -> impl Iterator<Item = StepKey> {
         self.by_argument.get(name)
     }
@@ -156,7 +157,7 @@ impl OpenSteps {
         self.by_attempt.get(Some(Name::new(id))).next()
     }
 
-    /// Those that are simulated, or that their executor has ended.
+    /// The steps that are simulated, or that their executor has ended.
     pub fn carried_out(&self) -> impl Iterator<Item = StepKey> {
         self.by_attempt.get(None)
     }
@@ -165,7 +166,8 @@ impl OpenSteps {
         self.clocked.iter().copied().filter(move |key| self[*key].begun.on_clock)
     }
 
-    /// Those beside which a step with this reservation must not run: in any order, and some more than once.
+    /// The open steps beside which a step with this reservation must not run: in any order, and some more
+    /// than once.
     pub fn clashing(&self, needed: &Reservation) -> impl Iterator<Item = StepKey> {
         let candidates = needed.rivals().flat_map(move |rival| self.by_use.get(rival));
         candidates.filter(move |key| clash(&self[*key].reserved.uses, &needed.uses))

@@ -1,4 +1,5 @@
-//! What the arbiter has to say for the record of the run.
+//! Builds the arbiter's entries for the event log: the world at the start and at the end, epochs, steps,
+//! refusals and outside events.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +13,8 @@ use lamma_protocol::message::Act;
 pub(crate) use lamma_protocol::record::Entry;
 use lamma_protocol::record::{Applied, Change, Happened, Refused, StepEntry, TimedFact};
 
-/// Facts of the world that a record holds: a room has a few hundred.
+/// The most initial facts, and the most initial numbers, that the event log lists. A household scene has a
+/// few hundred facts.
 const MAX_FACTS: usize = 5_000;
 
 fn collect(effect: &Effect, predicates: &mut BTreeSet<Name>) {
@@ -28,7 +30,7 @@ fn collect(effect: &Effect, predicates: &mut BTreeSet<Name>) {
     }
 }
 
-/// The facts of a state that something may change.
+/// The initial facts of the predicates that an action or a timed literal may change.
 #[derive(Debug)]
 pub(crate) struct Start {
     pub changing: BTreeSet<Name>,
@@ -63,7 +65,7 @@ impl Start {
             .collect()
     }
 
-    /// How the world is different now.
+    /// The entry with the difference between `state` and the initial facts.
     pub fn tell_end(&self, state: &WorldState) -> Entry {
         let now = || state.facts.iter().filter(|fact| self.changing.contains(&fact.predicate));
         let gone = self.facts.iter().filter(|fact| !state.facts.contains(*fact));
@@ -87,7 +89,7 @@ pub(crate) fn change(change: &interpreter::Change) -> Change {
     }
 }
 
-/// What was done without the one who did it, in that one's own words.
+/// An action's name and arguments without the acting robot, as the robot's own domain names them.
 fn words(act: &Act, robot: &str) -> (String, Vec<String>) {
     let own = |text: &String| own_name(text, robot).to_string();
     (own(&act.action), act.args.iter().skip(1).map(own).collect())
@@ -98,7 +100,7 @@ pub(crate) fn epoch(epoch: Epoch, lost: Vec<String>) -> Entry {
     Entry::Epoch { epoch: epoch.0, lost }
 }
 
-/// What happened without the team, or could not.
+/// The entry for an event that is no step of the team, or for its failure to happen.
 pub(crate) fn happened(
     what: String,
     before: Option<&Name>,

@@ -1,4 +1,5 @@
-//! What a step reads and writes.
+//! The facts and numbers that a step reads and writes. The arbiter reserves them while the step is open, and
+//! holds back a step whose use of them would clash.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -17,7 +18,7 @@ pub(crate) struct Reservation {
 }
 
 impl Reservation {
-    /// That of both ends of an action.
+    /// The reservation for the start and the end of an action together.
     pub fn of(timed: &TimedInterpreter, state: &WorldState, action: &TimedAction) -> Reservation {
         Reservation::new(
             [Moment::Start, Moment::End]
@@ -36,7 +37,7 @@ impl Reservation {
         &self.hashed
     }
 
-    /// A reservation that clashes with this one has one of these.
+    /// The uses that clash with this reservation. A clashing reservation has at least one of them.
     pub fn rivals(&self) -> impl Iterator<Item = HashedUse> {
         self.hashed.iter().flat_map(|&(hash, how)| {
             USES.into_iter().filter(move |other| how.clashes(*other)).map(move |other| (hash, other))

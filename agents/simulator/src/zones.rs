@@ -1,4 +1,8 @@
 //! Zones for one robot as state variables: either the zone is vacant, or one robot is at one of its places.
+//!
+//! The arbiter uses them to complete observations: a robot that is observed in a zone makes it occupied. A
+//! *complement* is a negated fact written as a fact of its own. An *anonymous* fact is a robot's position
+//! without the robot's name.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,11 +21,11 @@ pub(crate) struct ZoneId(usize);
 pub(crate) struct Zones {
     /// By zone: the fact or complement that says that it is vacant.
     vacancies: Vec<GroundAtom>,
-    /// By vacancy, and by the anonymous fact of each place.
+    /// The zone of each vacancy fact, and of the anonymous fact of each place.
     zone_of: BTreeMap<GroundAtom, ZoneId>,
     /// The predicates that say where a robot is, each with the position of the robot among its arguments.
     positions: BTreeMap<Name, usize>,
-    /// Those predicates may be about loads too.
+    /// The robots' names, since the predicates in `positions` may be about loads too.
     robots: BTreeSet<Name>,
 }
 

@@ -1,4 +1,8 @@
 //! Edits of the world's files while a team is down, carried over to the state that the team has reached.
+//!
+//! When a standing team restarts, `lamma-team` calls [`apply_edits`] with arbiters of the old and of the
+//! edited files, and replaces the journal with the resulting snapshot. A *slot* is a robot's index in the
+//! roster.
 
 use std::collections::BTreeSet;
 
@@ -68,7 +72,8 @@ fn atoms(state: &WorldState) -> impl Iterator<Item = &GroundAtom> {
 /// What a team goes on from in its edited world.
 #[derive(Debug)]
 pub struct Edited {
-    /// The snapshot of the state before the edits. Unlike a journal, it holds whichever slots later robots would get.
+    /// The snapshot of the state before the edits. Unlike a journal, it stays valid if robots that are added
+    /// later get other slots.
     pub before: String,
     /// The snapshot that replaces the arbiter's journal.
     pub record: String,
@@ -159,8 +164,8 @@ pub fn apply_edits(before: &Arbiter, initial: &WorldState, mut after: Arbiter) -
 /// Gives each state variable one value again, as an observation does. A new place may be a robot's start in the file, or a new
 /// zone may be clear there, while the team knows the robot to be elsewhere, or in that zone.
 ///
-/// A value that says more goes before one that only says that a place or a zone is vacant. Among equals, what the team has
-/// `known` goes before the file.
+/// A fact with more arguments, such as a robot's position, overrides one that only says that a place or a
+/// zone is vacant. Among equals, what the team has `known` overrides the file.
 fn settle_variables(
     variables: &Variables,
     known: &WorldState,

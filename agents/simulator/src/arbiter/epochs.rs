@@ -1,4 +1,8 @@
 //! Closing one epoch and opening the next. An epoch fences the begin of a step, never its end.
+//!
+//! The coordinator asks for an epoch with a *grant*, which lists the lost robots. The old epoch then
+//! *drains*: its running steps end before the new one opens, unless they are in doubt or are *carried over*
+//! into it.
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
@@ -33,7 +37,8 @@ impl Arbiter {
         }
     }
 
-    /// No step begins any more. A lost robot's simulated step is aborted, and its executor's step is in doubt.
+    /// Closes the epoch, so that no further step begins. A lost robot's simulated step is aborted, and its
+    /// executor's step is in doubt.
     pub(super) fn close_epoch(&mut self, recording: &Recording, grant: Grant, carry_over: bool) {
         for key in self.open.keys().into_iter().rev() {
             let begun = &self.open[key].begun;
@@ -80,7 +85,7 @@ impl Arbiter {
 
     fn open_epoch(&mut self, recording: &Recording) {
         let Some(grant) = self.steps.draining.take() else { return };
-        // The whole view of who is gone: one that is not in it any more is back.
+        // A grant lists all lost robots, so a robot that it no longer lists has returned.
         let before = std::mem::replace(&mut self.lost, grant.lost.into_iter().collect());
         for agent in self.lost.difference(&before).copied().collect::<Vec<_>>() {
             self.let_go(recording, agent);

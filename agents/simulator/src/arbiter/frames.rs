@@ -1,4 +1,5 @@
-//! Publishing the world state: when a frame is made, and which robots are woken for it.
+//! Publishing the world state: when the arbiter makes a *frame* (one version of the world state as a
+//! message), and which robots it wakes to read it.
 //!
 //! A frame grows with the team. So with executors or many robots, one frame shows all changes of a moment. A robot with
 //! an executor sleeps until it is told that a frame has news of its own steps.
@@ -10,10 +11,12 @@ use lamma_protocol::{AgentId, Epoch, FrameHeader, Status, StepIndex, Tick};
 
 use super::Arbiter;
 
-/// The rest between two frames, in microseconds for each open step: several times what it takes to send and read one.
+/// With executors, the pause between two frames, in microseconds for each open step: several times what it
+/// takes to send and read one.
 const FRAME_PAUSE_US: u64 = 15;
-/// Without executors: the rest for each full hundred of robots. The coordinator goes through its plan for each frame, and a frame for
-/// each step would make that grow with the square of the team.
+/// Without executors, the pause between two frames, in microseconds for each full hundred of robots. The
+/// coordinator goes through its plan for each frame, and a frame for each step would make that grow with the
+/// square of the team.
 const FRAME_PAUSE_PER_HUNDRED_US: u64 = 300;
 
 /// Enough of what a frame says of one robot to tell that it has changed.
@@ -35,7 +38,7 @@ pub(super) struct Frames {
     /// A change has not been shown yet.
     is_owed: bool,
     free_at: Tick,
-    /// Of the last frame, by robot.
+    /// What the last frame said of each robot.
     summaries: Vec<Summary>,
 }
 
@@ -74,7 +77,8 @@ fn summaries(status: &Status, agents: usize) -> Vec<Summary> {
 }
 
 impl Arbiter {
-    /// With executors or many robots, frames are from now on published on a timeout, which is asked for at once or after a short rest.
+    /// With executors or many robots, frames are from now on published on a timeout, which is asked for at
+    /// once or after a short pause.
     #[doc(hidden)]
     #[must_use]
     pub fn with_batched_frames(mut self) -> Self {
@@ -133,7 +137,8 @@ impl Arbiter {
 
     fn wake(&mut self, agent: AgentId) {
         self.outputs.push_back(Payload::Wake(agent, self.version.get()).publish());
-        // A reader may get only the last message of a topic.
+        // The wake must not hide a refusal, so the refusal is sent again: a reader may get only the last
+        // message of a topic.
         if let Some(ack) = self.acks.last(agent).filter(|ack| matches!(ack.verdict, Verdict::Refused(_))) {
             self.outputs.push_back(Payload::Ack(agent, ack.clone()).publish());
         }

@@ -1,4 +1,5 @@
-//! Requests that have not been judged yet. They are not journalled: the robots repeat them.
+//! Robots' requests for steps that the arbiter has not judged yet, since they wait for a delay or for other
+//! steps. They are not journalled: the robots repeat them. This has nothing to do with an operator's hold.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +16,7 @@ pub(super) struct Held {
     pub due: Option<Tick>,
 }
 
-/// At most one for each robot.
+/// The waiting requests, at most one for each robot.
 #[derive(Default)]
 pub(super) struct HeldRequests {
     requests: BTreeMap<AgentId, Held>,

@@ -1,4 +1,8 @@
 //! Fault injection at a logical time, for experiments that wrap the arbiter.
+//!
+//! The fault injector in `lamma-team` asks when a request would begin, and injects an action or a failure
+//! before it. Injections are journalled, so they survive a restart. A plan *keeps to the clock* if its steps
+//! begin in the order of their planned start times.
 
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::Request;

@@ -1,9 +1,10 @@
 //! The arbiter's journal, and the only way to a new version of the world.
 //!
-//! The arbiter is a pure machine, so what has changed it is its whole state: each request that was judged for good, each
-//! grant, each outside input and each injection, in order. Each is an [`Entry`], which the same function applies when it
-//! happens and when it is replayed. Refusals that pass by themselves (too early, another epoch) have changed nothing. Now
-//! and then a snapshot is written, so that a long run need not be done again from its start.
+//! The arbiter is a pure machine, so what has changed it is its whole state: each request that was judged for
+//! good, each grant, each outside input and each injection, in order. Each is an [`Entry`], which the same
+//! function applies when it happens and when it is replayed. Transient refusals (too early, another epoch)
+//! have changed nothing. Now and then a snapshot is written, so that a long run need not be done again from
+//! its start.
 
 use lamma_pddl::Name;
 use lamma_protocol::internal::{OperatorInput, Output, Request};
@@ -18,12 +19,13 @@ use super::snapshot::Whole;
 use super::{Arbiter, ArbiterError};
 use crate::config::WorldConfig;
 
-/// Records after which all of it is kept. A snapshot grows with the team and the world, so a larger one has a record for each
-/// robot and for so many facts.
+/// The least number of records between two snapshots. Fewer would shorten a replay, and write more. A
+/// snapshot grows with the team and the world, so the interval is also at least one record for each robot and
+/// for each `FACTS_PER_RECORD` facts.
 const WHOLE: u32 = 500;
 const FACTS_PER_RECORD: usize = 8;
 
-/// How a record of the whole begins.
+/// How a snapshot's record begins.
 const WHOLE_HEAD: &str = "{\"whole\":";
 
 /// Shows that a record is being applied. Only this module can make one, and a new version needs one.
@@ -62,7 +64,7 @@ enum Entry {
         at: Tick,
         grant: Grant,
         version: u64,
-        /// Only read. Where it was written, a temporal plan waited for its steps all the same.
+        /// Read from older journals and never written. It acts as `at_once`, except in a temporal world.
         #[serde(default, skip_serializing)]
         carry_over: bool,
         /// The epoch opened without waiting for running steps.
@@ -80,7 +82,7 @@ enum Entry {
     },
     /// An experiment has intervened.
     Injected { at: Tick, what: Injection, version: u64 },
-    /// Everything, as it is behind the records before this one.
+    /// A snapshot of the whole state after all earlier records.
     Whole(Box<Whole>),
 }
 
@@ -99,14 +101,14 @@ impl Entry {
 
 /// Changes, each with its record.
 impl Arbiter {
-    /// The step begins, or is refused.
+    /// Begins or refuses the requested step, and journals the result.
     pub(super) fn judge(&mut self, agent: AgentId, request: Request, session: Option<Session>) {
         let action = &request.act.action;
         let withheld = !self.has_skill(agent, action) && self.is_former_skill(action);
         self.transact(Entry::Judged { at: self.now, agent, request, version: 0, session, withheld });
     }
 
-    /// Whether the step was safe to grant ahead.
+    /// Grants a step behind the robot's running one, if that is safe. Returns whether it was granted.
     pub(super) fn grant_ahead(&mut self, agent: AgentId, request: &Request, session: Session) -> bool {
         self.transact(Entry::Queued { at: self.now, agent, request: request.clone(), version: 0, session })
     }
@@ -190,7 +192,7 @@ impl Arbiter {
     }
 
     fn persist(&mut self, entry: &Entry) {
-        // Names and numbers do encode.
+        // Serialising cannot fail: an entry has only names and numbers.
         self.outputs.push_back(Output::Persist(serde_json::to_string(entry).unwrap_or_default()));
     }
 
@@ -199,9 +201,10 @@ impl Arbiter {
     }
 }
 
-/// Coming back.
+/// Restarting from the journal.
 impl Arbiter {
-    /// The arbiter that has kept these records; without any, a new one. It keeps what changes it from now on.
+    /// Restores an arbiter from its journal records; without any, makes a new one. It journals all further
+    /// changes.
     pub fn resume<'a>(
         config: WorldConfig,
         records: impl IntoIterator<Item = &'a str>,
@@ -234,7 +237,7 @@ impl Arbiter {
         record.starts_with(WHOLE_HEAD)
     }
 
-    /// Does again what the record tells of, which must lead to the same version.
+    /// Replays one record, which must lead to the version that it has recorded.
     fn again(&mut self, mut entry: Entry) -> Result<(), String> {
         if let Entry::Whole(whole) = entry {
             return self.restore(*whole);
@@ -253,7 +256,8 @@ impl Arbiter {
         }
     }
 
-    /// A step of a former skill has happened if a released simulator has recorded it, so its robot has that skill meanwhile.
+    /// Replays a record. If an earlier release has granted a step that robots may no longer take, the robot
+    /// gets that skill for this record alone.
     fn apply_as_recorded(&mut self, entry: &Entry) {
         if let Entry::Judged { agent, request, withheld: false, .. } | Entry::Queued { agent, request, .. } =
             entry
@@ -273,7 +277,8 @@ impl Arbiter {
         self.agents[agent.index()].skills.contains(&Name::new(action))
     }
 
-    /// Whether an action takes its robot off the map and is not the world's `on_lost`. Up to release aeeae38f, robots had those.
+    /// Whether an action takes its robot off the map and is not the world's `on_lost`. Up to release
+    /// aeeae38f, robots had such actions as skills.
     fn is_former_skill(&self, action: &str) -> bool {
         let actions = &self.domain.actions;
         self.on_lost.as_ref().is_none_or(|on_lost| *on_lost != action)

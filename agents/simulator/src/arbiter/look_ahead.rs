@@ -3,6 +3,9 @@
 //! Such a step is checked in the state that the robot's own open steps will leave, and has its reservations from then on.
 //! So it depends on no other robot, and the robot can stop anywhere in its queue. A grant is never withdrawn, and a
 //! step that cannot be granted ahead is not refused: it is judged as usual when its turn comes.
+//!
+//! A step's *reservations* are the facts and numbers that it reads and writes; no clashing step runs beside
+//! it. A queued step becomes *void* when a step before it fails.
 
 use lamma_pddl::Name;
 use lamma_pddl::durative::Moment;
@@ -139,7 +142,7 @@ impl Arbiter {
         Some(OpenStep { begun, action, reserved })
     }
 
-    /// A step of the robot has succeeded.
+    /// Begins the robot's next queued step, after the step before it has succeeded.
     pub(super) fn begin_next(&mut self, agent: AgentId) {
         let first = self.open.of_agent(agent).next();
         if let Some(key) = first.filter(|&key| self.open[key].begun.stage == Stage::Queued) {
@@ -166,7 +169,8 @@ impl Arbiter {
         });
     }
 
-    /// A step of the robot has failed. Its vehicle may still be rolling, so the later ones keep their reservations.
+    /// Voids the robot's queued steps after a failure. Its vehicle may still be rolling, so they keep their
+    /// reservations.
     pub(super) fn void_queue(&mut self, agent: AgentId) {
         let mut awaited = None;
         for open in self.open.iter_mut() {

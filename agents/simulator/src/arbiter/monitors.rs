@@ -1,4 +1,6 @@
-//! Constraints: those of the problem, and standing rules. No step may break one. What else breaks one is recorded.
+//! The arbiter's check of constraints: the problem's own, and the rules of a standing team. A step that would
+//! break one is refused. Any other change that breaks one, such as an observation, is written to the event
+//! log as a fault. This file also adds and removes rules, and stores and restores the monitors.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +25,7 @@ use crate::open_steps::StepKey;
 use crate::record::Entry;
 use crate::reservation::Reservation;
 
-/// Every frame carries the rules.
+/// The rules are limited in number and size, since every published world state carries them.
 const MOST_RULES: usize = 256;
 const MOST_RULE_BYTES: usize = 4096;
 const MOST_PROHIBITIONS: usize = 256;
@@ -100,18 +102,20 @@ impl Arbiter {
         Ok(())
     }
 
-    /// The state has changed at this time.
+    /// Advances the monitors over a change of the state at `time`, and logs a breach.
     pub(super) fn watch(&mut self, time: Time, change: &Change) {
         let breaches = self.with_monitors(time, |monitors, now| monitors.advance(now, change));
         self.report(breaches);
     }
 
-    /// The same for a change that violates nothing: what a lost robot lets go of, or a step that is taken back.
+    /// Advances the monitors over a change that counts as no breach: what a lost robot lets go of, or a step
+    /// that is taken back.
     pub(super) fn excuse(&mut self, time: Time, change: &Change) {
         self.with_monitors(time, |monitors, now| monitors.advance_excused(now, change));
     }
 
-    /// Objects have come or gone, or the whole state is new.
+    /// Has the monitors read the whole state again, after objects have come or gone or the state was
+    /// replaced.
     pub(super) fn watch_anew(&mut self) {
         match self.with_monitors(self.time(), Monitors::reread) {
             Ok(breaches) => self.report(breaches),
@@ -150,8 +154,8 @@ impl Arbiter {
         self.watched.monitors.would_break(next, change).map_or(Ok(()), |breach| Err(Box::new(breach)))
     }
 
-    /// Refuses a step whose end would break a constraint, now or after the open steps that it is not ordered with. An
-    /// executor's work cannot be refused once it is done. `own` is the step's index, if it is open.
+    /// Refuses a step whose end would break a constraint, now or after the open steps that it is not ordered
+    /// with. An executor's work cannot be refused once it is done. `own` is the step's key, if it is open.
     pub(super) fn may_end(
         &self,
         action: &TimedAction,
@@ -381,7 +385,8 @@ impl Arbiter {
         records
     }
 
-    /// Takes the monitors of a snapshot whose state is this arbiter's. One of release adcfa98 has none, but facts.
+    /// Restores the monitors from a snapshot whose state is already loaded. A snapshot of release adcfa98 has
+    /// no `records`: it keeps the monitors' progress as facts of the state.
     pub(super) fn restore_monitors(&mut self, records: Option<Vec<MonitorRecord>>) -> Result<(), String> {
         let problem = self.watched.monitors.remove(PROBLEM).map(|monitor| monitor.continuing(None));
         self.watched.monitors = Monitors::default();
@@ -433,7 +438,8 @@ impl Arbiter {
         }
     }
 
-    /// Timed literals are remembered by their position in time, and release adcfa98 had its own among them.
+    /// Converts the indices of timed literals in a snapshot of release adcfa98, which counted the literals
+    /// that it had added for constraints too.
     fn renumber_literals(&mut self) {
         let mut all = Vec::from_iter(self.timed.literals().iter().map(|literal| (literal.time, true)));
         let added = released::literal_times(&self.watched.written, &self.watched.objects);

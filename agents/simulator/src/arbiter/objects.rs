@@ -1,4 +1,8 @@
 //! Objects and robots that are added and removed while the team is up.
+//!
+//! The arbiter calls this for an operator's `lamma add` and `lamma remove`. It updates the interpreters, the
+//! state and the roster, in which a robot's index is its *slot*. A *frame* is one published version of the
+//! world state, and the *fact table* is the list of facts that a frame's bits refer to.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,8 +27,8 @@ const MAX_NAME_BYTES: usize = 128;
 /// The fact table is one message, and needs room for the facts that steps add.
 const MAX_TABLE_BYTES: usize = MAX_FACT_TABLE_BYTES / 2;
 
-/// With more facts than this, frames show the last so many changes of objects. Sending and renumbering the whole table for each
-/// would take longer than all the rest.
+/// With more facts than this, frames carry the last `EDITS_IN_FRAME` changes of objects. Sending and
+/// renumbering the whole table for each change would take longer than the change itself.
 pub(super) const LARGE_TABLE: usize = 2_000;
 const EDITS_IN_FRAME: usize = 64;
 
@@ -163,7 +167,8 @@ fn type_of(object: &TypedName) -> Name {
 }
 
 impl Arbiter {
-    /// On an error nothing has changed. Adding what exists with the same facts is no error, so a client may repeat it.
+    /// Adds an object with its facts. On an error nothing has changed. Adding what exists with the same facts
+    /// is no error, so a client may repeat it.
     pub(super) fn add_object(&mut self, object: Object, facts: &[String]) -> Result<(), ObjectError> {
         let declared = self.declared.as_ref().ok_or(ObjectError::Fixed)?;
         declared.check(&object)?;
@@ -292,7 +297,8 @@ impl Arbiter {
         steps.find(|act| act.args.contains(name)).map(|act| format!("the step {act} is open"))
     }
 
-    /// The objects, to be changed and [adopted](Arbiter::adopt) at once. Only the robots, which that needs, stay behind.
+    /// The objects, to be changed and [adopted](Arbiter::adopt) at once. A copy of the added robots stays,
+    /// since `adopt` frees their slots.
     fn take_objects(&mut self) -> ObjectChanges {
         let changes = std::mem::take(&mut self.objects);
         self.objects.robots.clone_from(&changes.robots);

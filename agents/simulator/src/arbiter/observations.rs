@@ -1,4 +1,9 @@
-//! Observations: what they settle, what follows from them, and which open steps they contradict.
+//! How the arbiter applies an observation from an executor or the operator: which steps in doubt it settles,
+//! what follows from it, and which open steps it contradicts.
+//!
+//! A *variable* is a set of facts of which only one holds, such as the places of a robot. Those facts are its
+//! *values*, and each other's *rivals*. A *complement* is a negated fact used as a value. To *complete* an
+//! observation is to add what the variables imply, such as that the robot has left its old place.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -27,7 +32,8 @@ fn values_of(change: &Change) -> impl Iterator<Item = GroundAtom> {
 }
 
 impl Arbiter {
-    /// Most runs have no observation, and need no analysis. Zones need the whole initial state, and cannot wait.
+    /// The state variables, computed on first use, since most runs have no observation. A world with zones
+    /// has them from the start, since finding zones needs the whole initial state.
     pub(super) fn variables(&self) -> &Variables {
         self.variables.get_or_init(|| Variables::of(&self.domain, &self.start.facts, Zones::default()))
     }
@@ -94,7 +100,7 @@ impl Arbiter {
         }
     }
 
-    /// Without a source it is the operator's.
+    /// Applies an observation by the executor of `source`, or by the operator if there is none.
     pub(super) fn observe(
         &mut self,
         source: Option<AgentId>,
@@ -114,7 +120,7 @@ impl Arbiter {
         let stated = BTreeSet::from_iter(observation.facts.keys().cloned());
         self.exclude_rivals(&mut observation);
         let name = source.map_or("operator".into(), |agent| self.agents[agent.index()].name.to_string());
-        // An executor cannot be asked for more, and its robot is where it says: what can be told is applied.
+        // An executor cannot be asked to clarify, so an ambiguous observation is applied as far as it goes.
         if self.completes_observations
             && let Err(conflict) = self.variables().complete(&mut observation, &self.state.facts)
         {
@@ -147,7 +153,7 @@ impl Arbiter {
             open.begun.undo.in_state(&self.state).apply(&mut before);
             let mut observation = observation.clone();
             if self.completes_observations {
-                // What cannot be told shows nothing.
+                // An ambiguous completion is ignored: it proves no step done.
                 let _ = self.variables().complete(&mut observation, &before.facts);
             }
             let queued = self.steps_of(agent).filter(|later| later.begun.stage == Stage::Queued);
@@ -228,7 +234,8 @@ impl Arbiter {
         self.reassert_rivals(agent, yielding);
     }
 
-    /// Such a step has failed: the observed values replace those that it had taken at its start.
+    /// A step that was open during an observation has failed: the observed values replace those that undoing
+    /// its start has restored.
     pub(super) fn prefer_observed(&mut self, agent: AgentId, undone: &Change) {
         self.reassert_rivals(agent, values_of(undone).collect());
     }
@@ -260,7 +267,8 @@ impl Arbiter {
         self.impose_as(observation, true)
     }
 
-    /// See [`Arbiter::follow_as`].
+    /// Sets facts and numbers. Unless the team `is_told`, it learns of changed hidden facts only when it sees
+    /// them.
     pub(super) fn impose_as(&mut self, observation: &Observation, is_told: bool) -> Change {
         for atom in observation.facts.keys().chain(observation.values.keys()) {
             self.open.keep_on_abort(atom);

@@ -1,4 +1,7 @@
 //! Input from outside the plan: executors' outcomes, observations and the operator's interventions.
+//!
+//! The arbiter picks what is new from robots' reports and the coordinator's messages, and passes it to the
+//! journal. The journal calls `apply_outside`, both live and in a replay.
 
 use lamma_protocol::AgentId;
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
@@ -177,8 +180,8 @@ impl Arbiter {
         Ok(())
     }
 
-    /// The step keeps its reservations until something settles it. So does the rest of its robot's queue, since a
-    /// vehicle that is cut off finishes what it was granted.
+    /// Puts a step in doubt. It keeps the facts that it has reserved until something settles it. So does the
+    /// rest of its robot's queue, since a vehicle that is cut off finishes what it was granted.
     pub(super) fn doubt(&mut self, key: StepKey, reason: String) {
         let agent = self.open[key].begun.agent;
         let mut doubted = Vec::new();
@@ -197,7 +200,7 @@ impl Arbiter {
         all.filter(move |attempt| attempt.agent == agent)
     }
 
-    /// The outcome of a robot's first open attempt is known.
+    /// Ends or aborts a robot's first open attempt, whose outcome is now known.
     pub(super) fn conclude(&mut self, key: StepKey, ending: Ending) {
         match self.open[key].begun.stage {
             Stage::Running => {}

@@ -1,4 +1,8 @@
 //! Simulated robots that are slow: how long their steps take, and the pause in which the coordinator hears of it.
+//!
+//! A fault experiment injects a slowdown; a *pace* is the factor on a robot's durations from one of its steps
+//! on. When a slow step has ended, or a hidden fact was discovered, logical time pauses until the coordinator
+//! has decided whether to replan.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +27,7 @@ pub(super) struct Paces {
 }
 
 impl Paces {
-    /// For a snapshot that has none. The team may have seen something just before it.
+    /// The value for a snapshot without paces. The team may have made a discovery just before that snapshot.
     pub fn unrecorded(has_hidden_state: bool) -> Paces {
         Paces { has_discovery: has_hidden_state, ..Paces::default() }
     }
@@ -37,7 +41,8 @@ impl Paces {
         self.injected.get(&agent).copied().unwrap_or(1.0)
     }
 
-    /// A step has begun, and lasts from `start` to `end`.
+    /// Records a change of pace for a step that begins at `start`. The team knows of it only at the step's
+    /// `end`.
     pub fn note(&mut self, agent: AgentId, request: &Request, start: Time, end: Time) {
         let (from, factor) = ((request.epoch, request.step), self.factor(agent));
         if start < end && factor != Pace::of(&self.changes, agent, from) {
@@ -62,8 +67,9 @@ impl Arbiter {
         }
     }
 
-    /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by then, or
-    /// the team has made a discovery. They do until the coordinator goes on or opens an epoch, so that a repair takes no logical time.
+    /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by
+    /// then, or the team has made a discovery. They wait until the coordinator goes on or opens an epoch, so
+    /// that a repair takes no logical time.
     #[doc(hidden)]
     pub fn pauses_at(&mut self, time: f64) -> bool {
         let (time, paces) = (Time::from_units(time), &self.paces);

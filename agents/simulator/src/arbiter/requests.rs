@@ -1,4 +1,9 @@
-//! From a robot's request to the begin of its step: fencing, ordering, reservations and permissions.
+//! How the arbiter handles a robot's request for a step: it holds the request back, refuses it, or begins the
+//! step.
+//!
+//! A request of an old epoch, or with a closed gate (precedence constraint), is refused. A request is *held*
+//! while it waits for a delay, for its *slot* (its time and rank in a temporal plan), or for an open step
+//! whose *reservation* (the facts and numbers that it reads and writes) clashes with its own.
 
 mod equipment;
 
@@ -17,7 +22,9 @@ use crate::open_step::{Begun, OpenStep, ground_act};
 use crate::record;
 use crate::reservation::Reservation;
 
-/// From so many held requests on, a change is followed by a rest of so many microseconds for each.
+/// With executors and at least this many held requests, they are reconsidered only after a pause of
+/// `RELEASE_PAUSE_US` microseconds for each. That delays steps a little, and lets several changes share one
+/// pass.
 const MANY_HELD: usize = 32;
 const RELEASE_PAUSE_US: u64 = 40;
 
@@ -233,7 +240,8 @@ impl Arbiter {
         }
     }
 
-    /// In a standing team, a step may go without one if it ends before the next timed literal about anything that it uses.
+    /// Whether a step needs a planned start time because of timed literals. In a standing team it needs none
+    /// if it ends before the next timed literal about anything that it uses.
     fn needs_start_time(&self, agent: AgentId, request: &Request) -> bool {
         let literals = self.timed.literals();
         if literals.is_empty() || self.declared.is_none() {

@@ -1,6 +1,10 @@
 //! The clock of a temporal plan: a discrete-event simulation of begins, ends and timed literals.
 //!
 //! At one time, ends come first, then timed literals, then begins.
+//!
+//! A request's *slot* gives its step's start time, and its *rank* among the team's steps in the order of
+//! their begins. The arbiter lets steps begin by rank, and runs the clock up to the next begin. A *flexible*
+//! plan stays valid however long its steps take, so with executors it runs off the clock.
 
 use lamma_planner::interpreter::Violation;
 use lamma_protocol::internal::{Cause, Request, UNRANKED};
@@ -25,7 +29,7 @@ impl Arbiter {
         ended && slot.rank == self.steps.next_rank && !self.steps.halted && !self.is_early(slot)
     }
 
-    /// The step of this slot has begun.
+    /// Moves on to the next rank after the step of `slot` has begun, and runs the clock up to the next begin.
     pub(super) fn took_turn(&mut self, slot: Slot) {
         self.steps.next_rank += 1;
         self.run_until(slot.next);
@@ -41,7 +45,8 @@ impl Arbiter {
             let literal = literal.filter(|_| self.time_unit_us.is_none());
             let literal = literal.filter(|time| *time < limit || *time == limit && end.is_none());
             if !self.pass_time(literal.unwrap_or(limit)) {
-                // The plan has failed: no more time may be spent on it, except to drain.
+                // The plan has failed: no more time may be spent on it, except to end the running steps for a
+                // new epoch.
                 if self.steps.halted && self.steps.draining.is_none() {
                     return;
                 }

@@ -1,4 +1,7 @@
 //! The arbiter's whole state as one record of its journal.
+//!
+//! The journal writes such a snapshot now and then, and a restart restores the last one before it replays the
+//! later records.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +21,7 @@ use crate::open_step::{Begun, OpenStep, ground_act};
 use crate::reservation::Reservation;
 use crate::vocabulary::FactTable;
 
-/// The facts that hold are the bits of `words`.
+/// A snapshot of the arbiter. Bit `i` of `words` says whether `facts[i]` holds.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Whole {
     at: Tick,
@@ -37,7 +40,7 @@ pub(super) struct Whole {
     #[serde(default)]
     numbering: u64,
     words: Vec<u64>,
-    /// Numbers, to the last bit.
+    /// The value of each function term, as the bits of its `f64`, so that it is restored exactly.
     values: Vec<(String, u64)>,
     #[serde(default)]
     steps: StepState,
@@ -73,7 +76,7 @@ impl Arbiter {
             interpreter: _, timed: _, temporal: _, time_unit_us: _, declared: _, observable: _, domain: _, moves: _,
             variables: _, sight: _, numbers: _, start: _, ids: _, executors: _, on_lost: _, reset_on_return: _,
             step_ms: _,
-            // The other processes repeat it.
+            // Rebuilt from the messages that the other processes repeat.
             reported_at: _, heard: _, granted: _, held: _,
             // Only for publishing, logging and journalling.
             changed_at: _, repeat_at: _, frames: _, frame_repeat: _, vocabulary_repeat: _, vocabulary_free: _,
@@ -120,7 +123,7 @@ impl Arbiter {
         let mut whole = before.whole();
         whole.version += 1;
         whole.steps.disturbances += 1;
-        // Robots may be gone, and the others' executors will say it again.
+        // Robots may be gone, and the others' executors will report their readiness again.
         whole.steps.readiness.clear();
         whole.facts = table.facts().to_vec();
         whole.numbering += 1;

@@ -1,4 +1,8 @@
-//! The life of a step: it begins, and then ends or is aborted. Durative actions and executors share it.
+//! The life of a step in the arbiter: it begins, and then ends or is aborted.
+//!
+//! A durative action and an executor's step are *open* in between, and reserve the facts and numbers that
+//! they read and write. A simulated classical step is applied at once. A request's *slot* is its time and
+//! rank in a temporal plan, and a *trial* applies effects tentatively.
 
 use std::collections::BTreeSet;
 
@@ -103,7 +107,7 @@ impl Arbiter {
         }
         self.follow(start, start, &change);
         self.learn_effects(action.half(Moment::Start).filter(|_| action.is_durative()));
-        // A simulated robot may go on before the coordinator has seen a frame with its failure.
+        // A simulated robot may go on before the coordinator has seen a world state with its failure.
         if !self.executors.is_empty() {
             self.steps.failed.retain(|(failed, _)| failed.agent != agent);
         }
@@ -168,7 +172,7 @@ impl Arbiter {
         self.write_step(&StepEntry::Begun { step, attempt });
     }
 
-    /// The last step of a plan that does not keep to the clock tells how many steps it has.
+    /// Notes how many steps a plan has that does not keep to the clock. The rank of its last step tells that.
     pub(super) fn note_last_slot(&mut self, request: &Request) {
         let ranked = request.slot.filter(|slot| slot.rank != UNRANKED);
         let last = ranked.filter(|slot| slot.next.is_none() && !self.timed.literals().is_empty());
@@ -312,7 +316,7 @@ impl Arbiter {
         self.follow(end, end, change);
     }
 
-    /// Lets the robot go on to its next step. The next frame shows it.
+    /// Lets the robot go on to its next step. The next published world state shows its progress.
     fn complete(&mut self, agent: AgentId, time: f64) {
         let step = self.progress[agent.index()];
         self.progress[agent.index()] = step.next();

@@ -1,4 +1,5 @@
-//! A temporal plan on real robots: each begin and end waits only for the happenings that it depends on.
+//! How the arbiter runs a temporal plan on real robots: each begin and end waits only for the happenings
+//! (begins, ends and timed literals) that its request lists, and not for the logical clock.
 //!
 //! Timed literals that do not follow the wall clock happen when a step needs them. Such a step also waits for all steps
 //! that must precede the literal.
@@ -17,7 +18,8 @@ impl Arbiter {
     /// Whether all has happened that the begin of this step waits for beyond its gates.
     pub(super) fn may_begin(&self, request: &Request, slot: Slot) -> bool {
         let waits = &request.waits;
-        // Nothing holds a real step once it runs, so one whose end must follow something keeps its planned time.
+        // A running real step cannot be delayed. So if its end still waits for something, it must not begin
+        // before its planned time.
         waits.begin.iter().all(|&awaited| self.has_happened(awaited))
             && (waits.end.iter().all(|&awaited| self.has_happened(awaited)) || !self.is_early(slot))
     }

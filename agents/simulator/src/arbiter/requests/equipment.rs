@@ -1,4 +1,5 @@
-//! Steps of the equipment: who may ask for them, and what a failure inside one of them does.
+//! The arbiter's rules for steps of the equipment: which members and actions belong to it, and what happens
+//! when a step fails, or the epoch changes, during an enclosing step (envelope).
 
 use lamma_pddl::Name;
 use lamma_protocol::AgentId;
@@ -9,7 +10,8 @@ use crate::arbiter::Arbiter;
 use crate::open_step::Begun;
 use crate::open_steps::StepKey;
 
-/// How often one step is repeated without a new epoch.
+/// How often a failed step is repeated inside an envelope before its failure is reported and opens a new
+/// epoch.
 const MOST_REPETITIONS: usize = 2;
 
 impl Arbiter {
