@@ -1,4 +1,6 @@
-//! What a language model answers, once it has been checked against the scene.
+//! What a language model answers to an instruction in the household, once it has been checked against the
+//! scene: sub-tasks, a question or an error. Also here are the prefixes that classify assumptions, and the
+//! extraction of the JSON object from a chat model's text.
 
 use lamma_domains::goal::GoalEntry;
 use serde::de::IgnoredAny;
@@ -13,15 +15,15 @@ pub const LEFT_OUT: &str = "this can be left out: ";
 #[doc(hidden)]
 pub const OPEN_CHOICE: &str = "the choice was left open: ";
 
-/// The same for an action that is forbidden as a whole, for an effect that it may have.
+/// Begins each assumption that an action is forbidden as a whole, because of an effect that it may have.
 #[doc(hidden)]
 pub const WIDENED: &str = "more is forbidden than was said: ";
 
-/// The same for a restriction that the words may not mean.
+/// Begins each assumption about a restriction that the words may not mean.
 #[doc(hidden)]
 pub const GUESSED: &str = "this is a guess: ";
 
-/// The same for goals that the instruction only hints at.
+/// Begins each assumption about goals that the instruction only hints at.
 #[doc(hidden)]
 pub const HINT: &str = "the instruction is a hint: ";
 
@@ -89,7 +91,7 @@ pub struct Ban {
     pub skill: String,
     /// What it may not be done to: a type (each of them), or one object.
     pub object: String,
-    /// Only with this: what may not be put into the object.
+    /// If given, only putting this item into the object is forbidden.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub item: Option<String>,
 }
@@ -117,7 +119,7 @@ pub struct Clarification {
     pub question: String,
     /// What was understood.
     pub understood: Vec<String>,
-    /// What was not.
+    /// What was not understood.
     pub not_understood: Vec<String>,
     /// Up to three readings, best first.
     pub readings: Vec<Decomposition>,
@@ -135,7 +137,8 @@ pub enum Answer {
 /// The tags in which models think aloud. A draft in there is no answer.
 const THOUGHTS: [&str; 4] = ["think", "thought", "thinking", "reasoning"];
 
-/// So many braces of an answer may begin its object.
+/// How many opening braces are tried as the start of an answer's JSON object. It bounds the work on a long,
+/// broken answer.
 const BRACES: usize = 64;
 
 /// What a model says after its thoughts, and before any that it has not finished.
@@ -150,8 +153,9 @@ pub(crate) fn without_thoughts(text: &str) -> &str {
     &said[..unfinished.unwrap_or(said.len())]
 }
 
-/// The JSON object in a text, whatever a model says around it: thoughts, fences, explanations, with braces of their own.
-/// The longest that is whole; where that is but a part of a broken one, all from the first brace to the last.
+/// The JSON object in a text, whatever a model says around it: thoughts, fences, explanations, with braces of
+/// their own. It is the longest valid object. If a broken object is longer, all from the first brace to the
+/// last is returned.
 pub(crate) fn json_part(text: &str) -> Option<&str> {
     let said = without_thoughts(text);
     let (mut at, mut best, mut broken) = (0, "", 0);
@@ -188,7 +192,7 @@ fn reach(text: &str, error: &serde_json::Error) -> usize {
     (lines + error.column()).saturating_sub(1).max(1)
 }
 
-/// No answer.
+/// Why a language model has given no usable answer.
 #[derive(Debug, Error)]
 pub enum LmError {
     /// The endpoint could not be reached or answered with an error, and the tries are used up.
@@ -217,7 +221,7 @@ pub enum LmError {
 }
 
 impl LmError {
-    /// For a person who has asked for something and not for the model's inner names.
+    /// The error without the details of a rejected answer, whose keys mean nothing to the user.
     pub(crate) fn briefly(&self) -> String {
         match self {
             LmError::Unusable { tries: 1, .. } => "its answer cannot be used".to_owned(),

@@ -1,9 +1,10 @@
 //! Records a model's answers and plays them back, keyed by what was asked.
 //!
-//! A cassette is JSON Lines: `{"key", "prompts", "format", "request", "reply" | "error"}`. The key is a hash of the request's body;
-//! neither the endpoint nor any key of an account is part of it. Answers are found by what was asked, not by their order,
-//! so a replay may ask in parallel or in part. `prompts` names the version of the questions; earlier releases had but one
-//! and did not name it. A cassette may be packed by gzip: each line repeats the room.
+//! A cassette is JSON Lines: `{"key", "prompts", "format", "request", "reply" | "error"}`. The key is a hash
+//! of the request's body; neither the endpoint nor any key of an account is part of it. Answers are found by
+//! what was asked, not by their order, so a replay may ask in parallel or in part. `prompts` names the
+//! version of the questions; earlier releases had but one and did not name it. A cassette may be packed by
+//! gzip: each line repeats the description of the scene.
 //!
 //! Servers answer one question differently even at temperature 0, and a repair may repeat the one before it. So `again` counts
 //! how often a run has had an answer to the question before.
@@ -57,7 +58,8 @@ struct Recorded {
     cut_off: Option<String>,
 }
 
-/// FNV-1a with 128 bits over the canonical body (serde_json orders keys), after a number that every cassette has there.
+/// FNV-1a with 128 bits over the canonical body (serde_json orders keys), prefixed with `prompt::VERSION`, as
+/// in every cassette.
 fn key(body: &Value) -> String {
     let text = format!("{}\n{body}", prompt::VERSION);
     let hash = text.bytes().fold(0x6c62_272e_07bb_0142_62b8_2175_6295_c58d_u128, |hash, byte| {
@@ -66,7 +68,8 @@ fn key(body: &Value) -> String {
     format!("{hash:032x}")
 }
 
-/// A question about another world. Its wording depends on the release's own reader, and cannot be written again.
+/// A prompt about a PDDL world other than the household. Its wording depends on the release that wrote it, so
+/// an older recording is found by its instruction and its facts, and not by its hash.
 struct WorldPrompt {
     /// The instruction, and how many messages of repair follow it.
     key: (String, usize),
@@ -100,7 +103,7 @@ impl Asked {
     }
 }
 
-/// What a packed cassette may hold, in bytes: some 50,000 questions.
+/// The largest unpacked size of a cassette, in bytes: some 50,000 questions.
 const LARGEST: u64 = 1 << 30;
 
 /// The bytes of a file, unpacked if they begin as gzip's do.
@@ -116,7 +119,8 @@ fn unpacked(path: &Path) -> io::Result<Vec<u8>> {
     }
 }
 
-/// A line as a file of that name holds it. Each is packed by itself, since the runs of a suite append side by side.
+/// The bytes to append for a line: packed if `path` ends in `.gz`. Each line is packed by itself, since the
+/// runs of a suite append side by side.
 fn stored(line: String, path: &Path) -> io::Result<Vec<u8>> {
     if !path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("gz")) {
         return Ok(line.into_bytes());
@@ -142,7 +146,7 @@ impl<T> Record<T> {
         Ok(Self { inner, prompts: None, path: path.to_owned(), file, asked: Asked::default() })
     }
 
-    /// The same, for questions of a version.
+    /// Writes this version of the prompts into each line.
     pub fn of_prompts(mut self, version: String) -> Self {
         self.prompts = Some(version);
         self
@@ -157,7 +161,7 @@ impl<T: Transport> Transport for Record<T> {
         cancel: &AtomicBool,
     ) -> Result<Reply, TransportError> {
         let result = self.inner.send(body, deadline, cancel);
-        // That nobody waited longer, or that nobody was there, is no answer of the model's.
+        // A cancellation, a timeout or a failed connection is no answer of the model's, and is not recorded.
         use TransportError::{Cancelled, Connection, Deadline};
         if matches!(result, Err(Cancelled | Deadline | Connection(_))) {
             return result;
@@ -187,9 +191,11 @@ pub struct Replay {
     path: PathBuf,
     /// The answers to each question, in their order.
     lines: BTreeMap<String, Vec<Recorded>>,
-    /// Those to prompts with objections, by the key that leaves out their wording.
+    /// The answers to prompts that quote the planner's objections, by a key that leaves out the objections'
+    /// wording.
     objected: BTreeMap<String, Vec<Recorded>>,
-    /// The answers to released prompts about other worlds, by their instruction.
+    /// The answers that earlier releases have recorded for worlds other than the household, by their
+    /// instruction.
     earlier: BTreeMap<(String, usize), Vec<(WorldPrompt, Reply)>>,
     asked: Asked,
     model: Option<String>,
@@ -266,7 +272,8 @@ impl Replay {
         })
     }
 
-    /// The version of the questions that were recorded; none where an earlier release has recorded its one.
+    /// The version of the questions that were recorded; `None` for a cassette of an early release, which
+    /// named no version.
     pub fn prompts(&self) -> Option<&str> {
         self.prompts.as_deref()
     }

@@ -1,5 +1,9 @@
-//! A language model behind a chat-completions interface: the structured-output ladder, strict decoding with
-//! bounded repair, and the account of tokens. How a request travels is the [`Transport`]'s business.
+//! [`ChatModel`], the [`LanguageModel`] that asks a chat-completions server. The [`Transport`] carries each
+//! request.
+//!
+//! It asks for a JSON schema first, and falls back to any JSON object and then to plain text if the server
+//! refuses. An answer that fails its checks is sent back with the errors, a bounded number of times; that is
+//! a *repair*. Tokens are counted against a budget. *Thoughts* are the reasoning text before an answer.
 
 use std::cell::{Cell, RefCell};
 use std::sync::Arc;
@@ -43,7 +47,7 @@ pub(crate) struct Deadline {
 }
 
 impl Deadline {
-    /// So much from now.
+    /// The deadline that is `time` from now, or a day at most.
     pub(crate) fn within(time: Duration) -> Self {
         Self { at: Instant::now() + time.min(Duration::from_secs(24 * 3600)), seconds: time.as_secs() }
     }
@@ -52,11 +56,11 @@ impl Deadline {
 /// What came of a question.
 pub(crate) enum Said<A> {
     Answer(A),
-    /// The model does not want to, in its own words.
+    /// The model's refusal, in its own words.
     No(String),
 }
 
-/// How firmly the answer's form is asked for; the ladder goes down when a server refuses a rung.
+/// How strictly the answer's format is requested. The next variant is tried when a server refuses one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Form {
     Schema,
@@ -73,13 +77,14 @@ pub struct ChatModel<T> {
     pub(crate) refused: Vec<&'static str>,
     repairs: u32,
     pub(crate) wording: Wording,
-    /// The texts of its questions; none where it is asked as by earlier releases, in one question.
+    /// The prompts; `None` if an instruction is read with a single prompt, as in early releases.
     prompts: Option<Arc<Prompts>>,
-    /// The instruction that it has divided last, and how: a reading that goes back keeps its parts.
+    /// The instruction that was last divided, with its parts. They are reused when the planner rejects the
+    /// reading.
     pub(crate) divided: Option<(String, Vec<Part>)>,
-    /// Why what it has read before cannot be.
+    /// The planner's reasons for rejecting earlier readings, to be quoted in the next prompt.
     pub(crate) objections: Vec<String>,
-    /// How many of them it had been told when it last read an instruction in the household.
+    /// How many `objections` there were when it last read an instruction in the household.
     pub(crate) told: usize,
     seed: u64,
     /// Tokens of an answer, thoughts included.
@@ -89,7 +94,7 @@ pub struct ChatModel<T> {
     ledger: Ledger,
     /// A warning that a prompt about the present instruction seems to have been cut.
     cut: Option<String>,
-    /// As the server names it, such as `low`.
+    /// The reasoning effort, as the server names it, such as `low`.
     pub(crate) reasoning_effort: Option<String>,
     /// Whether `longest` may still be raised to [`LONGEST_WITH_THOUGHTS`].
     may_lengthen: bool,
@@ -98,10 +103,11 @@ pub struct ChatModel<T> {
     observers: Vec<Observer>,
 }
 
-/// Tokens of an answer, where nothing else is said.
+/// The default limit on the tokens of an answer.
 pub const LONGEST: u32 = 4096;
 
-/// Tokens of an answer once a model's thoughts have used up [`LONGEST`]. More would cost more where a model never ends.
+/// The limit on an answer's tokens once a model's thoughts have used up [`LONGEST`]. A higher one would waste
+/// more tokens on a model that never stops.
 const LONGEST_WITH_THOUGHTS: u32 = 16_384;
 
 /// Begins an objection to the robots of an answer, and not to its goals.
@@ -118,7 +124,8 @@ fn letters(messages: &[Value]) -> u64 {
     messages.iter().filter_map(|m| m["content"].as_str()).map(|text| text.len() as u64).sum()
 }
 
-/// Tokens of a question, rather too many: lists of names and JSON have more than prose, but less than one for two letters.
+/// An upper estimate of a prompt's tokens: lists of names and JSON have more than prose, but less than one
+/// for two bytes.
 fn at_most(messages: &[Value]) -> u64 {
     letters(messages) / 2 + FRAME * messages.len() as u64
 }
@@ -162,31 +169,32 @@ impl<T: Transport> ChatModel<T> {
         }
     }
 
-    /// The same model, told and asked otherwise.
+    /// Sets what the model is told and asked for.
     pub fn worded(mut self, wording: Wording) -> Self {
         self.wording = wording;
         self
     }
 
-    /// The same model, asked by the paper's modules, in these words.
+    /// Makes the model ask one question for each of the paper's modules, with these prompts.
     pub fn with_prompts(mut self, prompts: Prompts) -> Self {
         self.prompts = Some(Arc::new(prompts));
         self
     }
 
-    /// The same model with so many tokens for an answer, its thoughts included.
+    /// Limits the tokens of one answer, its thoughts included.
     pub fn with_longest(mut self, tokens: u32) -> Self {
         self.longest = tokens;
         self
     }
 
-    /// The same model with so many tokens for all it is asked and answers.
+    /// Limits the tokens of all prompts and answers together.
     pub fn with_budget(mut self, tokens: Option<u64>) -> Self {
         self.budget = tokens;
         self
     }
 
-    /// How many tokens the next answer may have, where earlier tries of the question have used so much.
+    /// How many tokens the next answer may have, where earlier tries of the question have `spent` some of the
+    /// budget.
     fn room(&self, messages: &[Value], mut spent: Usage) -> Result<u32, LmError> {
         let Some(budget) = self.budget else { return Ok(self.longest) };
         spent += self.ledger.usage();
@@ -205,7 +213,7 @@ impl<T: Transport> ChatModel<T> {
         cancel: &AtomicBool,
     ) -> Result<Reply, TransportError> {
         let (firmest, granted) = (self.form, tokens);
-        // Whether the server has said, or shown, that it was the form that it did not take.
+        // Whether each refusal so far was about the answer's format. If not, the weaker format is not kept.
         let mut about_the_form = true;
         loop {
             let body = self.body(messages, schema, tokens);
@@ -250,7 +258,8 @@ impl<T: Transport> ChatModel<T> {
     }
 
     fn body(&self, messages: &[Value], schema: &Schema, tokens: u32) -> Value {
-        // Reasoning models know the limit by another name. Cassettes of the one question were recorded without it.
+        // Reasoning models know the limit by another name. Cassettes from before the separate prompts were
+        // recorded without it.
         let renamed = self.refused.contains(&"max_tokens") && self.prompts.is_some();
         let mut body = json!({"model": self.model, "messages": messages});
         for (name, value) in [
@@ -326,8 +335,8 @@ impl<T: Transport> ChatModel<T> {
         said
     }
 
-    /// The same, where an answer that leaves something out goes back too. If no better one comes, it is returned with its
-    /// omissions, however often it was repeated.
+    /// As `insist`, but an answer that leaves out a part of the instruction is sent back too. If no better
+    /// answer comes, the incomplete one is returned with its omissions.
     pub(crate) fn insist_on_complete<A>(
         &mut self,
         first: &[Value],
@@ -673,7 +682,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
     }
 }
 
-/// Where a plan is asked for, nobody can be asked back.
+/// A model's refusal as an error, for requests that cannot end in a question to the user.
 fn refused(words: &str) -> LmError {
     LmError::Unusable { tries: 1, last: format!("the model refuses: {words}") }
 }

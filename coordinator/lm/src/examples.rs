@@ -2,12 +2,15 @@
 //!
 //! A strict schema requires every key, and some keys exist only for some instructions. A small model that has to write a
 //! key of which it has seen no example fills it with nonsense.
+//!
+//! The chat client calls [`fitted`] on the messages of each question before it sends them.
 
 use serde_json::{Map, Value, json};
 
 use crate::order;
 
-/// The messages, with each example answer completed and its keys in the schema's order. One that is no JSON stays as it is.
+/// The messages, with each example answer completed and its keys in the schema's order. An example that is no
+/// JSON stays as it is.
 pub(crate) fn fitted(messages: &[Value], schema: &Value) -> Vec<Value> {
     let mut messages = messages.to_vec();
     for message in messages.iter_mut().filter(|message| message["role"] == "assistant") {
@@ -74,7 +77,7 @@ fn default(schema: &Value, root: &Value) -> Option<Value> {
         Some("null") => Some(Value::Null),
         Some("boolean") => Some(json!(false)),
         Some("array") => Some(json!([])),
-        // A count.
+        // An enum that begins with "1" is a count, whose default is one.
         _ => choice["enum"].get(0).filter(|first| **first == "1").cloned(),
     };
     alternatives(schema, root).into_iter().find_map(of_choice)

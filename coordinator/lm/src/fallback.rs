@@ -1,4 +1,5 @@
-//! The embedded default steps in when a model fails, and says so.
+//! A wrapper around a chat model: when that fails to read an instruction, the built-in model reads it
+//! instead, and a note in the result says so. `from_spec` adds the wrapper unless the options turn it off.
 
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -19,21 +20,21 @@ pub fn model_failure(notes: &[String]) -> Option<&str> {
         .find(|note| note.contains(" failed (") && note.contains("); the built-in "))
 }
 
-/// A model with the embedded default behind it.
+/// A model with the built-in model behind it.
 pub struct Fallback<M> {
     model: M,
     offline: Offline,
 }
 
 impl<M: LanguageModel> Fallback<M> {
-    /// Puts the embedded default behind a model.
+    /// Puts the built-in model behind a model.
     pub fn new(model: M, offline: Offline) -> Self {
         Self { model, offline }
     }
 
-    /// The embedded default's answer, after the model has failed.
+    /// The built-in model's answer, after the model has failed.
     fn instead(&self, request: &Request, error: LmError) -> Result<Answer, LmError> {
-        // What the person must see, the embedded default must not hide.
+        // A cancellation or a wrong setting must reach the user, so there is no fallback for them.
         if matches!(error, LmError::Cancelled | LmError::Configuration(_)) {
             return Err(error);
         }
@@ -110,7 +111,7 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         self.model.object(why);
     }
 
-    /// A plan of the model's own has nothing to fall back on.
+    /// There is no fallback here, since the built-in model writes no plans.
     fn write(
         &mut self,
         asked: &ScriptRequest,

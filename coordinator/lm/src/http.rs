@@ -1,4 +1,6 @@
 //! Chat completions over HTTP, for any OpenAI-compatible endpoint: retries, back-off, deadline.
+//!
+//! This is the [`Transport`] through which a chat model reaches a real server.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -12,17 +14,18 @@ use crate::answer::json_part;
 use crate::transport::{Reply, Transport, TransportError};
 use crate::{endpoint, order, retry_after};
 
-/// Longer response bodies are not read, in bytes.
+/// The longest response body that is read, in bytes.
 const LONGEST_BODY: u64 = 1024 * 1024;
 /// How often a waiting request looks for cancellation.
 const POLL: Duration = Duration::from_millis(20);
-/// How often a server that loads its model is asked whether it has.
+/// The pause between tries while a server is still loading its model.
 const LOADING: Duration = Duration::from_secs(2);
 /// The first and the longest pause between tries.
 const PAUSE: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(8));
 
-/// A server that asks for a wait of this length knows when it will answer, so its refusal counts as no try. Shorter waits
-/// count, or a server that always says 0 would be asked without a pause until the deadline.
+/// A server that asks for a wait of at least this length knows when it will answer, so its refusal counts as
+/// no try. Shorter waits count, or a server that always says 0 would be asked without a pause until the
+/// deadline.
 const MEANT_WAIT: Duration = Duration::from_secs(1);
 
 /// An endpoint.
@@ -63,7 +66,7 @@ impl Http {
         }
     }
 
-    /// Other pauses between tries than the usual ones: the first, and the longest.
+    /// Sets the first and the longest pause between tries.
     pub fn with_pauses(mut self, first: Duration, longest: Duration) -> Self {
         self.pause = (first, longest);
         self
@@ -105,7 +108,8 @@ impl Http {
         }
     }
 
-    /// Full jitter: anything up to the doubled pause, but no less than the server asks for.
+    /// The pause before the next try: what the server has `asked` for, or else exponential back-off with full
+    /// jitter.
     fn pause(&mut self, tries: u32, asked: Option<Duration>) -> Duration {
         let (first, longest) = self.pause;
         let ceiling = first.saturating_mul(1 << tries.min(16)).min(longest);
@@ -114,6 +118,7 @@ impl Http {
     }
 }
 
+/// A failure after which no further try is made.
 fn last(error: TransportError) -> Failure {
     Failure { error, again: false, loading: false, wait: None, cut_off: None }
 }

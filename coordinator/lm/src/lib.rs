@@ -1,4 +1,4 @@
-//! Language models behind one trait: the embedded default and a chat-completions client.
+//! Language models behind one trait: the built-in model and a chat-completions client.
 //!
 //! These items are meant for users:
 //!
@@ -96,15 +96,16 @@ pub mod internal {
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-/// Something that turns an instruction into sub-tasks. A lossy peer: whatever it answers is checked.
+/// Something that turns an instruction into sub-tasks. It is not trusted: whatever it answers is checked.
 pub trait LanguageModel: Send {
-    /// A name for the record: `offline`, `openai gpt-4o`.
+    /// A name for the event log: `offline`, `openai gpt-4o`.
     fn name(&self) -> String;
 
     /// Decomposes the instruction. Returns within the request's deadline, or soon after `cancel` is set.
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError>;
 
-    /// The same, with the deadlines and the prohibitions of single robots. By default they are the grammar's.
+    /// As `decompose`, and also returns deadlines and prohibitions for single robots. By default the grammar
+    /// finds those.
     #[doc(hidden)]
     fn read_household(
         &mut self,
@@ -124,7 +125,7 @@ pub trait LanguageModel: Send {
         Ok(internal::rank(request).into())
     }
 
-    /// The same, with the readings that a question offers.
+    /// As `interpret`, and also returns the candidate readings that a question offers.
     #[doc(hidden)]
     fn rank(
         &mut self,
@@ -155,7 +156,7 @@ pub trait LanguageModel: Send {
         let _ = setting;
     }
 
-    /// What was read last cannot be brought about, and why: the next reading takes it into account.
+    /// Tells the model why its last reading cannot be achieved. The next reading takes that into account.
     fn object(&mut self, why: &str) {
         let _ = why;
     }
@@ -191,12 +192,12 @@ pub trait LanguageModel: Send {
         )))
     }
 
-    /// Tokens used so far; none for what is no model.
+    /// The tokens used so far; none for the built-in model.
     fn usage(&self) -> Usage {
         Usage::default()
     }
 
-    /// The same question by question, with the time that each took.
+    /// The tokens and the time that were used, question by question.
     fn ledger(&self) -> Ledger {
         Ledger::default()
     }

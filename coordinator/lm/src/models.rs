@@ -1,4 +1,5 @@
-//! Which models an endpoint has: one short request, to learn that it is there before a run needs it.
+//! Lists the models of a chat-completions endpoint with one short request. `lamma doctor` uses it to check
+//! the endpoint before a run needs it.
 
 use std::time::Duration;
 
@@ -6,7 +7,8 @@ use serde_json::Value;
 
 use crate::endpoint;
 
-/// An endpoint that takes longer to say what it has will hardly answer in time.
+/// The request's timeout. An endpoint that takes longer to list its models will hardly answer a prompt in
+/// time.
 const PATIENCE: Duration = Duration::from_secs(3);
 
 /// The longest list that is read, in bytes.

@@ -1,4 +1,5 @@
-//! The planner's objections within a prompt. Their wording changes between releases, and a cassette has to outlive that.
+//! Takes the planner's objections (why an earlier answer cannot be achieved) out of a request. Their wording
+//! changes between releases, so a replay looks up a cassette's answer without it.
 
 use serde_json::Value;
 

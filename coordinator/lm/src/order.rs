@@ -1,13 +1,14 @@
 //! The text of a request, with the keys of the answer's schema in the order in which they are to be written.
 //!
-//! A server that holds a model to a schema has it write the keys in the schema's order, and a key that was passed by
-//! cannot come any more. serde_json's map sorts its keys; its feature `preserve_order` would do so nowhere in the whole
-//! program, in the files we write as in the keys of cassettes. So the order is made here alone.
+//! A server that holds a model to a schema has it write the keys in the schema's order, and a skipped key
+//! cannot come later. serde_json's map sorts its keys. Its feature `preserve_order` would change that in the
+//! whole program, also for written files and the keys of cassettes. So the keys are ordered only here.
 
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-/// Keys of answers. What is not listed comes after these, by the alphabet.
+/// The keys of answers, in the order in which they are written. Other keys follow: numbers first, then the
+/// rest by the alphabet.
 const KEYS: [&str; 35] = [
     "parts",
     "put",

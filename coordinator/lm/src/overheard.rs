@@ -1,4 +1,5 @@
-//! A language model whose calls somebody hears of.
+//! A wrapper around a language model that reports each call to a callback, and each reading to an observer.
+//! `lamma-team` uses it to record a run's use of the model.
 
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
@@ -37,7 +38,7 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> Overheard<F> {
         Self { model, tell, observer: None }
     }
 
-    /// The same, with an observer of each reading and, for a chat model, of each prompt and answer.
+    /// Adds an observer of each reading and, for a chat model, of each prompt and answer.
     #[doc(hidden)]
     #[must_use]
     pub fn observed_by(mut self, observer: Observer) -> Self {

@@ -4,7 +4,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
 
-/// Longer waits are not believed, in seconds.
+/// A wait of this many seconds or more is ignored as implausible.
 const LONGEST: f64 = 86_400.0;
 
 /// The wait that the headers name. A date is taken by the server's own clock where it tells it.
@@ -24,7 +24,7 @@ pub(crate) fn wait(ms: Option<&str>, after: Option<&str>, server_time: Option<&s
 /// for the rounding.
 pub(crate) fn in_body(body: &str) -> Option<Duration> {
     let body: Value = serde_json::from_str(body).ok()?;
-    // The compatible endpoint puts the error into a list.
+    // Gemini's OpenAI-compatible endpoint puts the error into a list.
     let details = body.get(0).unwrap_or(&body)["error"]["details"].as_array()?;
     let delay = details.iter().find_map(|detail| detail["retryDelay"].as_str())?;
     Some(believed(delay.strip_suffix('s')?.parse().ok()?)? + Duration::from_secs(1))

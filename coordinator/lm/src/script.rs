@@ -19,7 +19,7 @@ use crate::modules::prompts::{Prompts, Question};
 use crate::modules::scene;
 use crate::{Request, prompt};
 
-/// More steps are refused.
+/// The most steps that a written plan may have.
 pub const MOST_STEPS: usize = 400;
 
 /// A sub-task and who is to do it.
@@ -36,7 +36,7 @@ pub struct Allotted {
 pub struct ScriptRequest {
     /// The instruction, the scene, the team.
     pub request: Request,
-    /// The instruction divided and given out, where that is done.
+    /// The sub-tasks with their robots, if the method has decomposed the instruction first.
     pub parts: Vec<Allotted>,
 }
 
@@ -46,11 +46,11 @@ pub struct ScriptRequest {
 pub struct ScriptStep {
     /// When: after all steps with a smaller number.
     pub at: u32,
-    /// Who.
+    /// The robot that takes the step.
     pub robot: String,
-    /// What.
+    /// The action's name.
     pub action: String,
-    /// With what.
+    /// The action's arguments, without the robot.
     #[serde(default)]
     pub args: Vec<String>,
 }
@@ -90,7 +90,7 @@ pub(crate) fn messages(
         known = if prompts.format < Format::Current {
             format!("{known}{}{places}{loads}", needs("Their preconditions"))
         } else {
-            // What depends least on the team comes first, so that a server can keep it.
+            // What depends least on the team comes first, so that a server can cache it.
             format!("What fits where:{places}{}\n{known}{loads}", needs("The actions' preconditions"))
         };
     }
@@ -195,7 +195,8 @@ fn actions(request: &Request) -> BTreeMap<&'static str, Vec<String>> {
     .collect()
 }
 
-/// Whether a parameter is an object of the scene. Liquids, crews and the like are none: the simulator knows them.
+/// Whether a parameter is an object of the scene. Liquids, crews and the like are no objects: the simulator
+/// checks those.
 fn is_object(parameter: &str) -> bool {
     ["thing:", "item:"].iter().any(|kind| parameter.starts_with(kind))
 }

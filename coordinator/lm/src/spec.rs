@@ -1,4 +1,6 @@
 //! `--lm offline|openai|record:FILE|replay:FILE`: which model a run uses.
+//!
+//! [`from_spec`] builds the model from that value and the [`Options`].
 
 use std::path::{Path, PathBuf};
 
@@ -23,7 +25,7 @@ pub struct Options {
     pub retries: u32,
     /// How many answers are sent back for repair.
     pub repairs: u32,
-    /// Draws the pauses between tries, and is sent to the model.
+    /// Seeds the random pauses between tries, and is sent to the model.
     pub seed: u64,
     /// A file that adds to the embedded lexicon.
     pub lexicon: Option<PathBuf>,
@@ -31,7 +33,7 @@ pub struct Options {
     pub wording: Wording,
     /// A folder of questions that replace the built-in ones.
     pub prompts: Option<PathBuf>,
-    /// Whether the embedded default steps in when a model fails.
+    /// Whether the built-in model steps in when a model fails.
     pub fallback: bool,
     /// Tokens of an answer, the model's thoughts included.
     pub longest: u32,
@@ -122,7 +124,7 @@ fn prompts_of_format(options: &Options, format: Format) -> Result<Prompts, LmErr
     prompts.map_err(LmError::Configuration)
 }
 
-/// The model, with the embedded default behind it where that is wished.
+/// The model, with the built-in model as its fallback if the options ask for that.
 fn backed<T: crate::chat::Transport + 'static>(
     model: ChatModel<T>,
     offline: Offline,

@@ -1,4 +1,5 @@
-//! What a language model was given and has answered, for whoever keeps a record of it.
+//! What a language model was given and has answered, as events for an [`Observer`] that keeps a record of
+//! them.
 
 use std::sync::Arc;
 
@@ -23,11 +24,11 @@ pub struct Exchange<'a> {
     pub model: &'a str,
     /// The name of the answer's schema, such as `parts`.
     pub prompt: &'static str,
-    /// Each with its `role` and `content`.
+    /// The prompt's messages, each with its `role` and `content`.
     pub messages: &'a [Value],
     /// The schema as it was sent, unless the server takes none.
     pub schema: Option<String>,
-    /// As far as there is one.
+    /// The answer's text; partial if it was cut off, and empty if none came.
     pub answer: &'a str,
     /// What became of the answer.
     pub verdict: Verdict<'a>,
@@ -48,7 +49,7 @@ pub enum Verdict<'a> {
     CutOff(&'a str),
     /// The model or the service's filter has refused the prompt.
     Refused,
-    /// There is none, for this reason.
+    /// No answer came, for this reason.
     Failed(&'a str),
 }
 
@@ -70,7 +71,7 @@ pub struct Reading {
 /// A sub-task of a [`Reading`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadSubtask {
-    /// `s1`
+    /// Its id, such as `s1`.
     pub id: String,
     /// In words.
     pub text: String,

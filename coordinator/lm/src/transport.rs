@@ -27,10 +27,10 @@ pub enum TransportError {
         /// The start of the body.
         body: String,
     },
-    /// The model does not want to; what it said.
+    /// The model or the service's filter has refused, in these words.
     #[error("the model refuses: {0}")]
     Refused(String),
-    /// The answer broke off; what to raise.
+    /// The answer broke off. The text says which limit to raise.
     #[error("{0}")]
     Cut(String),
     /// The server could not be reached or did not answer in the protocol.

@@ -1,6 +1,8 @@
-//! Signs that a server has cut a prompt. Some, Ollama among them, do so without saying it, and only their count shows it.
+//! Detects that a server has truncated a prompt. Some, Ollama among them, do so silently, and only their
+//! count of its tokens shows it. The chat client checks each reply, and passes the warning on to the user.
 
-/// English has about four characters for each token, and JSON fewer. A lower value would suspect whole prompts.
+/// A prompt with more characters for each counted token is suspected of being cut. English has about four
+/// characters for each token, and JSON fewer. A lower value would suspect intact prompts.
 const MOST_CHARACTERS_PER_TOKEN: u64 = 6;
 
 /// The smallest context that servers have by default, in tokens.

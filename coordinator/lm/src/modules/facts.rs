@@ -1,4 +1,9 @@
-//! The facts that a chat model answers with: small flat objects, each about one type or object, checked against the scene.
+//! The schema and the parser for a chat model's answer to the Problem Generator's prompt in the household.
+//!
+//! For each numbered *part* of the instruction, the model lists *facts*: small flat JSON objects such as
+//! `{"put": "Apple", "in": "Fridge"}`, not PDDL facts. They are checked against the scene (the *room*) and
+//! become *wishes* (wanted places and states of objects), prohibitions and deadlines. Older formats are read
+//! only to replay cassettes.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +28,7 @@ use crate::world::completeness::negations;
 
 /// The largest count that is read.
 const MOST: usize = 1000;
-/// Services limit the size of a schema.
+/// Up to this many robots are listed by name in the schema, whose size services limit.
 const MOST_LISTED_ROBOTS: usize = 100;
 
 /// One fact as it is written; `facts.txt` explains the keys.
@@ -51,7 +56,7 @@ struct Fact {
 #[derive(Default)]
 pub struct Facts {
     pub reading: Reading,
-    /// Those of single robots, and those about anything.
+    /// The prohibitions that bind only some robots, or apply to any object.
     pub prohibitions: Vec<Prohibition>,
     /// States that objects must not get into, each a predicate and an object.
     pub avoided: Vec<(&'static str, String)>,
@@ -81,7 +86,8 @@ pub fn schema(request: &Request, parts: usize) -> Value {
     schema
 }
 
-/// The same, from further or other keys of a prohibition and further kinds of fact.
+/// The schema of an answer. `never` overrides or adds keys of a prohibition, and `further` adds kinds of
+/// fact.
 pub fn schema_of(request: &Request, parts: usize, mut never: Value, further: Vec<Value>) -> Value {
     let room = Room::new(&request.objects);
     let names = |affordance: Option<&str>| {
@@ -162,7 +168,8 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
     let (room, v3) = (Room::of(request), format == Format::V3);
     let robots: Vec<String> = request.robots.iter().map(|robot| robot.name.clone()).collect();
     let (mut all, mut stages, mut errors) = (Facts { unused, ..Facts::default() }, Vec::new(), Vec::new());
-    // The prohibition for a negation that no part has may stand beside any goal.
+    // If the parts have lost a negation of the instruction, its prohibition may be listed under any goal,
+    // whose text is then not its source.
     let divided: usize = parts.iter().map(|part| negations::count(&part.text)).sum();
     let has_all_negations = divided >= negations::count(&request.instruction);
     for (number, part) in (1..).zip(parts) {

@@ -1,4 +1,6 @@
-//! From the facts of an answer to a mission, with what the answer leaves out.
+//! Turns a chat model's checked answer about the household into a mission, and lists the *omissions*: what
+//! the instruction says and the answer passes over. The `Supplement` holds what a `Decomposition` has no
+//! field for, such as deadlines and prohibitions for single robots.
 
 use std::collections::BTreeSet;
 
@@ -16,13 +18,14 @@ use crate::offline::subtasks::deadlines;
 use crate::world::completeness::Checked;
 use crate::{Answer, Ban, Clarification, Decomposition, Request};
 
+/// The mission for an answer that lists facts for each part of the instruction.
 pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> Checked<HouseholdAnswer> {
     let (request, room) = (asked.request, Room::of(asked.request));
     let names = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
     let mut answer = answer(facts.reading.clone(), Vec::new(), request, &names, &room);
     if format >= Format::V5 {
         if let Answer::Understood(reading) = &mut answer {
-            // `unused` says this better.
+            // The answer's own list `unused` replaces these notes.
             reading.assumptions.retain(|note| !note.starts_with(UNUSED));
         }
         return checked(answer, facts, asked);
@@ -34,7 +37,8 @@ pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> 
     Checked { answer: (answer, Supplement::of(asked.constraints)), omissions }
 }
 
-/// The same for sub-tasks with their goals, as a model may answer that knows the one question of the first release.
+/// The mission for an answer that gives sub-tasks with their goals directly, in the format of the first
+/// release.
 pub fn of_subtasks(answer: Answer, asked: &HouseholdRequest<'_>, format: Format) -> Checked<HouseholdAnswer> {
     if format < Format::V5 {
         return Checked { answer: (answer, Supplement::of(asked.constraints)), omissions: Vec::new() };
@@ -117,7 +121,7 @@ fn add_missing(own: &mut Supplement, grammar: &Constraints, facts: &Facts, reque
     is_added
 }
 
-/// An answer that passes something over is only offered.
+/// Turns a reading with omissions into a question that offers it, unless the request says to assume.
 pub fn offered(mut reading: Decomposition, omissions: Vec<String>, request: &Request) -> Answer {
     reading.assumptions.retain(|note| !omissions.contains(note));
     reading.assumptions.extend(omissions.iter().map(|omission| format!("{LEFT_OUT}{omission}")));

@@ -8,8 +8,11 @@
 //! | Task Allocator | [`robots`]: who does it, where the model decides that | by the planner |
 //! | Sub-Plan Combiner | [`order_of_plans`]: which plan waits for which, where the model decides that | by the coordinator |
 //!
-//! A server reads a prompt only from where it differs from an earlier one. So what never changes comes first, then the room,
-//! and the instruction last.
+//! A server caches the prefix that a prompt shares with an earlier one. So what never changes comes first,
+//! then the room, and the instruction last.
+//!
+//! This file runs the first three for an instruction in the household, whose scene is the *room*. An
+//! *objection* is the planner's reason for rejecting an earlier reading.
 
 mod account;
 mod coverage;
@@ -46,7 +49,7 @@ use robots::Allocation;
 enum Told<A> {
     /// What was asked for.
     This(A),
-    /// A question back, or sub-tasks with their goals at once, as a model may answer that knows the earlier question.
+    /// A question back, or sub-tasks with their goals at once, in the format of the first release.
     All(Answer),
 }
 
@@ -136,11 +139,13 @@ impl<T: Transport> ChatModel<T> {
         Ok(Said::Answer((mission::offered(reading, omissions, asked.request), supplement)))
     }
 
-    /// A reading that goes back keeps its parts.
+    /// Asks for the parts of the instruction. After an objection to the same instruction, the earlier parts
+    /// are reused.
     fn parts(&mut self, inquiry: &Inquiry<'_>) -> Result<Said<Told<Vec<Part>>>, LmError> {
         let request = inquiry.asked.request;
         self.divided.take_if(|(before, _)| *before != request.instruction);
-        // A standing team reads other missions in between, and the same words for a new mission.
+        // Drop the objections that belong to an earlier mission: a standing team reads other instructions in
+        // between, and may get the same words for a new mission.
         let earlier = self.told.min(self.objections.len());
         if self.divided.is_none() || earlier == self.objections.len() {
             self.objections.drain(..earlier);

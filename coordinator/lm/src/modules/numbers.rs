@@ -1,11 +1,13 @@
-//! Parts of a question have numbers, and the answer says something of each: `{"1": …, "2": …}`.
+//! Helpers for prompts whose items are numbered, and for the JSON schemas of their answers, which have a key
+//! for each item: `{"1": …, "2": …}`.
 
 use serde_json::{Map, Value, json};
 
 use super::format::Format;
 use crate::answer::json_part;
 
-/// Values in all enums of a schema. OpenAI refuses more than 1,000, and limits their total length from 250 on.
+/// The most values that all enums of a schema list together. OpenAI refuses more than 1,000, and limits their
+/// total length from 250 on.
 const MOST_VALUES: usize = 250;
 
 /// A line for each part, with its number.
@@ -14,12 +16,13 @@ pub fn numbered<'a>(lines: impl Iterator<Item = &'a str>) -> String {
     lines.join("\n")
 }
 
-/// The schema of an object that has one value of a kind for each of so many numbers.
+/// The schema of an object that has a `value` for each number from 1 to `count`.
 pub fn schema(count: usize, value: &Value) -> Value {
     schema_of(vec![value.clone(); count])
 }
 
-/// The schema of an object that has a list of these names for each of so many numbers. `list` lacks only its items.
+/// The schema of an object that has a list of these names for each number from 1 to `count`. `list` is the
+/// schema of such a list without its `items`.
 pub fn schema_of_lists(count: usize, mut list: Value, names: &[String], format: Format) -> Value {
     let name = json!({"enum": names});
     if count * names.len() <= MOST_VALUES || format < Format::Current {

@@ -1,4 +1,6 @@
 //! Which of the robots' plans waits for which, where a chat model decides that: the Sub-Plan Combiner of the paper.
+//!
+//! The chat client takes the prompt, the answer's schema and the parser from here.
 
 use std::collections::BTreeMap;
 
@@ -8,12 +10,12 @@ use super::format::Format;
 use super::numbers::{self, numbered, object};
 use super::prompts::{Prompts, Question};
 
-/// The question.
+/// The messages that ask for the order of `plans`.
 pub fn messages(plans: &[String], prompts: &Prompts) -> Vec<Value> {
     prompts.messages(Question::Order, &[], |_| true, &numbered(plans.iter().map(String::as_str)))
 }
 
-/// The schema of its answer.
+/// The schema of the answer: for each plan, the numbers of the plans that it waits for.
 pub fn schema(plans: usize, format: Format) -> Value {
     let numbers: Vec<String> = (1..=plans).map(|number| number.to_string()).collect();
     numbers::schema_of_lists(plans, json!({"type": "array"}), &numbers, format)
@@ -29,7 +31,8 @@ pub fn read(text: &str, plans: usize, format: Format) -> Result<Vec<Vec<usize>>,
         let said = said.get(&(plan + 1).to_string()).map(Vec::as_slice).unwrap_or_default();
         let wrong = || vec![format!("\"{}\": give numbers from 1 to {plans}", plan + 1)];
         let mut earlier: Vec<usize> = said.iter().map(number).collect::<Option<_>>().ok_or_else(wrong)?;
-        // A small model lists a plan among its own, and drops the right entries too if that is sent back.
+        // A small model lists a plan as waiting for itself. Sent back, it would drop the right entries too,
+        // so the wrong one is removed here.
         earlier.retain(|other| *other != plan || format < Format::Current);
         Ok(earlier)
     };

@@ -1,4 +1,6 @@
-//! The parts of an instruction, as a chat model divides it.
+//! The schema and the parser for a chat model's answer to the first prompt in the household (the paper's
+//! Precondition Identifier). It divides the instruction into *parts*: pieces of work in words, with their
+//! order and their named robots.
 
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -6,7 +8,7 @@ use serde_json::{Value, json};
 use crate::Request;
 use crate::offline::room::spaced;
 
-/// More parts are refused.
+/// The most parts that an answer may have.
 const MOST: usize = 256;
 
 /// A part.
@@ -14,13 +16,13 @@ const MOST: usize = 256;
 pub struct Part {
     /// In words.
     pub text: String,
-    /// It waits for those before it.
+    /// Whether it waits for the parts before it.
     pub then: bool,
     /// Indices of single earlier parts that it waits for.
     pub after: Vec<usize>,
     /// Robots that are named for it, by their place in the team.
     pub robots: Vec<usize>,
-    /// Where in the instruction it stands.
+    /// Its byte offset in the instruction.
     at: usize,
 }
 
@@ -101,10 +103,10 @@ pub fn read(body: &str, request: &Request) -> Result<Vec<Part>, Vec<String>> {
 }
 
 impl Part {
-    /// All of an instruction.
+    /// The whole instruction as one part.
     pub fn whole(request: &Request) -> Self {
         let mut robots = named(request);
-        // Of several robots nobody knows who is meant for what.
+        // With several named robots it is unknown which does what, so none is kept.
         robots.truncate(if robots.len() > 1 { 0 } else { 1 });
         Self { text: request.instruction.trim().to_owned(), then: false, after: Vec::new(), robots, at: 0 }
     }

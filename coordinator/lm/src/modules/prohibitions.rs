@@ -1,4 +1,6 @@
-//! What a fact with `never` forbids: skills, or states that no skill alone brings about.
+//! Translates a prohibition in a chat model's answer about the household, such as
+//! `{"never": "open", "object": "Fridge"}`, into what it forbids: skills, or states that no skill alone
+//! brings about. `facts.rs` checks the names and builds a [`Never`].
 
 use super::format::Format;
 use crate::Ban;
@@ -7,7 +9,7 @@ use crate::offline::parsed::{FORBIDDEN_STATES, Prohibition};
 use crate::offline::room::Room;
 use crate::offline::states::FORBIDDEN;
 
-/// The object of a prohibition that is about all of them.
+/// The `object` of a prohibition that applies to every object.
 pub const ANYTHING: &str = "anything";
 
 /// Verbs that the built-in model has no label for. Without them, an answer would have to forbid more than was said.
@@ -36,7 +38,7 @@ pub struct Never {
     pub object: Option<String>,
     /// What must not be put there.
     pub item: Option<String>,
-    /// All, if there are none.
+    /// The robots that it binds; empty for all robots.
     pub robots: Vec<String>,
 }
 
@@ -50,7 +52,7 @@ impl Never {
         match FORBIDDEN.iter().chain(&FURTHER_VERBS).find(|(verb, _)| *verb == self.verb) {
             Some((_, skills)) => skills,
             None if self.robots.is_empty() => &[],
-            // A state does not say who has brought it about.
+            // A state cannot be forbidden to single robots, so they are forbidden to pick the object up.
             None => &["PickupObject"],
         }
     }
@@ -64,7 +66,7 @@ impl Never {
         self.robots.iter().map(|robot| things.iter().chain([robot]).cloned().collect()).collect()
     }
 
-    /// Its skills, if it binds all robots and has an object.
+    /// The forbidden skills as bans, if the prohibition binds all robots and names an object.
     pub fn bans(&self) -> Vec<Ban> {
         let Some(object) = self.object.as_ref().filter(|_| self.robots.is_empty()) else { return Vec::new() };
         let ban = |skill: &&str| Ban {
@@ -75,7 +77,8 @@ impl Never {
         self.skills().iter().map(ban).collect()
     }
 
-    /// Its skills otherwise, for each object that it is about.
+    /// The forbidden skills for each object concerned, if the prohibition binds only some robots or applies
+    /// to anything.
     pub fn prohibitions(&self, room: &Room<'_>) -> Vec<Prohibition> {
         if self.object.is_some() && self.robots.is_empty() {
             return Vec::new();
@@ -116,7 +119,7 @@ impl Never {
         }
     }
 
-    /// The assumption, if its skills forbid more than it says.
+    /// The note for the user, if the forbidden skills rule out more than the prohibition says.
     pub fn widening(&self) -> Option<String> {
         let object = self.object.as_deref().unwrap_or(ANYTHING);
         if self.state().is_some() {

@@ -11,8 +11,8 @@
 //! {"parts": [{"text": "Put the apple in the fridge"}]}
 //! ```
 //!
-//! Names in braces stand for what is so in the room of the run. The turns after the first are examples; one that
-//! speaks of what the room or the team lacks is left out.
+//! Names in braces are placeholders for descriptions of the run's scene (the *room*) and team. The turns
+//! after the first are examples; one that speaks of what the room or the team lacks is left out.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -39,7 +39,7 @@ pub enum Question {
 
 use Question::{Facts, Order, Parts, Robots, Steps};
 
-/// Each with its name and the text that is built in.
+/// Each question with its file's name and its built-in text.
 const BUILT_IN: [(Question, &str, &str); 5] = [
     (Parts, "parts", include_str!("parts.txt")),
     (Facts, "facts", include_str!("facts.txt")),
@@ -48,7 +48,7 @@ const BUILT_IN: [(Question, &str, &str); 5] = [
     (Steps, "steps", include_str!("steps.txt")),
 ];
 
-/// So many examples are given: more cost time and help little.
+/// The most examples in a prompt: more cost time and help little.
 const EXAMPLES: usize = 6;
 
 /// The ending of a prompt's file.
@@ -71,7 +71,7 @@ pub struct Prompts {
 }
 
 impl Prompts {
-    /// Those of this program.
+    /// The built-in prompts.
     pub fn built_in() -> Result<Self, String> {
         Self::of_format(Format::Current)
     }
@@ -99,7 +99,7 @@ impl Prompts {
         self.texts.get(&question).is_some_and(|prompt| prompt.system.contains(&format!("\"{key}\"")))
     }
 
-    /// The same with the files of a folder in place of those of the same name.
+    /// Replaces prompts with the files of the same name in `folder`.
     pub fn with_folder(mut self, folder: &Path) -> Result<Self, String> {
         let cannot = |path: &Path, why: String| format!("the prompt {}: {why}", path.display());
         let entries = std::fs::read_dir(folder).map_err(|why| cannot(folder, why.to_string()))?;
@@ -128,7 +128,7 @@ impl Prompts {
         BUILT_IN.iter().map(|(_, name, text)| (format!("{name}{ENDING}"), *text))
     }
 
-    /// What a record of answers calls them: `6`, or each that has another version.
+    /// The prompts' version as a cassette records it: `6`, or a list if their versions differ.
     pub fn version(&self) -> String {
         let mut versions: Vec<&str> = self.texts.values().map(|prompt| prompt.version.as_str()).collect();
         versions.sort_unstable();

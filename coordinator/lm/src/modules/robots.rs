@@ -1,4 +1,5 @@
-//! Who does a part, where a chat model decides that: the Task Allocator of the paper.
+//! The paper's Task Allocator in the household, where a chat model chooses the robots for each sub-task: the
+//! prompt, the answer's schema, and the check that the chosen robots can do the work.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +20,7 @@ pub struct Allocation<'a> {
     reading: &'a Decomposition,
     supplement: &'a Supplement,
     planner: Option<&'a dyn SubtaskPlanner>,
-    /// Of each sub-task, where the planner has a plan for it.
+    /// What each sub-task needs, if the planner has a plan for it.
     planned: Vec<Option<Needs>>,
 }
 
@@ -35,7 +36,8 @@ impl<'a> Allocation<'a> {
         Allocation { request, reading, supplement, planner, planned }
     }
 
-    /// Without a plan, only the goal tells what is needed. No allocation mends that nobody has a skill: the run says so.
+    /// The skills and loads that a sub-task needs: from its plan, or else from its goal. A skill that no
+    /// robot has is left out, since no allocation could mend that.
     fn needs(&self, at: usize) -> Needs {
         let is_had = |skill: &&str| self.request.robots.iter().any(|robot| has(robot, skill));
         let by_goal = || needs(&self.reading.subtasks[at].goal).into_iter().filter(is_had).map(String::from);

@@ -1,4 +1,5 @@
-//! What a chat model is told of the room and the team, in closed lists: no other name can be right.
+//! Describes the household's scene (the *room*) and the team as text for a chat model's prompts. The lists
+//! are complete, so that no other name can be right in an answer.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -9,7 +10,7 @@ use crate::offline::room::Room;
 use crate::offline::states::{STATES, holds, states_of};
 use crate::{ObjectView, Request, RobotView};
 
-/// What is worth saying of how things are now. Most things are closed, whole, clean and off.
+/// The states that a prompt mentions, each with its word. Most things are closed, whole, clean and off.
 const NOW: [(&str, &str); 5] = [
     ("isToggled", "on"),
     ("isOpen", "open"),

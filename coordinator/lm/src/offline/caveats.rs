@@ -1,4 +1,9 @@
-//! The network finds goals in any text. What postpones, withdraws or only mentions them leads to a question instead.
+//! Guards the built-in household model against work that is not wanted now. Its neural network finds goals in
+//! any text, so words that postpone, withdraw or only mention work (*caveats*) lead to a question instead.
+//!
+//! [`Caveats::extract`] runs on the instruction, and [`Caveats::report`] adds the findings to the network's
+//! reading. A *note* is shown as an assumption, a *gap* makes the model ask, and a *hint* is an instruction
+//! that only implies its goals.
 
 use super::clauses::{is_remark, segments};
 use super::nouns::nouns;
@@ -8,7 +13,7 @@ use crate::answer::LEFT_OUT;
 use crate::world::grammar::caveats::{Caveat, caveats};
 use crate::world::grammar::modifiers::{Modifier, Said, modifiers};
 
-/// A time after one of these belongs to a reason.
+/// A time after one of these words belongs to a reason, and postpones nothing.
 const REASONS: &str = "so as because since";
 /// "It should be open when I come back" says by when, so the work can start now.
 const WISHES: &str = "should must want like expect sure better";
@@ -17,19 +22,20 @@ const WISHES: &str = "should must want like expect sure better";
 #[derive(Default)]
 pub struct Caveats {
     notes: Vec<String>,
-    /// The reading may be right in spite of them, so it is offered.
+    /// Caveats in spite of which the reading may be right, so the question offers it.
     doubts: Vec<String>,
     gaps: Vec<String>,
-    /// They count only against a command: "I hate it when I get home in the dark" is a hint.
+    /// Words that postpone the work. They count only against a command: "I hate it when I get home in the
+    /// dark" is a hint.
     times: Vec<String>,
-    /// Words that ask for the work more than once. They too count only against a command.
+    /// Words that ask for the work more than once. They count only against a command.
     repetitions: Vec<String>,
     /// Times and waits that the work is done without.
     shortfalls: Vec<String>,
 }
 
 impl Caveats {
-    /// Finds them, and blanks the words about what is not the team's work.
+    /// Finds the caveats of `text`, and blanks the words about what is not the team's work.
     pub fn extract(text: &mut String) -> Self {
         let mut found = Self::default();
         let said = text.clone();
@@ -54,7 +60,7 @@ impl Caveats {
                     found.notes.push(quoted("it asks for nothing"));
                     blank(text, &bytes);
                 }
-                // `audit` sees to the others, where the grammar has not.
+                // `audit` handles the other caveats, where the grammar has not.
                 _ => {}
             }
         }
@@ -76,7 +82,7 @@ impl Caveats {
         found
     }
 
-    /// Adds them to the reading of the rest.
+    /// Adds the caveats to the reading of the rest of the instruction.
     pub fn report(self, reading: &mut Reading) {
         reading.notes.extend(self.notes);
         reading.gaps.extend(self.doubts);
@@ -92,7 +98,7 @@ impl Caveats {
     }
 }
 
-/// "Slice the tomato", "turn the TV on"
+/// Whether a text ends with a noun, or a noun and a particle: "slice the tomato", "turn the TV on".
 fn ends_with_object(text: &str) -> bool {
     nouns(text).last().is_some_and(|noun| ["", "on", "off", "up"].contains(&text[noun.span.end..].trim()))
 }

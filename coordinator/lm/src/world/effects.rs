@@ -1,4 +1,7 @@
 //! What a domain's actions can make true or false, and which goals undo each other.
+//!
+//! These are syntactic tests on the lifted domain. The grammar and the check of a chat model's answer use
+//! them to interpret an instruction, without grounding or planning.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,6 @@
-//! What a mission of a standing team asks for beyond its goals.
+//! The *extent* of a standing team's mission: how often it is carried out, whether finished work is done
+//! anew, and how long its robots stay afterwards. It is read from an instruction, and written into the
+//! *read-back*, the mission in English as the user is shown it.
 
 use serde::{Deserialize, Serialize};
 
@@ -21,7 +23,7 @@ pub struct Extent {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Times {
-    /// So many in all.
+    /// This number of turns in all.
     Count(u32),
     /// Until it is cancelled.
     Endless,
@@ -31,7 +33,7 @@ pub enum Times {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Stay {
-    /// Of the wall clock.
+    /// For this many seconds of wall time.
     Seconds(f64),
     /// Until the mission is cancelled.
     Forever,
@@ -53,7 +55,7 @@ impl Extent {
         self.times.take_if(|times| *times == Times::Count(1));
     }
 
-    /// The sentences of a read-back, which the grammar reads as the same.
+    /// The extent as sentences of a read-back, which the grammar reads as this extent.
     pub(crate) fn in_words(&self) -> Vec<String> {
         let stay = self.stay.map(|stay| match stay {
             Stay::Seconds(seconds) => format!("then stay there for {}", span_in_words(seconds)),
@@ -67,7 +69,7 @@ impl Extent {
         [stay, again, times].into_iter().flatten().collect()
     }
 
-    /// The `read_back` of a mission with this extent, for the same mission with the `other`.
+    /// Rewrites the `read_back` of a mission with this extent so that it states the `other`.
     pub fn restate(&self, read_back: &str, other: &Extent) -> String {
         let text = |extent: &Extent| {
             let sentence = |words: String| format!(" {}{}.", words[..1].to_uppercase(), &words[1..]);
@@ -77,7 +79,7 @@ impl Extent {
     }
 }
 
-/// In the largest unit of which it is a whole number.
+/// A duration in words, in the largest unit of which it is a whole number.
 fn span_in_words(seconds: f64) -> String {
     let is_whole = |(_, size): &(&str, f64)| seconds > 0.0 && (seconds / size).fract() == 0.0;
     let (unit, size) =

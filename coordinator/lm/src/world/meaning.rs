@@ -1,4 +1,7 @@
 //! The meaning of an instruction in any world, assembled from the goals of its clauses.
+//!
+//! The grammar and the parser of a chat model's answer both fill a [`Draft`], and finish it as a [`Meaning`]
+//! or a question. A *step* here is a sub-goal, not an action.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -72,7 +75,7 @@ pub struct Meaning {
     /// What a chat model says leads to no goal.
     #[doc(hidden)]
     pub unused: Vec<String>,
-    /// Only a standing team's mission has one.
+    /// How often the mission is carried out, and how long its robots stay. Empty outside a standing team.
     #[doc(hidden)]
     pub extent: Extent,
 }
@@ -113,7 +116,7 @@ pub struct Wanted<'a> {
     pub text: &'a str,
     pub robots: &'a [Name],
     pub allocated: &'a [Name],
-    /// The steps that they wait for.
+    /// The steps that the clause's goals wait for.
     pub after: &'a [usize],
     pub deadline: Option<f64>,
 }

@@ -1,4 +1,5 @@
-//! The names by which a world can be spoken of.
+//! The names by which an instruction can speak of a world. The caller builds a [`Vocabulary`] from the
+//! domain, the objects and `world.toml`. The grammar and the prompts for chat models both draw on it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -24,14 +25,15 @@ pub struct Vocabulary {
     /// What changes by itself, and when.
     pub(super) timed: Vec<TimedLiteral>,
     pub(super) time_unit: Option<Duration>,
-    /// What a comment such as "Durations are minutes" says of it.
+    /// The unit of time that a PDDL comment such as "Durations are minutes" states.
     pub(super) commented_unit: Option<Duration>,
     pub(super) comments: BTreeMap<Name, String>,
     pub(super) aliases: BTreeMap<Name, Vec<String>>,
     pub(super) phrases: Vec<(Signature, String)>,
     /// An instruction is a standing rule, and need not name anything to do.
     pub(super) is_for_rule: bool,
-    /// A mission may have an extent, and its robots go on to other work when it ends.
+    /// The instruction is for a standing team: a mission may ask for repetitions or a stay, and its robots go
+    /// on to other work when it ends.
     pub(super) is_for_standing_team: bool,
     /// These robots are taken last where an instruction leaves a choice.
     pub(super) off_duty: BTreeSet<Name>,
@@ -144,14 +146,14 @@ impl Vocabulary {
         Self { time_unit, ..self }
     }
 
-    /// The same words for a standing rule, which may consist of prohibitions alone.
+    /// Marks the instruction as a standing rule, which may consist of prohibitions alone.
     #[doc(hidden)]
     #[must_use]
     pub fn for_rule(self) -> Self {
         Self { is_for_rule: true, ..self }
     }
 
-    /// The same words for a mission of a standing team, of which these robots take no work now.
+    /// Marks the instruction as a mission of a standing team, whose `off_duty` robots take no work now.
     #[doc(hidden)]
     #[must_use]
     pub fn for_standing_team(self, off_duty: BTreeSet<Name>) -> Self {
@@ -165,7 +167,7 @@ impl Vocabulary {
         Self { abilities, ..self }
     }
 
-    /// The same for a household: only these nouns name kinds, and "the drawer" is any drawer.
+    /// Marks the world as the household: only these nouns name kinds, and "the drawer" is any drawer.
     pub(crate) fn of_household(self, nouns: Vec<(String, Vec<Name>)>) -> Self {
         Self { nouns: Some(nouns), ..self }
     }

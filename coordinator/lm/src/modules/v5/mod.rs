@@ -1,4 +1,5 @@
-//! Version 5 of the prompts. Cassettes are keyed by the request, so replaying theirs needs them unchanged.
+//! Version 5 of the prompts. Cassettes are keyed by the request, so replaying one of that version needs these
+//! texts unchanged.
 
 /// The prompts that have changed since.
 pub const PROMPTS: [(&str, &str); 4] = [

@@ -1,4 +1,9 @@
-//! From a chat model's answer to a meaning. Descriptions and conditions are evaluated on the current state here.
+//! Parses a chat model's JSON answer about any PDDL world into a `Meaning`, or into errors that are sent back
+//! to it. Descriptions and conditions are evaluated on the current state here.
+//!
+//! A *step* here is a sub-goal, not an action. A *gap* is something that cannot be acted on, and leads to a
+//! question. The *extent* says how often the mission is done and how long its robots stay. An `Account` lists
+//! what the answer does with each object, to find what it has omitted.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +23,7 @@ use crate::world::grammar::extent::extend_as_stated;
 use crate::world::grammar::modifiers::{Modifier, Reach, Said};
 use crate::world::meaning::{Draft, MOST_GOALS, Meaning, Wanted};
 
-/// Leaves of a condition once its quantifiers are written out.
+/// The most leaves that a condition may have once its quantifiers are written out.
 const MOST_LEAVES: usize = 64 * MOST_GOALS;
 
 #[derive(Deserialize)]
@@ -46,7 +51,7 @@ struct Step {
     robots: Vec<String>,
     within: Option<f64>,
     allocated: Vec<String>,
-    /// These two are from earlier releases, whose cassettes have them.
+    /// `then` and `never` are keys of earlier releases, whose cassettes have them.
     then: bool,
     never: Vec<Fact>,
 }
@@ -79,7 +84,8 @@ enum ExtensionKind {
 }
 
 impl Extension {
-    /// It must quote the instruction, so that no model makes up a series or a wait.
+    /// The entry as a modifier of the instruction. It must quote the instruction, so that no model makes up a
+    /// series or a wait.
     fn said(&self, instruction: &str) -> Result<Said, String> {
         let text = self.text.trim().to_ascii_lowercase();
         let start = instruction.to_ascii_lowercase().find(&text).filter(|_| !text.is_empty());
@@ -196,7 +202,8 @@ fn restrict(account: &mut Account, names: &[Name], robots: &[String], source: &s
 }
 
 impl Answer {
-    /// What it does with the objects, also in conditions and descriptions, which its meaning no longer shows.
+    /// What the answer does with the objects, also in conditions and descriptions, which its meaning no
+    /// longer shows.
     fn account(&self, meaning: &Meaning) -> Account {
         let mut account = Account::default();
         for step in &meaning.steps {
@@ -284,7 +291,7 @@ impl Prompt<'_> {
         }
     }
 
-    /// An answer that passes something over is only offered.
+    /// Turns a meaning with omissions into a question that offers it, unless the request says to assume.
     pub fn offered(&self, Checked { answer, omissions }: Checked<Ranked>) -> Ranked {
         let Ranked::Understood(mut meaning) = answer else { return answer };
         meaning.assumptions.extend(omissions.iter().map(|omission| format!("{LEFT_OUT}{omission}")));
@@ -398,7 +405,8 @@ impl Prompt<'_> {
         Ok(())
     }
 
-    /// What no action changes only says which objects are meant. Several facts together become an invariant.
+    /// Adds the prohibition of a fact. Its static parts only select the objects that are meant. A single
+    /// changing literal forbids the actions that achieve it; several together become an invariant.
     fn forbid(&self, text: &str, fact: &Fact, robots: &[Name], draft: &mut Draft) -> Result<(), String> {
         let vocabulary = self.request.vocabulary;
         let condition = self.condition(fact)?;

@@ -1,4 +1,8 @@
 //! Whether a chat model's answer accounts for each object, negation and deadline of the instruction.
+//!
+//! It is called on each understood answer in a PDDL world, and the omissions are sent back to the model. The
+//! `Account` lists what the answer does with each object. `unused` and `unclear` are the model's own lists of
+//! what it has passed over.
 
 use lamma_pddl::Name;
 
@@ -22,7 +26,7 @@ pub fn complete(
     let object =
         |entry: &str| Some(request.vocabulary.objects.types.get_key_value(&Name::new(entry))?.0.clone());
     meaning.unused = account.list(unused, request.instruction, &object, &named);
-    // These are reported as ignored already.
+    // The unclear clauses are reported as ignored already, so they count as accounted for.
     account.list(unclear, request.instruction, &object, &named);
 
     let (texts, mut found) = (texts_in_force(request), Vec::new());
@@ -30,9 +34,10 @@ pub fn complete(
         let is_kept = |name: &&Name| !texts[at + 1..].iter().any(|later| may_replace(request, later, name));
         found.extend(named(&without_counts(text)).difference(&account.used).filter(is_kept).map(not_used));
     }
-    // The grammar accounts for every word, so in the same mission a missing name only describes.
+    // If the grammar, which accounts for every word, reads the same mission, a name that the answer lacks
+    // only describes something.
     let is_grammars = |text: &str| {
-        // The extent is added later, alike for both.
+        // The extent (repetitions and stays) is added later, so it is left out of the comparison.
         understood(request, text)
             .is_some_and(|own| is_same(meaning, &Meaning { extent: meaning.extent, ..own }))
     };
@@ -47,7 +52,7 @@ pub fn complete(
     found
 }
 
-/// "Keg 2 three times" names no third keg.
+/// The text without its counts of repetitions: "keg 2 three times" names no third keg.
 fn without_counts(text: &str) -> String {
     let mut rest = text.to_owned();
     for said in modifiers(text).into_iter().rev().filter(|said| matches!(said.modifier, Modifier::Times(_))) {
@@ -65,7 +70,8 @@ fn texts_in_force<'a>(request: &WorldRequest<'a>) -> Vec<&'a str> {
     }
 }
 
-/// Whether the user's answer may take back an object. Names alone replace only their like, and "now" nothing.
+/// Whether the user's answer may take back an object. An answer of names alone replaces only objects of the
+/// same types, and "now" replaces nothing.
 fn may_replace(request: &WorldRequest<'_>, answer: &str, object: &Name) -> bool {
     let types = &request.vocabulary.objects.types;
     match only_names(request, answer) {

@@ -1,4 +1,6 @@
-//! What a chat model is told of a world and its state.
+//! Builds the prompt with which a chat model reads an instruction in any PDDL world: the answer's format, the
+//! domain, the state, examples and the instruction. A *glossary* here is a draft of the `[names]` and
+//! `[phrases]` of `world.toml`, whose prompt shares the description of the domain.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +18,9 @@ use crate::world::vocabulary::Vocabulary;
 
 /// A schema, and the prompt for a glossary, list this many objects of each type.
 pub const OBJECTS_PER_TYPE: usize = 40;
+/// The most objects that the prompt lists as named by the instruction.
 const MOST_NAMED: usize = 60;
+/// Only this many actions are shown with their conditions and effects, which bounds the prompt's length.
 const MOST_ACTIONS: usize = 40;
 
 const TASK: &str = r#"Translate the instruction into a mission for a robot team. Say what shall be true, not which actions to take. Answer with JSON, one step for each clause that asks for something:
@@ -38,7 +42,7 @@ const ALLOCATE: &str = r#"Also give each step "allocated": the robots that are t
 pub struct Prompt<'a> {
     pub request: &'a WorldRequest<'a>,
     pub named: Named,
-    /// The model allocates.
+    /// Whether the model also chooses the robots for each sub-goal.
     pub allocates: bool,
 }
 
@@ -55,7 +59,8 @@ fn with_body(action: &Action) -> String {
     format!("{duration} if {} then {}", action.precondition, action.effect)
 }
 
-/// The body of a move is about the map, which is not shown, apart from what it asks of the robot itself.
+/// An action's conditions and effects as text. The prompt does not show the map, so for a move this gives
+/// only its ends and what it requires of the robot itself.
 fn without_map(action: &Action, vocabulary: &Vocabulary) -> String {
     let (Some(actor), Some((from, to))) = (action.params.first(), movement(action)) else {
         return with_body(action);

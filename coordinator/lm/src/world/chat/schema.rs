@@ -1,4 +1,6 @@
-//! The schema of an answer. Each argument of a predicate is limited to the objects of its type.
+//! The JSON schema that is sent with the prompt about any PDDL world, to constrain a chat model's answer.
+//! Each argument of a predicate is limited to the objects of its type, or "all TYPE" and "any TYPE", unless
+//! they are too many to list.
 
 use lamma_pddl::ast::TypedName;
 use serde_json::{Map, Value, json};

@@ -1,4 +1,6 @@
-//! Instructions that may take the place of the mission before them.
+//! Recognises an instruction that corrects a standing team's last mission, such as "actually, to bay 3", and
+//! computes the corrected mission for the coordinator. A *read-back* is a mission written in English that the
+//! grammar reads as that mission.
 
 use std::collections::BTreeSet;
 
@@ -42,6 +44,6 @@ pub fn corrected(request: &WorldRequest<'_>, last: &Meaning) -> Option<Meaning> 
         whole.extent = last.extent;
     }
     whole.extent.drop_single_turn();
-    // With more goals, the words have only added to it.
+    // If the number of goals has changed, the instruction has not simply corrected the mission.
     (whole.steps.len() == last.steps.len()).then_some(whole)
 }

@@ -1,4 +1,6 @@
-//! Makes a mission from the last one: the same for other objects, or its reverse.
+//! Makes a standing team's next mission from its last one: the same work for other objects ("the same for
+//! tote 2"), or its reverse ("put it back"). The coordinator calls this for such a follow-up. A *step* here
+//! is a sub-goal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -92,9 +94,9 @@ pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>
     }
 }
 
-/// The mission that brings objects back to their `origins`: all of the last mission's, or those that are `named`. What a
-/// fact without a place was before is not known, so its opposite is only offered. Nor is it known whether
-/// the prohibitions hold for the way back.
+/// The mission that brings objects back to their `origins`: all of the last mission's, or those that are
+/// `named`. What a fact without a place was before is not known, so its opposite is only offered in a
+/// question. Nor is it known whether the prohibitions hold for the way back.
 pub fn back(
     request: &WorldRequest<'_>,
     last: &Meaning,

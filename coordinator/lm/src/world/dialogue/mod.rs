@@ -1,5 +1,8 @@
 //! What surrounds the reading of one instruction: the readings that a question offers, answers to it, and sentences that
 //! refer to an earlier mission.
+//!
+//! A *reading* is a candidate [`Meaning`] of an instruction. This file defines [`Ranked`], which the grammar
+//! and chat models return to the coordinator.
 
 pub mod answers;
 pub mod correction;
@@ -44,7 +47,7 @@ impl Ranked {
         Self::offering(Clarification { question: question.into(), ..Clarification::default() }, readings)
     }
 
-    /// Adds a remark about the reader itself.
+    /// Adds a remark about the language model itself, such as that it has failed.
     pub(crate) fn note(&mut self, note: String) {
         match self {
             Ranked::Understood(meaning) => meaning.assumptions.insert(0, note),

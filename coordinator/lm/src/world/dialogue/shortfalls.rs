@@ -1,4 +1,6 @@
-//! Adds what an instruction says beyond the goals that any reader has found in it, or tells the user that it cannot be kept.
+//! Completes any model's reading of an instruction with its *extent*: how often the mission is done, and how
+//! long its robots stay. Words of that kind which cannot be honoured are *shortfalls*, and the user is told
+//! of them. The coordinator calls [`Ranked::extended`] on a model's result.
 
 use super::Ranked;
 use super::answers::split;
@@ -9,8 +11,8 @@ use crate::world::grammar::extent::{Shortfalls, extend};
 use crate::world::{Meaning, WorldRequest};
 
 impl Ranked {
-    /// Gives each meaning its extent, and lists the shortfalls among its assumptions. One that falls short of the work is
-    /// only offered.
+    /// Gives each meaning its extent, and lists the shortfalls among its assumptions. A meaning with a
+    /// shortfall that needs the user's consent becomes a question that offers it.
     #[must_use]
     pub fn extended(self, request: &WorldRequest<'_>) -> Ranked {
         let (_, answers) = split(request.instruction);

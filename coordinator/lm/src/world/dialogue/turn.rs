@@ -1,5 +1,9 @@
 //! What a sentence says to a standing team beside its goals: that it refers to the last mission, that it is a rule, or
 //! that it starts later.
+//!
+//! The coordinator takes each instruction apart with [`FollowUp::of`] and [`Turn::of`] before a model reads
+//! the rest. A *turn* here is one instruction with the user's answers to questions about it. Strings such as
+//! `"delay"` name kinds of phrase in the `phrases` module.
 
 use std::time::Duration;
 
@@ -10,13 +14,13 @@ use crate::world::words::{Word, words};
 /// A sentence about the last mission.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FollowUp {
-    /// Withdraw it.
+    /// Withdraw the last mission.
     Cancel,
-    /// Carry it out once more.
+    /// Carry out the last mission once more.
     Again,
-    /// Restore what it has changed, or only for the objects that these words name.
+    /// Restore what the last mission has changed, or only for the objects that these words name.
     Back(Option<String>),
-    /// Carry it out for the objects that these words name.
+    /// Carry out the last mission for the objects that these words name.
     Same(String),
 }
 
@@ -37,7 +41,7 @@ impl FollowUp {
 /// A later start.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Delay {
-    /// From now.
+    /// How long from now the work starts.
     pub time: Duration,
     /// The words might be a deadline instead, or be about one clause alone.
     pub is_doubtful: bool,
@@ -46,7 +50,7 @@ pub struct Delay {
 /// An instruction, taken apart.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Turn {
-    /// The sentences that hold from now on, without those words.
+    /// The sentences that state a rule, without their marker such as "from now on".
     pub rule: Option<String>,
     /// When the rest starts.
     pub delay: Option<Delay>,
@@ -75,7 +79,7 @@ impl Turn {
         if self.rule.is_some() && own.rule.is_some() && own.rest.is_empty() {
             return Turn { rule: own.rule, ..self };
         }
-        // A new instruction.
+        // The answer is a new instruction, and replaces the old one.
         if own.rule.is_some() || self.rest.is_empty() {
             return own;
         }

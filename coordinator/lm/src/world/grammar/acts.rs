@@ -1,4 +1,9 @@
-//! A clause with its phrases resolved.
+//! [`Act`]: a clause of an instruction after its noun phrases have been resolved to objects, and before it is
+//! matched with a predicate or action to give goals.
+//!
+//! A *role* says how a phrase belongs to the clause, such as `arg` (direct object), `to` or `from`. A *mark*
+//! is a flag that a rule of `english.txt` has set on the clause. A `Group` is the objects that a phrase
+//! stands for.
 
 use std::rc::Rc;
 
@@ -43,7 +48,7 @@ impl Act {
         Some(self.arguments.remove(at).group)
     }
 
-    /// Its one phrase, if it has nothing else: "in the yard".
+    /// The clause's only phrase, if it has no verb and no amount: "in the yard".
     pub fn relation(&self) -> Option<&Argument> {
         only(self.arguments.iter()).filter(|_| self.words.is_empty() && self.amount.is_none())
     }

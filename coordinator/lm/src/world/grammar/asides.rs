@@ -1,4 +1,9 @@
-//! What is said about the work: who does it, by when, what is left out, and why.
+//! Handles the parts of a sentence that are *about* the work: who does it, by when, what is left out, and
+//! why. The `Walk` over a parsed sentence (`discourse.rs`) passes here each part that is no clause, by its
+//! label in `english.txt`.
+//!
+//! A *gap* is text that cannot be acted on. A *doubt* makes the user confirm the reading. A reading's *cost*
+//! ranks it against other parses: the cheapest wins.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -58,7 +63,8 @@ impl Walk<'_> {
             }
             "someday" => self.doubt(&part.span, "the work would start now", true),
             "cancel" => self.withhold(&text, "it withdraws work"),
-            // `extend` holds these against the finished mission.
+            // Repetitions and stays are left to `extent::extend`, which compares them with the finished
+            // mission.
             "whole" | "stay" => {}
             _ => return Err(Unread::Context),
         }
@@ -111,7 +117,8 @@ impl Walk<'_> {
         }
     }
 
-    /// Unlike a gap it costs nothing, so that no reading which acts is preferred to it.
+    /// Records that `text` is no command. Unlike `gap`, this adds no cost, so that no parse which acts on the
+    /// text is preferred.
     fn withhold(&mut self, text: &str, why: &str) {
         self.mission.is_no_command = true;
         self.mission.gaps.push(format!("\"{text}\": {why}"));
@@ -134,7 +141,7 @@ impl Walk<'_> {
         self.mission.clauses.push(Clause::new(self.sentence.text(&part.span), effects));
     }
 
-    /// "R1,", "use only r2", "(ada)".
+    /// Handles words that say which robots do the work: "R1,", "use only r2", "(ada)".
     fn crew(&mut self, part: &Node) -> Result<(), Unread> {
         let crew = self.robots_of(part)?;
         let is_only = crew.has("only") || part.has("only");
@@ -191,7 +198,7 @@ impl Walk<'_> {
         Ok(())
     }
 
-    /// "Skip keg 4" takes it out of the plurals before it.
+    /// Takes an object out of the goals of earlier plurals: "skip keg 4".
     fn exception(&mut self, part: &Node) -> Result<(), Unread> {
         let earlier = self
             .mission

@@ -1,4 +1,6 @@
-//! Finds the words that postpone, withdraw or only mention work: the lines `Caveat` of the grammar.
+//! Finds *caveats*: words that postpone, withdraw, restrict or only mention work, by the rules `Caveat` of
+//! `english.txt`. It needs no world. The built-in household model uses them to ask, where its neural network
+//! would act on any goal that it finds.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -8,7 +10,7 @@ use super::rules::ENGLISH;
 use super::sentence::{is_end, tokens};
 use super::tree::Node;
 
-/// What the words say of the work.
+/// The kind of a caveat. Each variant has an example.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Caveat {
     /// "Tomorrow"

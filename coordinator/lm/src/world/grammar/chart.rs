@@ -2,6 +2,9 @@
 //!
 //! The world takes part in the parse: it supplies the terminals, and it rates each noun phrase and clause, so that
 //! readings which mean nothing there do not crowd out the others.
+//!
+//! The patterns come from `english.txt`, and the [`Input`] is one sentence. A reading's *cost* says how
+//! unlikely it is. A *role* labels a phrase in the tree, and a *mark* is a flag without words.
 
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -10,13 +13,13 @@ use super::rules::{Pattern, Rules};
 use super::tree::{Cost, Node, extended};
 use crate::world::words::Word;
 
-/// Readings that are kept for one span.
+/// The most readings that are kept for one span. More would lose fewer right readings, and take longer.
 const BEAM: usize = 32;
-/// They cost at most so much more than the cheapest.
+/// A reading is dropped if it costs more than this above the cheapest of its span.
 const MARGIN: Cost = 16;
-/// Categories within each other.
+/// The deepest nesting of categories, which bounds the recursion.
 const DEEPEST: usize = 40;
-/// Nodes that may be copied for one sentence, which takes about a second.
+/// The limit on the work for one sentence, counted roughly in copied nodes. Reaching it takes about a second.
 pub const MOST_WORK: usize = 20_000_000;
 
 /// A way to read the tokens up to `end`.
@@ -46,7 +49,7 @@ pub trait Input {
     fn tokens(&self) -> &[Word];
     /// The readings of a terminal from a token on.
     fn terminal(&self, name: &'static str, at: usize) -> Vec<Edge>;
-    /// What the phrases of a category are, if the world rates them.
+    /// The label of a category's phrases, such as `clause`, if the world rates them.
     fn rated_as(&self, category: &str) -> Option<&'static str>;
     /// A further cost, or `None` if the phrase means nothing.
     fn rate(&self, phrase: &Rc<Node>) -> Option<Cost>;
@@ -220,7 +223,7 @@ impl<'a> Chart<'a> {
         if self.depth > DEEPEST || self.is_exhausted() {
             return Rc::default();
         }
-        // A line that begins with its own category finds nothing.
+        // The empty entry stops left recursion: a rule that begins with its own category finds nothing.
         self.edges.insert((index, at), Rc::default());
         let category = &self.rules.categories[index];
         self.depth += 1;

@@ -1,7 +1,8 @@
 //! Choices that are left to the allocation: which robot goes, and to which of several places.
 //!
-//! A clause is read with one sample for each choice, so that pronouns, order and prohibitions have an object to work
-//! with. Its goal is widened to all options at the end, unless something else has come to depend on the sample.
+//! The grammar reads a clause with one *sample*, a provisional object, for each choice, so that pronouns,
+//! order and prohibitions have an object to work with. When the mission is complete, the goal is *widened* to
+//! all options with `exists` or `or`, unless something else has come to depend on the sample.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -49,7 +50,7 @@ impl Selection<'_> {
 }
 
 impl World<'_> {
-    /// The choices in the goal that an act has for one tuple of objects.
+    /// The choices in the goal that a resolved clause (`act`) has for one tuple of objects.
     pub fn choices(&self, act: &Act, all: &Selection<'_>, tuple: &[Name], goal: &Condition) -> Vec<Choice> {
         let [theme, _] = tuple else { return Vec::new() };
         let is_trip = self.mover(goal).as_ref() == Some(theme);
@@ -129,7 +130,7 @@ impl World<'_> {
 }
 
 impl Goal {
-    /// The robots that are named for it once it is widened.
+    /// The robots that are named for the goal once it is widened.
     pub fn robots_when_widened(&self) -> Vec<Name> {
         if self.choices.iter().any(|choice| choice.is_robot) { Vec::new() } else { self.robots.clone() }
     }
@@ -173,7 +174,7 @@ impl Mission {
         self.choices().filter(|(at, _, choice)| self.depends_on(*at, &choice.sample)).count()
     }
 
-    /// The options that would be bound as samples.
+    /// The options on which something would depend if they were taken as samples.
     pub fn bound_options(&self) -> BTreeSet<Name> {
         let options =
             self.choices().flat_map(|(at, _, choice)| choice.options.iter().map(move |it| (at, it)));

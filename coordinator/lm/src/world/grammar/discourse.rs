@@ -1,4 +1,11 @@
 //! Walks the parts of a sentence in their order: clauses with their joints, conditions, and what is said about the work.
+//!
+//! `mod.rs` makes a [`Walk`] for each parse of a sentence. It adds the sentence's clauses to the mission, and
+//! the cheapest result is kept.
+//!
+//! A *joint* is the words between two clauses, such as "then". A *mark* is a flag that a rule of
+//! `english.txt` has set. A *gap* is text that cannot be acted on, and a *doubt* makes the user confirm the
+//! reading. *Work* is a clause with goals; a *void* clause was corrected or is in a branch that is not taken.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -18,11 +25,12 @@ use super::sentence::{Sentence, gap_cost};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
 
-/// A clause that costs more is read only by a chain of unlikely constructions.
+/// Above this cost, a clause is read only by a chain of unlikely constructions, so the user must confirm it.
 const STRAINED: Cost = 11;
-/// A verbless clause whose subject may end a list before it loses to a reading that keeps the list whole.
+/// The extra cost of a verbless clause whose subject may end the list before it, so that a reading which
+/// keeps the list whole wins.
 const SPLIT_LIST: Cost = 8;
-/// So many groups back a pronoun may reach.
+/// How many of the latest noun phrases a pronoun may refer to.
 const MOST_REFERENTS: usize = 8;
 
 /// Whether a clause ends in a phrase to which "and" may add further objects.
@@ -49,7 +57,8 @@ pub struct Walk<'a> {
     other_branch: Range<usize>,
     /// A deadline that leads the clauses.
     pub due: Option<f64>,
-    /// The token up to which islands have been taken.
+    /// In the household, the token up to which text that is not understood has been searched for known
+    /// phrases (islands).
     pub scanned: usize,
     /// The marks that the sentence has had.
     seen: BTreeSet<&'static str>,
@@ -164,7 +173,7 @@ impl<'a> Walk<'a> {
             .push(Doubt { text: format!("\"{}\": {why}", self.sentence.text(span)), is_no_command });
     }
 
-    /// What the clauses before one are to bring about, if that one is carried out.
+    /// The effects of the clauses before the index `end` that are carried out if the clause at `end` is.
     fn work_before(&self, end: usize) -> Rc<[Rc<Effects>]> {
         let clauses = self.mission.clauses[..end].iter().enumerate();
         let live = clauses.filter(|(at, it)| it.is_work() && !it.is_void && !self.other_branch.contains(at));
@@ -285,7 +294,8 @@ impl<'a> Walk<'a> {
         !clause.has("branch") && last.effects.goals.iter().any(is_reassigned)
     }
 
-    /// "Send them to different places: one to the hall, …" says the same again, and more exactly.
+    /// Voids a clause that the next one repeats more exactly: "send them to different places: one to the
+    /// hall, …".
     fn drop_summary(&mut self, node: &Node) {
         let takes_one = node.children[0].get("arg").is_some_and(|it| it.has("ones") && it.has("some"));
         if let Some(last) =
@@ -362,7 +372,7 @@ impl<'a> Walk<'a> {
         Ok(())
     }
 
-    /// "…, no wait, bay 4" takes the place of the last clause.
+    /// Lets a correction such as "…, no wait, bay 4" replace the last clause, with a doubt if it may not fit.
     fn correct(&mut self, clause: &mut Clause, span: &Range<usize>) {
         let last = self.mission.clauses.split_last_mut();
         let Some((old, others)) = last.filter(|(old, _)| old.is_work() && clause.is_work()) else {
@@ -631,7 +641,7 @@ impl<'a> Walk<'a> {
         Ok(is_so)
     }
 
-    /// "Goal 2, after goal 1: …" says all there is to say of its order.
+    /// Reads a numbered goal, which states its whole order itself: "goal 2, after goal 1: …".
     fn step(&mut self, node: &Node) -> Result<(), Unread> {
         let index = self.mission.clauses.len();
         self.links.push("numbered");

@@ -1,7 +1,9 @@
-//! Holds the modifiers of an instruction against the meaning that a reader has found, so that none is dropped in silence.
+//! Compares the *modifiers* of an instruction (words such as "three times", "again" or "and wait there") with
+//! the meaning that the grammar or a chat model has found, so that none is dropped in silence.
 //!
-//! A modifier is met by the goals themselves, or becomes the extent of a standing team's mission, or else is a shortfall.
-//! An extent is about the whole mission, so words about one of several clauses make none.
+//! A modifier is met by the goals themselves, or becomes the *extent* of a standing team's mission (its
+//! repetitions and its stay), or else is a *shortfall*, of which the user is told. An extent is about the
+//! whole mission, so words about one of several clauses make none. A *step* here is a sub-goal.
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Term};
@@ -16,7 +18,7 @@ use crate::world::forbidden::{Forbidden, against_effects};
 use crate::world::meaning::{Meaning, Step, WorldRequest};
 use crate::world::words::{Word, words};
 
-/// Beside a patrol, these begin a further clause.
+/// In an instruction with a patrol, these words begin a further clause.
 const OTHER_WORK: &str = "then next finally after afterwards before go drive head come return send";
 
 /// What an instruction says beyond a meaning, each with the words and the reason.
@@ -33,13 +35,15 @@ pub fn extend(request: &WorldRequest<'_>, meaning: &mut Meaning) -> Shortfalls {
     apply(request, meaning, said.collect())
 }
 
-/// The same for the modifiers that a chat model has found. Gives the gaps.
+/// Gives a meaning the extent that a chat model has `stated`. Returns the shortfalls that need the user's
+/// consent.
 pub fn extend_as_stated(request: &WorldRequest<'_>, meaning: &mut Meaning, stated: Vec<Said>) -> Vec<String> {
     let known = modifiers(request.instruction);
     let is_known = |said: &Said| {
         known.iter().any(|it| it.bytes.start < said.bytes.end && said.bytes.start < it.bytes.end)
     };
-    // In a run they make no extent, so words that the grammar knows are left to it.
+    // Outside a standing team, modifiers make no extent, so those that the grammar knows are left to
+    // `extend`.
     let is_standing = request.vocabulary.is_for_standing_team;
     apply(request, meaning, stated.into_iter().filter(|said| is_standing || !is_known(said)).collect()).gaps
 }
@@ -83,7 +87,8 @@ fn is_in_name(request: &WorldRequest<'_>, said: &Said) -> bool {
     })
 }
 
-/// Whether a part of the extent has this value. It gets it if it `may_be_set`, and other words have not asked for another.
+/// Sets an empty `slot` of the extent to `value` if it `may_be_set`. Returns whether the slot then has that
+/// value.
 fn agree<T: Copy + PartialEq>(slot: &mut Option<T>, value: T, may_be_set: bool) -> bool {
     *slot = slot.or(may_be_set.then_some(value));
     *slot == Some(value)
@@ -190,7 +195,7 @@ impl Reading<'_> {
         let may_extend = self.is_standing() && self.is_whole(&own);
         let may_stay = self.may_stay(&own, extent);
         match said.modifier {
-            // "Do not wait there" is a prohibition, which the reader accounts for.
+            // "Do not wait there" is a prohibition, which is already part of the meaning.
             Modifier::Anew | Modifier::Stay | Modifier::Kept | Modifier::Round if self.is_negated(said) => {
                 true
             }
@@ -206,7 +211,7 @@ impl Reading<'_> {
                 agree(&mut extent.times, Times::Count(count as u32), may_extend)
             }
             Modifier::Endless => agree(&mut extent.times, Times::Endless, may_extend),
-            // The stay sees to it.
+            // "Until cancelled" belongs to the stay, which has its own modifier.
             Modifier::Forever if self.has(|it| matches!(it, Modifier::Stay | Modifier::Kept)) => true,
             Modifier::Forever => {
                 let recurs =
@@ -231,7 +236,7 @@ impl Reading<'_> {
                 let is_time = seconds.is_finite() && seconds > 0.0;
                 agree(&mut extent.stay, Stay::Seconds(seconds), is_wait && is_time && may_stay)
             }
-            // The time sees to it.
+            // The modifier with the duration sets the stay.
             Modifier::Stay | Modifier::Kept if self.has(|it| matches!(it, Modifier::Lasting(_))) => true,
             // After a run the robots stay where they are.
             Modifier::Stay if !self.is_standing() => own.iter().any(|at| self.meaning.steps[*at].lasting),
@@ -346,7 +351,7 @@ impl Reading<'_> {
         if is_about_all { all.collect() } else { Vec::new() }
     }
 
-    /// Whether only joints and other modifiers lie between a byte and the words.
+    /// Whether only punctuation, conjunctions and other modifiers lie between a byte and the words.
     fn follows(&self, end: usize, said: &Said) -> bool {
         let is_joint = |word: &Word| {
             word.is(", . ; and then please")

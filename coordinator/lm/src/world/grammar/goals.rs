@@ -1,4 +1,12 @@
 //! The goals of a clause: which objects its counts and plurals come to, and the routes and returns that it asks for.
+//!
+//! `World::clause` takes a parsed clause and the `Scope` (what was said before), and returns its `Effects`:
+//! goals, prohibitions and doubts that the user must confirm. The parser also calls it as a *trial*, only to
+//! learn whether a clause can mean anything.
+//!
+//! An `Act` is a clause with its noun phrases resolved to `Group`s of objects. Its *marks* are flags from
+//! `english.txt`. A `Linker` matches it with a *frame*, a way to ask for a predicate or action. The *theme*
+//! is the object that is moved or changed, and a *sort* is a class of objects of the same types.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -56,7 +64,7 @@ impl World<'_> {
             }
             let mut effects = self.effects(act.clone(), &scope)?;
             effects.cost += act.cost;
-            // Among the objects of a move, `instances` has seen to "the nearest".
+            // Among the objects of a move, `instances` has already handled "the nearest".
             let is_moved = |it: &Argument| {
                 ["arg", "to", "via"].contains(&it.role) || it.role == "in" && act.only_moves()
             };

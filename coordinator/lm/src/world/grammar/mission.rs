@@ -1,4 +1,11 @@
 //! The clauses of an instruction so far, and the meaning that they come to.
+//!
+//! The grammar fills a [`Mission`] sentence by sentence. `Mission::draft` then orders the clauses, applies
+//! their exceptions, and makes the sub-goals (*steps*).
+//!
+//! A *mark* is a flag that a rule of `english.txt` has set, and a *joint* is the words between two clauses. A
+//! *gap* is text that cannot be acted on. A *sample* is a provisional object for a choice such as "any
+//! cellar", which is *widened* to all options at the end.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -57,7 +64,7 @@ pub struct Mission {
     pub items: usize,
     /// Whether the last condition holds.
     pub test: Option<bool>,
-    /// It has a negation, after which "if it is" and "if not" can mean either.
+    /// The last condition has a negation, after which "if it is" and "if not" can mean either.
     pub is_test_negated: bool,
     /// The objects of the conditions that follow work.
     pub tested: BTreeSet<Name>,
@@ -67,7 +74,7 @@ pub struct Mission {
     pub event: Option<(String, f64)>,
     /// A conditional of which one branch is not taken.
     pub skipped: Option<String>,
-    /// For the goals that have none of their own.
+    /// The deadline of the goals that have none of their own.
     pub deadline: Option<f64>,
     pub crew: Option<Vec<Name>>,
     /// Phrases that have to be taken up by a clause.
@@ -79,9 +86,9 @@ pub struct Mission {
     pub doubts: Vec<Doubt>,
     pub gaps: Vec<String>,
     pub is_no_command: bool,
-    /// In the household: it has words that the network may find a wish in.
+    /// In the household: the instruction has words in which the neural network may find a goal.
     pub is_open: bool,
-    /// Only in the household.
+    /// The outline of the instruction. Empty outside the household.
     pub parts: Vec<super::part::Part>,
     /// The bytes and the time of each deadline.
     pub times: Vec<(Range<usize>, f64)>,
@@ -120,7 +127,8 @@ impl Clause {
         all.filter_map(|term| if let Term::Constant(object) = term { Some(object) } else { None }).collect()
     }
 
-    /// "Tote 1 in bay 3", "gate A closed", "r1 battery 20%": without a verb, only a direction makes a command.
+    /// Whether the clause may be a report and no command, as in "tote 1 in bay 3", "gate A closed", "r1
+    /// battery 20%": without a verb, only a direction makes a command.
     pub fn may_report(&self) -> bool {
         let is_reading = |act: &Act| act.has("agent") && act.arguments.is_empty() && act.amount.is_some();
         let Some(act) =
@@ -319,7 +327,8 @@ impl Mission {
         idle
     }
 
-    /// Gives the notes on the samples that the steps no longer have.
+    /// Adds the clauses' goals to the draft, in their order. Returns the notes on samples that widening has
+    /// made untrue.
     fn add_steps(&mut self, draft: &mut Draft, world: &World<'_>) -> Vec<String> {
         // Which goals undo each other shows in their samples, so they are widened last.
         let mut choices = Vec::new();

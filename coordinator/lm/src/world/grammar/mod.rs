@@ -13,6 +13,9 @@
 //!
 //! A sentence counts only if one reading accounts for all its words. Where readings tie, or the best one is in doubt,
 //! the user is asked and offered them.
+//!
+//! A *read-back* is a mission written in English. A *gap* is text that cannot be acted on, and a *doubt*
+//! makes the user confirm a reading. A *sample* is a provisional object for a choice such as "any cellar".
 
 mod acts;
 mod advice;
@@ -75,7 +78,7 @@ use sentence::{MOST_WORDS, Sentence, Slip};
 pub(crate) use spelling::is_slip;
 use world::World;
 
-/// No further sentence of an instruction is parsed after so much work.
+/// The limit on the parser's work for a whole instruction. Beyond it, no further sentence is parsed.
 const MOST_WORK: usize = 4 * chart::MOST_WORK;
 
 /// The result of reading.
@@ -141,7 +144,8 @@ impl<'a> Parsed<'a> {
         {
             mission = self.mission(pick, untouched.clone());
         }
-        // Other clauses may only happen to name a sample. A pronoun would follow it to another.
+        // Another clause may name a sample by coincidence, so try other samples. A pronoun would follow the
+        // new sample, and stay bound.
         let bound = mission.bound_choices();
         if bound > 0 {
             let other = self.mission(pick, &untouched | &mission.bound_options());
@@ -258,7 +262,7 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
     let Reading { mut draft, doubts, is_no_command, .. } = parsed.likeliest();
     let has_gaps = !draft.gaps.is_empty();
     let shortfalls = extent::extend(request, &mut draft.meaning).gaps;
-    // The trained model would only offer other work.
+    // If only repetitions or stays cannot be honoured, the trained proposer would merely offer other work.
     let is_beyond_goals = !has_gaps && !shortfalls.is_empty();
     draft.gaps.extend(shortfalls);
     let doubts = doubts.into_iter().map(|doubt| doubt.text);

@@ -1,6 +1,7 @@
-//! Finds the words that say how often, how long or how work is done: the lines `Modifier` of the grammar.
+//! Finds the words that say how often, how long or how work is done: the rules `Modifier` of `english.txt`.
 //!
-//! They are found without a world, so the same words count whichever reader has found the goals.
+//! They are found without a world, so the same words count whether the grammar or a chat model has found the
+//! goals. `extent.rs` decides whether the mission honours them.
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -44,7 +45,7 @@ pub struct Said {
 /// Which work a modifier is about.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Reach {
-    /// That of its clause.
+    /// The work of the modifier's own clause.
     Clause,
     /// All that was said before it: "repeat that three times".
     Earlier,
@@ -53,7 +54,7 @@ pub enum Reach {
 }
 
 impl Modifier {
-    /// What a mission of goals alone does in spite of the words.
+    /// Tells the user what would happen if the modifier were ignored.
     pub fn shortfall(self) -> &'static str {
         match self {
             Modifier::Times(_) | Modifier::Endless | Modifier::Period => "the work would be done only once",

@@ -1,4 +1,8 @@
-//! Amounts and times: which function a clause speaks of, and the comparisons that follow.
+//! The grammar's reading of amounts and times: which PDDL function a clause such as "charge r1 to 80" speaks
+//! of, the comparison that it asks for, superlatives, and deadlines in the world's unit of time.
+//!
+//! An `Act` is a clause with its noun phrases resolved. A *measure* of the lexicon is a line of words for one
+//! quantity. `is_test` says that a clause states a condition, and is no command.
 
 use std::cmp::Reverse;
 
@@ -65,7 +69,7 @@ fn assignments<'a>(
     action.effect.leaves().into_iter().filter_map(of).collect()
 }
 
-/// Whether an assignment raises its function. One to zero is taken to lower it.
+/// Whether an assignment raises its function. Assigning zero or less is taken to lower it.
 fn raises(op: AssignOp, value: &NumericExpr) -> bool {
     match (op, value) {
         (AssignOp::Assign, NumericExpr::Number(number)) => number.value() > 0.0,
@@ -86,7 +90,7 @@ impl Measure {
 }
 
 impl World<'_> {
-    /// The actions that change a function and have a word in their names.
+    /// The actions that change `function` and have `word` in their names.
     fn changers<'s>(&'s self, function: &'s Name, word: &'s Word) -> impl Iterator<Item = &'s Action> {
         let is_named = |action: &&Action| {
             let frames = self.frames.iter().filter(|frame| frame.is_action && frame.name == action.name);
@@ -97,7 +101,7 @@ impl World<'_> {
         all.filter(is_named).filter(|action| !assignments(action, function).is_empty())
     }
 
-    /// How well a word points to a function; `None` if it cannot be about it.
+    /// How well a word points to a function, the higher the better; `None` if it cannot be about it.
     fn evidence(&self, function: &Signature, described: &[&Word], word: &Word) -> Option<Cost> {
         let own = self.words_of(&function.name);
         let is_measure =

@@ -1,4 +1,9 @@
-//! The objects that a noun phrase stands for, in the present state.
+//! Resolves a parsed noun phrase, such as "the full kegs in the hall", to the `Group` of objects that it
+//! stands for in the present state.
+//!
+//! The `Scope` has what was said before, for pronouns. In a *trial*, the parser only asks whether a phrase
+//! can mean anything, and results that need no context are cached. The strings that a phrase `has` are roles
+//! and marks of `english.txt`. A *cost* ranks readings, and a *doubt* makes the user confirm one.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -13,7 +18,8 @@ use super::tree::{Cost, Node};
 use super::world::{Unread, World};
 use crate::world::words::Word;
 
-/// A description that is false of a named object may be meant otherwise: as the place for the work, say.
+/// The cost of a description that is false of a named object. It lets another reading win, such as that the
+/// words give the place for the work.
 const FALSE_DESCRIPTION: Cost = 7;
 
 impl World<'_> {
@@ -27,7 +33,7 @@ impl World<'_> {
         });
         match found {
             Err(Unread::Context) if !scope.is_trial || scope.within.is_some() => self.denoted(phrase, scope),
-            // What is known takes no account of earlier work.
+            // The cached result ignores what earlier clauses will change.
             Ok(_)
                 if !scope.earlier.is_empty()
                     && ["test", "where", "best"].iter().any(|it| phrase.contains(it)) =>
@@ -91,7 +97,7 @@ impl World<'_> {
         Ok(group)
     }
 
-    /// People rarely mind which drawer "the drawer" is.
+    /// Adjusts a group to the household, where people rarely mind which drawer "the drawer" is.
     fn in_household(&self, group: &mut Group, phrase: &Node) -> Result<(), Unread> {
         // "A clean plate" may have to be washed first.
         if phrase.has("attributive")
@@ -233,7 +239,8 @@ impl World<'_> {
         Ok(all)
     }
 
-    /// "Shelves 1, 2 and 5 to 7", "the north and south fields"; without a kind, "4 and 8".
+    /// The objects that are named by numbers or labels: "shelves 1, 2 and 5 to 7", "the north and south
+    /// fields"; without a kind, "4 and 8".
     fn labelled(&self, phrase: &Node) -> Result<Group, Unread> {
         let kind = phrase.get("kind");
         let noun = kind.and_then(|kind| kind.word.as_ref());

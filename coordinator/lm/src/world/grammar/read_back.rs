@@ -1,7 +1,9 @@
-//! A mission in English, generated from the mission itself.
+//! The *read-back*: a mission in English, generated from its goals and prohibitions, so that the user sees
+//! what was understood.
 //!
-//! Each goal and prohibition has several wordings, the plainest first. The first that is read as the same thing is taken,
-//! and PDDL in backquotes always is.
+//! Each goal and prohibition has several wordings, as parse trees, the plainest first. The first wording that
+//! the grammar reads as the same goal or prohibition is taken. The last resort is PDDL in backquotes, which
+//! is always exact. A *step* here is a sub-goal, and a *frame* is a way to ask for a predicate or action.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -20,9 +22,10 @@ use crate::world::meaning::{Meaning, Step};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, words};
 
-/// A mission of more goals is not tried without numbers, unless it has no order.
+/// Up to this many goals, each wording and the whole text are checked by parsing them. A longer mission
+/// reuses wordings, and numbers its goals if it has an order.
 const MOST_UNNUMBERED: usize = 40;
-/// So many prohibitions are tried in words.
+/// After this many sentences, further prohibitions are written as patterns, which need no parsing.
 const MOST_WORDED: usize = 60;
 
 type Tree = Vec<Rc<Node>>;
@@ -160,7 +163,7 @@ impl World<'_> {
         trees
     }
 
-    /// What follows a goal: its robots and its deadline.
+    /// A goal's tree with the step's robots and deadline appended.
     fn with_terms(&self, tree: &[Rc<Node>], step: &Step) -> Tree {
         let moves_itself = matches!(&step.robots[..], [robot] if tree.iter().any(|it| it.key == self.name("arg", robot).key) && tree[0].key == leaf("verb", "send").key);
         let members = step.robots.iter().map(|robot| self.name("member", robot));
@@ -296,7 +299,7 @@ impl World<'_> {
         sentences
     }
 
-    /// The widest first.
+    /// The trees that may state a prohibition, the widest first.
     fn prohibition_trees(&self, ban: &Forbidden) -> Vec<Tree> {
         let agent = ban.args.first().and_then(Option::as_ref).map(|robot| self.name("agent", robot));
         let mut objects = Vec::from_iter(ban.args.iter().skip(1).flatten());

@@ -1,4 +1,7 @@
 //! Goals that follow each other and undo each other: the stops of a patrol, or a gate that is opened and closed.
+//!
+//! The grammar uses this to write out a clause with a count, such as "three times", as repeated goals. A
+//! goal's *stage* is its position in the order of its clause.
 
 use lamma_pddl::ast::Condition;
 
@@ -20,8 +23,8 @@ impl World<'_> {
         self.is_visit(later) && self.is_visit(earlier) || undoes(&self.vocabulary.domain, *new, *old, 1)
     }
 
-    /// Goes through a clause's goals so many times, if each ends the one before it. Others would hold after the first turn,
-    /// and are left as they are.
+    /// Repeats a clause's goals `times` times, if each undoes the one before it. Other goals would still hold
+    /// after the first turn, and are not repeated.
     pub fn repeat(&self, effects: &mut Effects, times: f64) {
         let round = effects.goals.clone();
         let follows = |pair: &[Goal]| {

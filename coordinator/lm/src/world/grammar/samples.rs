@@ -15,7 +15,7 @@ use crate::world::lexicon::lines;
 use crate::world::meaning::Meaning;
 use crate::world::vocabulary::Vocabulary;
 
-/// So many sentences are generated for each that is asked for, at most.
+/// The most sentences that are generated for each one that is asked for.
 const TRIES: usize = 20;
 
 /// Up to `count` sentences. Each is kept only if it is read as the goal that it was generated from.
@@ -57,7 +57,7 @@ impl World<'_> {
     fn sample(&self, random: &mut Seed) -> Option<(String, Meaning)> {
         let goal = self.random_goal(random)?;
         let mut trees = self.goal_trees(&goal);
-        // The last is PDDL.
+        // The last tree is the goal in PDDL, which is no English.
         trees.pop();
         let mut tree = any_of(&trees, random)?;
         if tree[0].word.as_ref().is_some_and(|verb| verb.text == "bring") {

@@ -1,4 +1,8 @@
-//! What a clause comes to, and what the clauses before it leave to it.
+//! The data that the grammar passes from clause to clause: the [`Scope`] is the context in which a clause is
+//! read, and the [`Effects`] are the goals and prohibitions that it asks for. They are not PDDL effects.
+//!
+//! A `Group` is the objects of a noun phrase, and an `Act` is a clause with its phrases resolved. A *sample*
+//! is the provisional object for a choice such as "any cellar".
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -16,7 +20,7 @@ use crate::world::forbidden::Forbidden;
 pub struct Scope {
     /// What pronouns may stand for, the likeliest first.
     pub referents: Vec<Group>,
-    /// How many of them are from the last clause.
+    /// How many `referents` are from the last clause.
     pub recent: usize,
     pub mentioned: BTreeSet<Name>,
     /// The robots that were addressed.
@@ -27,7 +31,7 @@ pub struct Scope {
     /// The clause follows the previous one in time, or takes its place.
     pub is_sequel: bool,
     pub is_correction: bool,
-    /// Objects that a count chooses last.
+    /// Objects that a phrase such as "two kegs" takes only if no others are left.
     pub untouched: BTreeSet<Name>,
     /// The exception that leads the sentence: "apart from keg 1, …".
     pub exception: Option<Rc<Node>>,
@@ -56,11 +60,11 @@ pub struct Goal {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Choice {
     pub sample: Name,
-    /// In the order of the phrase, with the sample.
+    /// All objects that would do, the sample included, in the order of the phrase.
     pub options: Vec<Name>,
     /// It is the robot that goes, and not the destination.
     pub is_robot: bool,
-    /// The sample would be a wrong answer, and no mere narrowing.
+    /// The phrase asks for the nearest, so keeping the sample may be wrong, and not merely narrower.
     pub is_nearest: bool,
 }
 
@@ -69,9 +73,9 @@ pub struct Choice {
 pub struct Effects {
     pub goals: Vec<Goal>,
     pub forbidden: Vec<Forbidden>,
-    /// They hold now, and have to at all times.
+    /// Conditions that hold now, and must hold at all times.
     pub invariants: Vec<Condition>,
-    /// Goals that no plural may be taken to include: these, and those about these objects.
+    /// Goals that no plural may be taken to include. Nor may it include goals about the `untouched` objects.
     pub unwanted: Vec<Condition>,
     pub untouched: Vec<Name>,
     /// Robots that are not to work, unless another clause gives them work.

@@ -1,4 +1,6 @@
-//! What is kept of a parse: the roles, marks and words that the grammar's lines name, in the order of the sentence.
+//! The parse tree of a sentence, which the chart parser builds and the rest of the grammar reads. It keeps
+//! only what the rules of `english.txt` name, in the order of the sentence: *roles* (labelled phrases, such
+//! as `to`), *marks* (flags without words, such as `not`) and words.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::Range;
@@ -8,22 +10,22 @@ use lamma_pddl::Name;
 
 use crate::world::words::Word;
 
-/// The lower, the likelier.
+/// How unlikely a reading is. The cheapest reading wins.
 pub type Cost = u32;
 
 /// A role with its phrase, a mark, or a word.
 #[derive(Debug, Default)]
 pub struct Node {
     pub label: &'static str,
-    /// In tokens.
+    /// The tokens that the node covers.
     pub span: Range<usize>,
     pub word: Option<Word>,
     /// What a name or a kind stands for.
     pub objects: Rc<[Name]>,
     pub children: Vec<Rc<Node>>,
-    /// Of a clause, that of its cheapest reading. Of a reading, what it adds to that.
+    /// For a clause, the cost of its cheapest reading. For one of its readings, the cost above the cheapest.
     pub cost: Cost,
-    /// Equal for nodes that mean the same.
+    /// A hash that is equal for nodes that mean the same.
     pub key: u64,
 }
 

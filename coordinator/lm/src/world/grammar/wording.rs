@@ -1,4 +1,5 @@
-//! What a read-back calls objects: by their own names, or as one of several.
+//! Builds the noun phrases of a *read-back*, the mission in English as the user is shown it. An object goes
+//! by its PDDL name or by an alias that PDDL cannot spell, and a choice becomes "any porter" or "ada or bo".
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -21,7 +22,8 @@ fn is_remnant(name: &str, of: &str) -> bool {
 }
 
 impl World<'_> {
-    /// The names that PDDL cannot spell, for the objects whose own names they are or that the steps' words call so.
+    /// The non-ASCII aliases by which objects are shown: one that the steps' text uses, or else the one from
+    /// which the PDDL name was made.
     pub fn own_names(&self, steps: &[Step]) -> BTreeMap<Name, String> {
         let mut texts = Vec::from_iter(steps.iter().map(|step| step.text.to_lowercase()));
         texts.dedup();
@@ -84,7 +86,8 @@ impl World<'_> {
         Some([tree(false)?, tree(true)?])
     }
 
-    /// "Any porter", "ada or bo", "nearest cellar", "the nearest of hall and yard".
+    /// The phrase for one of several objects: "any porter", "ada or bo", "nearest cellar", "the nearest of
+    /// hall and yard".
     fn one_of(
         &self,
         role: &'static str,

@@ -1,4 +1,8 @@
-//! A world as the grammar sees it: its names, its frames, its words, and where things are.
+//! A world as the grammar sees it: its names, its words, and where things are. A [`World`] is built from the
+//! vocabulary and the current facts for each instruction; the grammar's other files add methods to it.
+//!
+//! A *frame* is a way to ask for something: a predicate, an action or a phrase of `world.toml`, with its key
+//! words and parameters. `Word::is_a` tests for a word class of the lexicon.
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -38,7 +42,7 @@ pub struct World<'a> {
     pub frames: Vec<Frame>,
     /// The words of the names of predicates, functions and actions.
     pub terms: Vec<Word>,
-    /// Those that ask for a change.
+    /// The words of predicates and actions that ask for a change.
     verbs: Vec<Word>,
     /// The name of each predicate, function and action in words, and its comment.
     spelt: BTreeMap<Name, [Vec<Word>; 2]>,
@@ -205,7 +209,7 @@ impl<'a> World<'a> {
         found
     }
 
-    /// The objects with which an object shares a fact of two.
+    /// The objects with which an object shares a fact of two arguments.
     pub fn related(&self, object: &Name) -> Vec<&Name> {
         let relatives = self.relatives.get_or_init(|| {
             let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
