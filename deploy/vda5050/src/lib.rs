@@ -1,4 +1,5 @@
-//! Master control for VDA 5050 vehicles, in the versions 2.0, 2.1 and 3.0. Internal to lamma, and no interface.
+//! Master control for VDA 5050 vehicles, in the versions 2.0, 2.1 and 3.0. Internal to lamma, and no stable
+//! interface.
 //!
 //! `machine` is a state machine for one vehicle that does no I/O, and `mqtt` connects it to a broker. Both know nodes,
 //! edges and actions, and nothing of PDDL. See `docs/vehicles.md`.

@@ -1,4 +1,5 @@
-//! What is said about a vehicle and its steps.
+//! What a vehicle's master control reports to its robot: the outcomes of steps, observations, and the reasons
+//! for failures. The error texts are shown to the operator.
 
 use thiserror::Error;
 
@@ -11,14 +12,14 @@ pub enum Report {
         id: String,
         /// Why it had no effect.
         failure: Option<Failure>,
-        /// What is so afterwards.
+        /// The vehicle's place and battery after the step.
         reading: Reading,
     },
     /// The vehicle still has the step with this id, which was in doubt.
     Running(String),
     /// The outcome of the step with this id is not known.
     Unknown(String, Trouble),
-    /// What is so now.
+    /// A place or battery level that the world state does not have yet.
     Observed(Reading),
     /// The vehicle takes steps, unless it has this trouble.
     Available(Option<Trouble>),

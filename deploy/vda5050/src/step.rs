@@ -1,4 +1,5 @@
-//! What a vehicle is asked to do.
+//! The input of a vehicle's master control: commands, steps, and what the world state says about the robot.
+//! `lamma-team` translates PDDL steps into these nodes, edges and actions.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -30,7 +31,7 @@ pub struct Node {
     pub map: Option<String>,
     /// In metres.
     pub position: Option<[f64; 2]>,
-    /// So far from it a vehicle still stands at it, in metres.
+    /// The distance within which a vehicle counts as standing at the node, in metres.
     pub tolerance: f64,
 }
 
@@ -100,7 +101,7 @@ pub struct Work {
 pub struct Refill {
     /// In percent.
     pub constant: f64,
-    /// Of the level before.
+    /// The factor on the level before charging.
     pub factor: f64,
 }
 
@@ -172,9 +173,9 @@ pub struct Step {
 pub struct Belief {
     /// The ids of its open steps.
     pub steps: Vec<String>,
-    /// Where it was before those, and where it has been observed since.
+    /// Where the robot was before its open steps, and where it has been observed since.
     pub places: Vec<String>,
-    /// How many loads it had before those. `None` in a world without loads.
+    /// How many loads the robot had before its open steps. `None` in a world without loads.
     pub loads: Option<i64>,
     /// Where other robots are. It is needed only while a step is asked to stop, or the vehicle is off duty.
     pub occupied: Vec<String>,
@@ -185,9 +186,9 @@ pub struct Belief {
 pub enum Command {
     /// The world state has changed. It comes before the steps that it lists.
     World(Belief),
-    /// Carry this out.
+    /// Carry out this step.
     Start(Step),
-    /// Say what became of this, and do not start it.
+    /// Report what became of this step, and do not start it.
     Recover(Step),
     /// End the step with this id early, if that is possible.
     Stop(String),

@@ -1,7 +1,10 @@
-//! `startCharging` finishes when charging begins. Its step lasts until charging has stopped.
+//! How the master control of a VDA 5050 vehicle follows a charging step, and stops a charge before the next
+//! order. The action `startCharging` finishes when charging begins, but its step lasts until charging has
+//! stopped: at the target level, or on a *plateau*, where the level no longer rises.
 //!
-//! A vehicle may also charge unasked: on the contacts of its parking place, or on a lane. Some take no order while they
-//! charge, and others have no `stopCharging`. So one that stands is asked to stop, and gets its order if it does not.
+//! A vehicle may also charge unasked: on the contacts of its parking place, or on a lane. Some take no order
+//! while they charge, and others have no `stopCharging`. So a vehicle that stands and charges is asked to
+//! stop, and gets its order even if it keeps charging.
 
 use std::time::Duration;
 
@@ -13,11 +16,13 @@ use crate::step::Work;
 
 /// How long after `startCharging` the vehicle must say that it charges.
 const CHARGER: Duration = Duration::from_secs(10);
-/// Levels are rounded, in percent.
+/// How far a reported battery level may be off by rounding, in percent.
 const LEVEL_ROUNDING: f64 = 0.5;
-/// A vehicle that stops charging by itself within so many percent of the target is charged.
+/// A vehicle that stops charging by itself within this many percent of the target is charged.
 const LEVEL_MARGIN: f64 = 5.0;
-/// The level has reached a plateau if it stays for as long as so many percent have taken so far, within these bounds.
+/// The level is on a plateau once it has not risen for as long as this many percent have taken so far.
+/// `PLATEAU_TIMES` bounds that wait. A shorter wait would end a slow charge early, and a longer one keeps a
+/// full vehicle idle.
 const PLATEAU_PERCENT: f64 = 5.0;
 const PLATEAU_TIMES: (Duration, Duration) = (Duration::from_secs(30), Duration::from_secs(600));
 /// How often `stopCharging` is sent in vain before the vehicle is taken to ignore it. Fewer would take a lost message
@@ -27,7 +32,7 @@ const STOP_REQUESTS: u32 = 3;
 /// What is known of the charging that goes on.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Supply {
-    /// `stopCharging` may end it, and has been sent so often.
+    /// `stopCharging` may end it, and has been sent this many times.
     Stoppable(u32),
     /// The vehicle drives with it, or cannot end it. It holds up no step.
     Lasting,
@@ -42,7 +47,7 @@ impl Default for Supply {
 /// The course of the battery's level during a step.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Charge {
-    /// When the order was sent.
+    /// The level when the order was sent.
     level_before: f64,
     /// The first and the highest level that this process has seen, each with its time.
     first: (f64, Duration),

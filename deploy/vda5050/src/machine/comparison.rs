@@ -1,4 +1,8 @@
 //! Compares the vehicle's state with the world state. Every state passes through here, whatever is being waited for.
+//!
+//! The master control's tick calls [`Master::compare`]. Its `belief` is what the world state says about this
+//! robot. A `Trouble` is a reason why the vehicle takes no steps. A place is *closed* if the world state
+//! keeps other robots from it.
 
 use std::time::Duration;
 
@@ -8,7 +12,8 @@ use crate::message::{State, excerpt};
 use crate::report::{Reading, Trouble};
 use crate::step::Node;
 
-/// Each observation is journalled, so an idle vehicle's battery is observed only in steps of so many percent.
+/// Each observation is journalled, so an idle vehicle's battery is observed only in steps of this many
+/// percent.
 const BATTERY_STEP: f64 = 5.0;
 /// A protective field that is violated for less than this is somebody passing by.
 const PASSING: Duration = Duration::from_secs(5);
@@ -65,8 +70,8 @@ impl Master {
 
     /// The node that keeps others away from a vehicle that is at none: an end of its lane, since a move needs both.
     ///
-    /// It is the nearer one, or near the middle the one that is closed already. An end with another robot on it would
-    /// leave the lane open to that robot.
+    /// It is the nearer end, or near the middle the end that is closed already. A free end is preferred: an
+    /// end with another robot on it would leave the lane open to that robot.
     fn blocked_node(&self, state: &State) -> Option<&Node> {
         let is_taken = |node: &Node| self.belief.as_ref().is_some_and(|it| it.occupied.contains(&node.place));
         let remoteness = |node: &Node| {
@@ -91,7 +96,8 @@ impl Master {
         Some(state.load_count()? - self.belief.as_ref()?.loads?)
     }
 
-    /// A difference that no pick or drop under way accounts for.
+    /// A difference between the vehicle's loads and the world state's that no pick or drop under way accounts
+    /// for.
     fn wrong_load(&self, state: &State) -> Option<Trouble> {
         let (listed, gained) = (state.load_count()?, self.gained_loads(state)?);
         let mut begun = self.steps.iter().filter(|open| open.may_be_sent());

@@ -2,6 +2,10 @@
 //!
 //! Messages may be lost, but each direction keeps their order. So the answer to a `stateRequest` shows the effect of all
 //! that was sent before the request and will ever arrive. Such a state is called *current*.
+//!
+//! The master control passes MQTT events and the time to its [`Contact`], which does no I/O. Every order and
+//! instant action is sent through it. A vehicle *echoes* if its state lists the instant actions that it was
+//! sent.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -19,21 +23,23 @@ use crate::step::Vehicle;
 
 /// How long the broker's retained messages are collected before a vehicle is chosen.
 const DISCOVERY: Duration = Duration::from_millis(200);
-/// The pause between two requests grows from the first of these to the second.
+/// The shortest and the longest pause between two state requests. It grows while they go unanswered.
 const REQUEST_PAUSES: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(10));
-/// A vehicle with open steps is asked for its state after so long without one.
+/// A vehicle with open steps is asked for its state after this long without one.
 const BUSY_SILENCE: Duration = Duration::from_secs(10);
-/// The standard asks for a state every 30 s.
+/// A vehicle without steps is asked for its state after this long without one. The standard demands a state
+/// every 30 s.
 const IDLE_SILENCE: Duration = Duration::from_secs(35);
-/// How long a vehicle that has answered requests before may take.
+/// How long a vehicle that echoes may leave a request unanswered before it counts as silent.
 const ANSWER: Duration = Duration::from_secs(10);
-/// Between two instant actions that stop the vehicle's charging or its order.
+/// The least time between two instant actions that stop the vehicle's charging or its order.
 const STOP_PAUSE: Duration = Duration::from_secs(3);
 /// Many vehicles have no factsheet, so it is asked for only a few times.
 const FACTSHEET_REQUESTS: u32 = 3;
-/// The first order waits so long for the factsheet, unless the vehicle lists the request as ended.
+/// The first order waits this long for the factsheet, unless the vehicle lists the request as ended.
 const FACTSHEET_WAIT: Duration = Duration::from_secs(1);
-/// In 3.0, finished instant actions stay in the state until they are cleared.
+/// In 3.0, finished instant actions stay in the state until they are cleared. That is requested once it lists
+/// this many.
 const MOST_INSTANT_ACTIONS: usize = 16;
 
 /// What happens on the connection to the broker.
@@ -101,7 +107,7 @@ pub(super) struct Contact {
     next_stop: Duration,
     /// The number of the last `stopCharging`, and what the vehicle has said of it.
     charge_stop: Option<(u32, Option<ActionStatus>)>,
-    /// The same for the last `startPause` or `stopPause`.
+    /// The number of the last `startPause` or `stopPause`, and what the vehicle has said of it.
     pause_request: Option<(u32, Progress)>,
     /// The last state lists an instant action that has not ended, of this process or an earlier one.
     runs_instant_action: bool,
@@ -343,7 +349,7 @@ impl Contact {
         }
     }
 
-    /// Whether the last action that stops something has had its time.
+    /// Whether `STOP_PAUSE` has passed since the last `stopCharging` or `cancelOrder`.
     pub fn may_stop(&self, now: Duration) -> bool {
         now >= self.next_stop
     }
@@ -353,7 +359,7 @@ impl Contact {
         self.charge_stop = Some((self.instant_actions, None));
     }
 
-    /// Of the last `stopCharging`, if the last state lists it.
+    /// The status of the last `stopCharging`, if the last state lists it.
     pub fn charge_stop_status(&self) -> Option<ActionStatus> {
         self.charge_stop?.1
     }
@@ -377,7 +383,8 @@ impl Contact {
         self.runs_instant_action
     }
 
-    /// May be called until the state shows the effect.
+    /// Sends `cancelOrder`, at most once in `STOP_PAUSE`. So it may be called until the state shows the
+    /// effect.
     pub fn cancel_order(&mut self, now: Duration) {
         if self.may_stop(now) {
             self.stop(now, "cancelOrder");
@@ -415,7 +422,7 @@ impl Contact {
         self.instant_headers = self.instant_headers.wrapping_add(1);
     }
 
-    /// Gives the message's body, which may be sent again.
+    /// Sends an order, and returns its body so that it can be sent again.
     pub fn send_order(&mut self, now: Duration, order: &OrderMessage<'_>, state: &State) -> Option<Value> {
         let body = order.body(self.address.as_ref()?.version, state, &self.factsheet);
         self.send(now, body.clone());
@@ -430,7 +437,7 @@ impl Contact {
         self.outdate();
     }
 
-    /// With the prefix of the vehicle's topics.
+    /// The header of a message, and the prefix of the vehicle's topics.
     fn header(&self, now: Duration, id: u32) -> Option<(Header<'_>, &str)> {
         let address = self.address.as_ref()?;
         let header = Header {

@@ -1,5 +1,9 @@
 //! Cancels an order that the vehicle cannot or must not finish. Until then its steps could not end, and it would take no
 //! other order.
+//!
+//! The master control calls `watch_for_halt` with the vehicle's state at each tick. A reason to cancel must
+//! last for its *patience* first, since many pass by themselves. A vehicle that then stands on a lane is sent
+//! back to the lane's origin. A step is *stopped* if the team has asked to end it early.
 
 use std::mem::discriminant;
 use std::time::Duration;
@@ -13,21 +17,21 @@ use crate::message::{ActionStatus, Factsheet, OrderMessage, State};
 use crate::report::{Failure, Trouble};
 use crate::step::{Action, Drive, Step, StepKind};
 
-/// A vehicle that has not gone on after so long has given up.
+/// How long a vehicle may stand after an error or a failed action before it is taken to have given up.
 pub(super) const HALT: Duration = Duration::from_secs(2);
 /// The state may list the rest of an order for a moment after its last step is done.
 const LEFTOVER: Duration = Duration::from_millis(500);
 /// How long an obstacle is waited for: at a node, and on a lane, from which the vehicle must first return.
 const OBSTACLE_AT_NODE: Duration = Duration::from_secs(3);
 const OBSTACLE_ON_LANE: Duration = Duration::from_secs(10);
-/// A warning that is older than the order is seldom the reason for a halt.
+/// How long a halt is tolerated if the only warning is older than the order, and so seldom its reason.
 const OLD_WARNING: Duration = Duration::from_secs(60);
 /// How long an action may wait if nothing else suggests that the vehicle has skipped it, and how long an action or a ride
 /// may last before a new warning counts as the reason for that.
 const SLOW_ACTION: Duration = Duration::from_secs(60);
-/// The position of a vehicle that stands may vary by so many metres.
+/// The position of a vehicle that stands may vary by this many metres.
 const JITTER: f64 = 0.2;
-/// How often the order to return is sent.
+/// How many times the order back to the lane's origin is sent, at most.
 const RETURN_ORDERS: u32 = 3;
 
 /// A reason to cancel the order, which has held since some time.
@@ -35,7 +39,8 @@ const RETURN_ORDERS: u32 = 3;
 pub(super) struct Halt {
     reason: Failure,
     since: Duration,
-    /// The vehicle's last node and position then. Some never say that they drive.
+    /// The sequence id of the vehicle's last node, and its position, at `since`. They show movement, since
+    /// some vehicles never say that they drive.
     sequence: u64,
     position: Option<[f64; 2]>,
 }
@@ -45,7 +50,7 @@ impl Halt {
         self.position.zip(state.position()).is_some_and(|([a, b], [x, y])| (a - x).hypot(b - y) > JITTER)
     }
 
-    /// The vehicle's own words for it.
+    /// The trouble to report, in the vehicle's own words, once it has been blocked for `HALT`.
     pub fn trouble(&self, now: Duration) -> Option<Trouble> {
         let Failure::Blocked(words) = &self.reason else { return None };
         (now >= self.since + HALT).then(|| Trouble::Blocked(words.clone()))
@@ -94,7 +99,7 @@ impl Master {
         let earlier = self.halt.take().filter(is_same);
         let (since, position) = earlier.map_or((now, state.position()), |halt| (halt.since, halt.position));
         self.halt = Some(Halt { reason: reason.clone(), since, sequence, position });
-        // A survey has no belief, and only looks.
+        // Without a world state, as when vehicles are only asked for their places, nothing is cancelled.
         if self.belief.is_none() || patience.is_none_or(|patience| now < since + patience) {
             return;
         }
@@ -107,7 +112,8 @@ impl Master {
         }
     }
 
-    /// With how long it must hold, if cancelling helps at all.
+    /// A reason to cancel the order, and how long it must last first. The time is `None` if cancelling would
+    /// not help.
     fn reason_to_cancel(&self, now: Duration, state: &State) -> Option<(Failure, Option<Duration>)> {
         if state.is_idle() || !self.has_own_order(state) || self.takeover(state).is_some() {
             return None;

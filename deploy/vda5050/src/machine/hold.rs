@@ -2,6 +2,9 @@
 //!
 //! Staff may pause a vehicle too, and only they may end such a pause. No state shows who has paused it, so that is the one
 //! thing that a master control must remember across a restart: see [`Master::owns_pause`].
+//!
+//! This is the part of the master control that serves the operator's hold. Its tick calls `follow_hold` with
+//! the vehicle's state, and each change of the answer becomes a `Report::Held`.
 
 use std::time::Duration;
 
@@ -10,14 +13,15 @@ use super::contact::Progress;
 use crate::message::{Scope, State, excerpt};
 use crate::report::{Refusal, Report, Trouble};
 
-/// Between two requests. A shorter time would make up sooner for a lost one, and fill a slow vehicle's list of actions.
+/// The time between two requests to pause or to proceed. A shorter time would make up sooner for a lost one,
+/// and fill a slow vehicle's list of actions.
 const REPETITION: Duration = Duration::from_secs(1);
-/// A vehicle that has not reacted after so long is reported. It is then asked only once in this time.
+/// A vehicle that has not reacted after this long is reported. It is then asked only once in this time.
 const REACTION: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 enum Wish {
-    /// Nobody has told this process yet, so a pause from before it stays.
+    /// This process has had neither `hold` nor `proceed` yet, so a pause from before its start stays.
     #[default]
     Unknown,
     Hold,
@@ -128,7 +132,8 @@ impl Master {
         } else if self.hold.wish == Wish::Unknown || !state.is_automatic() {
             self.hold.open_since = None;
         } else if matches!(self.contact.pause_progress(), Progress::Failed(_)) || self.hold.is_overdue(now) {
-            // As after a pause by its own switch. It is off duty, so that a person sees to it.
+            // The pause now counts as one by staff. The vehicle is then off duty, so that a person sees to
+            // it.
             self.hold.owns_pause = false;
         } else {
             self.request(now, "stopPause");

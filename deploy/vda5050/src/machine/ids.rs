@@ -1,4 +1,7 @@
 //! The ids of orders. They are made of the steps' ids, so that a state shows which step it is about.
+//!
+//! The master control uses this to recognise its orders in a vehicle's state, also after a restart. A
+//! *numeral* is a hash of an id in digits, for vehicles whose factsheet allows only short or numerical ids.
 
 use crate::message::{IdLimits, State, is_numeral, stands_for};
 use crate::step::{Step, StepKind};
@@ -45,7 +48,8 @@ pub(super) fn level_in_order(state: &State) -> Option<f64> {
     state.order_id.rsplit_once(LEVEL_MARK)?.1.parse().ok()
 }
 
-/// Another master control's number may look like a numeral, so those count only for a vehicle that gets them.
+/// Whether the vehicle's order is one of lamma's. Another master control's id may look like a numeral, so
+/// numerals count only for a vehicle with limits on its ids.
 pub(super) fn shows_own_order(state: &State, limits: IdLimits) -> bool {
     state.order_id.starts_with(ORDER_PREFIX) || limits.is_limited() && is_numeral(&state.order_id)
 }

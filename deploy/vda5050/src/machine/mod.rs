@@ -1,11 +1,16 @@
 //! The master control of one vehicle. It does no I/O, and time is an argument.
 //!
-//! The vehicle's state is the truth. [`Master::compare`] holds each one against the world state, and all else follows from
-//! that comparison: what is observed, how steps end, and whether an order is sent.
+//! The vehicle's state is the truth. [`Master::compare`] compares each state with the world state, and all
+//! else follows from that comparison: what is observed, how steps end, and whether an order is sent.
 //!
 //! The moves of a trip are one order, whose base grows with each step. Any other step is an order of its own, which is
 //! sent when the vehicle stands there. So the vehicle cannot drive on after a failed pick, and no update erases the state
 //! of an open action. That is why the recovery of steps needs no ledger: the vehicle's state is the record.
+//!
+//! The driver passes in MQTT events, the robot's [`Command`]s and ticks, and takes out messages for the
+//! broker and [`Report`]s for the robot. The *belief* is what the world state says about this robot. The
+//! *tracked* order is the one whose progress is being followed; a step is *untracked* after a restart or a
+//! loss of contact.
 
 mod charging;
 mod comparison;
@@ -101,13 +106,14 @@ struct Told {
 pub(crate) struct Master {
     contact: Contact,
     floor: Floor,
-    /// The last word of the world state, with what has been reported since.
+    /// What the world state last said about the robot, updated with what has been reported since.
     belief: Option<Belief>,
     steps: VecDeque<Open>,
     last_failed: Option<String>,
     order: Option<Order>,
     next_order_at: Duration,
-    /// By then the vehicle has decided on every order that is not tracked. Zero if it has taken a later one.
+    /// The time by which the vehicle will have taken or rejected every untracked order. Zero if it has taken
+    /// a later order.
     decided_at: Duration,
     work_form: WorkForm,
     /// The errors that the vehicle has shown ever since before its order.
@@ -200,7 +206,7 @@ impl Master {
     fn believe(&mut self, belief: Belief) {
         self.told.ended.retain(|id| belief.steps.contains(id));
         if !self.told.ended.is_empty() {
-            // It has crossed the report of an end, and another will follow.
+            // This world state predates an end that was reported, and a newer one will follow.
             return;
         }
         if self.steps.iter().any(|open| !belief.steps.contains(&open.step.id)) {
@@ -286,7 +292,7 @@ impl Master {
         let unknown = loop {
             if seen.trouble.is_some() && (is_informed || !matches!(seen.trouble, Some(Trouble::Load { .. })))
             {
-                // Before any failure, so that no step is granted in reply to that.
+                // Report the trouble before any failure, so that no step is granted in reply to the failure.
                 self.tell_trouble(seen.trouble.clone());
             }
             let battery = state.battery.percent;
@@ -318,7 +324,7 @@ impl Master {
                 self.note(&seen.news);
                 self.reports.push_back(Report::Observed(seen.news));
             }
-            // After the observation, so that no step is granted from the old place.
+            // Report availability after the observation, so that no step is granted from the old place.
             self.tell_trouble(seen.trouble);
         }
         Ok(())
@@ -357,7 +363,7 @@ impl Master {
         self.reports.push_back(Report::Ended { id: step.id, failure, reading });
     }
 
-    /// The world state will have this reading.
+    /// Updates the belief with a reading that is being reported, as the world state will.
     fn note(&mut self, reading: &Reading) {
         self.told.battery = reading.battery.or(self.told.battery);
         if let (Some(belief), Some(place)) = (&mut self.belief, &reading.place) {
@@ -413,7 +419,8 @@ impl Open {
         }
     }
 
-    /// A move fails only when the vehicle stands, so no later one can happen. Work that may have been sent needs proof.
+    /// Withholds this step after an earlier one has failed. A move fails only when the vehicle stands, so no
+    /// later move can happen. Work that may have been sent stays open until the state shows its outcome.
     fn follow_failure(&mut self) {
         let is_untracked_move = self.stage == Stage::Untracked && self.step.kind.drive().is_some();
         if is_untracked_move || self.stage == Stage::Waiting {

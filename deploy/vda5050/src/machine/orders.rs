@@ -1,4 +1,8 @@
 //! Sends steps as orders and updates, and repeats a message until the vehicle has taken or rejected it.
+//!
+//! This is a part of one vehicle's master control, called at each tick. The *base* is the released part of an
+//! order, and *work* is any step but a move. A state is *current* if it answers a request that was sent after
+//! the last message. The *tracked* order is the one whose progress is being followed.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::time::Duration;
@@ -13,12 +17,13 @@ use crate::message::{Factsheet, OrderMessage, State, VehicleError};
 use crate::report::Failure;
 use crate::step::{Node, Step, StepKind};
 
-/// A vehicle may answer a request before it has decided on an earlier order. It is given so long for that.
+/// A vehicle may answer a request before it has decided on an earlier order. It is given this long for that.
 pub(super) const ACCEPTANCE: Duration = Duration::from_secs(5);
-/// The vehicle is asked after so long without showing a message, and after twice as long with each repetition.
+/// How long a message may go unconfirmed before the state is requested and the message repeated. It doubles
+/// with each repetition, up to `LONGEST_CONFIRMATION`.
 const CONFIRMATION: Duration = Duration::from_millis(250);
 const LONGEST_CONFIRMATION: Duration = Duration::from_secs(4);
-/// A message is given up after so long.
+/// How long a message is repeated before it is given up.
 const DELIVERY: Duration = Duration::from_secs(30);
 
 /// Where an order has the action of work.
@@ -67,7 +72,8 @@ fn rejects(error: &VehicleError, id: &str, update: u64) -> bool {
 }
 
 impl Master {
-    /// From now on the steps that were sent are judged by what the vehicle shows when it has come to rest.
+    /// Stops tracking the order. From now on the steps that were sent are judged by what the vehicle shows
+    /// when it has come to rest.
     pub(super) fn lose_track(&mut self) {
         let Some(order) = self.order.take() else { return };
         if let Some(message) = order.unconfirmed {
@@ -95,7 +101,8 @@ impl Master {
         }
     }
 
-    /// Only a current state suggests that the last copy is lost. A vehicle that was only slow ignores the repetition.
+    /// Handles an unconfirmed message: notes its rejection, gives it up, or repeats it. Only a current state
+    /// suggests that the last copy is lost. A vehicle that was only slow ignores the repetition.
     fn insist(&mut self, now: Duration, state: &State) {
         let may_repeat = self.may_repeat(state);
         let Some(Order { id, update, unconfirmed: Some(message) }) = &mut self.order else { return };

@@ -1,4 +1,9 @@
-//! What the vehicle's state says about the first open step. A step is done only if it says so.
+//! Decides from a vehicle's state whether its first open step is done, has failed, is still open or is in
+//! doubt. The master control asks at each tick. A step is done only if the state shows that.
+//!
+//! *Work* is any step but a move. A step is *tracked* while its order's progress is being followed, and
+//! *untracked* after a restart or a loss of contact. A state is *current* if it answers a request that was
+//! sent after the last message.
 
 use std::time::Duration;
 
@@ -34,7 +39,7 @@ impl Master {
         }
     }
 
-    /// Whether the first step has been asked this for so long.
+    /// Whether the first step has waited for `time`. The first call starts its timer.
     pub(super) fn has_waited(&mut self, now: Duration, time: Duration) -> bool {
         now >= *self.steps[0].waits_since.get_or_insert(now) + time
     }
@@ -170,7 +175,7 @@ impl Master {
             return Outcome::Open;
         }
         let is_load_changed = is_load_changed(work, seen);
-        // No order follows open work, so this one is older.
+        // No order follows open work, so the order that the vehicle shows is older than this step.
         let is_not_taken = !is_shown && self.has_own_order(state);
         match unanswered {
             _ if was_sent && is_load_changed == Some(true) && is_at(work, seen) && !is_not_taken => {

@@ -1,4 +1,5 @@
-//! What is read of a vehicle's factsheet. Many vehicles send none.
+//! The parts of a VDA 5050 factsheet that orders must keep to: limits, optional fields and actions, in any
+//! version. Many vehicles send none, and get the default, which rules nothing out.
 //!
 //! By the standard, a field or an action that is not listed is not supported. A list without any entry is taken to be
 //! incomplete, and rules nothing out.
@@ -10,7 +11,7 @@ use serde_json::Value;
 
 use super::numerals::IdLimits;
 
-/// Longer intervals between orders are taken to be in the wrong unit.
+/// The interval between orders is capped at this many seconds. A longer one is taken to be in the wrong unit.
 const LONGEST_INTERVAL_S: f64 = 10.0;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -20,14 +21,14 @@ pub(crate) struct Factsheet {
     /// The least time between two order messages.
     pub order_interval: Duration,
     pub ids: IdLimits,
-    /// In metres a second.
+    /// The vehicle's top speed, in metres a second.
     pub top_speed: Option<f64>,
     /// Every part of the names of the supported optional fields, in lower case. `None` if no field is listed.
     supported: Option<BTreeSet<String>>,
     /// The last parts of the names of the fields that the vehicle requires, in lower case.
     required: BTreeSet<String>,
     navigation: Navigation,
-    /// By their types.
+    /// The declared actions, by their types.
     actions: BTreeMap<String, Declaration>,
 }
 
@@ -71,7 +72,7 @@ fn texts(list: &Value) -> Vec<String> {
     items(list).filter_map(Value::as_str).map(str::to_owned).collect()
 }
 
-/// Zero means that there is no limit.
+/// A limit of the factsheet; `None` if it is missing or zero, which means no limit.
 fn limit(value: &Value) -> Option<usize> {
     usize::try_from(value.as_u64()?).ok().filter(|most| *most > 0)
 }
@@ -184,7 +185,7 @@ impl Navigation {
 }
 
 impl Declaration {
-    /// With the action's type.
+    /// Reads an entry of the list of actions, and returns it with the action's type.
     fn parse(action: &Value) -> Option<(String, Declaration)> {
         let parameter = |it: &Value| Some((it["key"].as_str()?.to_owned(), it["isOptional"] == false));
         let declaration = Declaration {

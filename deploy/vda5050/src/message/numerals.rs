@@ -1,17 +1,20 @@
-//! Ids of digits: for instant actions, and for the orders of vehicles that take only short or numerical ids.
+//! *Numerals*, the ids of digits that the master control sends: for instant actions, and for the orders of
+//! vehicles that take only short or numerical ids.
 //!
 //! A numeral is a 1, a payload and two check digits. The 1 keeps its length through a conversion to a number, and keeps
 //! ten digits within 32 bits. The check digits tell it from most ids of others, and one kind of numeral from the other.
 
 /// With fewer digits, two steps would too often get the same numeral.
 pub(super) const FEWEST_DIGITS: usize = 8;
-/// For a vehicle that states no length.
+/// The length of a numeral for a vehicle that states no limit.
 const USUAL_DIGITS: usize = 10;
 /// More would not fit into 64 bits.
 const MOST_DIGITS: usize = 18;
-/// The id of an order is at most so much longer than that of its step.
+/// The id of an order is at most this much longer than that of its step.
 const ORDER_AFFIXES: usize = "lamma-:from-100.0".len();
 
+/// What a numeral's payload is: the hash of a text, or the count of an instant action. The value is added
+/// before the check digits are computed, so that the kinds differ.
 #[derive(Clone, Copy)]
 enum Kind {
     Hash = 11,

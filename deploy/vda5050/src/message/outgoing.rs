@@ -1,4 +1,5 @@
-//! Orders and instant actions, in each version's words.
+//! Writes the JSON of VDA 5050 orders and instant actions for the master control, as the vehicle's version
+//! and factsheet require. *Work* is any step but a move, and a *numeral* is an id hashed to digits.
 
 use serde_json::{Map, Value, json};
 
@@ -7,13 +8,14 @@ use crate::step::{Action, Drive, Node, Step, StepKind};
 
 /// A vehicle that stands nearer to the first node than this, in metres, needs no allowed deviation.
 const EXACT: f64 = 0.05;
-/// The allowed deviation exceeds the vehicle's distance by at least so many metres.
+/// The allowed deviation exceeds the vehicle's distance by at least this many metres.
 const MARGIN: f64 = 0.1;
 /// The map of a node, if neither the layout nor the vehicle names one.
 const DEFAULT_MAP: &str = "map";
-/// A `pick` or `drop` requires both before 3.0. The values are the standard's first examples.
+/// Default parameters of `pick` and `drop`, which require both before 3.0. The values are the standard's
+/// first examples.
 pub(super) const LOAD_DEFAULTS: [(&str, &str); 2] = [("stationType", "floor"), ("loadType", "EPAL")];
-/// The strictest first.
+/// The blocking types of actions, the strictest first.
 const BLOCKING_TYPES: [&str; 4] = ["HARD", "SOFT", "SINGLE", "NONE"];
 
 /// What every message begins with.
@@ -21,7 +23,7 @@ pub(crate) struct Header<'a> {
     pub id: u32,
     pub timestamp: String,
     pub version: Version,
-    /// As the vehicle writes it.
+    /// The version as the vehicle writes it.
     pub version_text: &'a str,
     pub manufacturer: &'a str,
     pub serial: &'a str,
@@ -86,7 +88,7 @@ pub(crate) fn is_left_to_charger(action: &Action, factsheet: &Factsheet) -> bool
     action.action_type == Action::CHARGE && !factsheet.knows(Action::CHARGE)
 }
 
-/// In a straight line, in metres.
+/// The length of a move in a straight line, in metres.
 pub(super) fn length_of(drive: &Drive) -> Option<f64> {
     let ([x, y], [to_x, to_y]) = (drive.from.position?, drive.to.position?);
     Some((to_x - x).hypot(to_y - y))
@@ -123,7 +125,8 @@ impl Writer<'_> {
                 Version::V3_0 => json!({"a": deviation, "b": deviation, "theta": 0}),
             };
             if self.version == Version::V2_0 {
-                // The schema of 2.0 has this name, and its text the other.
+                // The JSON schema of 2.0 spells the key this way, and the standard's text with `XY`, so both
+                // are sent.
                 position["allowedDeviationXy"] = json!(deviation);
             }
         }
@@ -184,7 +187,8 @@ impl Writer<'_> {
         json
     }
 
-    /// Those of the world are never dropped. Defaults are added only if the vehicle takes them.
+    /// An action's parameters. Those that the world gives are never dropped. Defaults are added only if the
+    /// vehicle takes them.
     fn parameters(&self, action: &Action) -> Map<String, Value> {
         let mut parameters = Map::from_iter(action.parameters.clone());
         let declared = self.factsheet.declaration(&action.action_type).map(|it| &it.parameters);
@@ -208,7 +212,8 @@ pub(crate) fn instant_actions(header: &Header<'_>, actions: &[(String, &str)]) -
     let action = |(id, action_type): &(String, &str)| {
         let mut json = json!({"actionId": id, "actionType": action_type, "blockingType": "NONE"});
         if is_old {
-            // The schema of 2.0 has this name, and its text the other.
+            // The JSON schema of 2.0 has `actionName`, and the standard's text `actionType`, so both are
+            // sent.
             json["actionName"] = json!(action_type);
         }
         json

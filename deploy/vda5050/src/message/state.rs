@@ -1,6 +1,7 @@
-//! A vehicle's state in any version, as far as it is needed.
+//! The VDA 5050 `state` message in any version, as far as the master control needs it.
 //!
-//! What says whether an order is done is required. Other keys may be missing or `null`, and unknown ones are ignored.
+//! The keys that say whether an order is done are required. Other keys may be missing or `null`, and unknown
+//! ones are ignored.
 
 use std::fmt;
 
@@ -9,7 +10,7 @@ use serde::{Deserialize, Deserializer};
 use super::{excerpt, stands_for};
 use crate::step::{Drive, Node};
 
-/// The errors with which a vehicle rejects an order: before 3.0, and since. They need not name it.
+/// The errors with which a vehicle rejects an order: before 3.0, and since. They need not name the order.
 const REJECTIONS: [&str; 16] = [
     "validationError",
     "orderError",

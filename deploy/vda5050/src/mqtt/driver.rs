@@ -1,4 +1,6 @@
-//! Runs state machines on a connection. All of it needs a tokio runtime.
+//! Connects the master control's state machine, which does no I/O, to an MQTT broker and the clock.
+//! `lamma-team` runs a [`Driver`] as the executor of each vehicle; [`survey`] only asks vehicles where they
+//! stand. Both need a tokio runtime.
 
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
@@ -13,7 +15,7 @@ use crate::machine::{Input, Master, STARTUP, Setup};
 use crate::report::{Report, Trouble};
 use crate::step::{Command, Vehicle};
 
-/// A survey tries the broker for so long, since a script may have started it just before.
+/// A survey tries the broker for this long, since a script may have started it just before.
 const BROKER_START: Duration = Duration::from_secs(1);
 
 /// The master control of one vehicle.
@@ -51,7 +53,8 @@ impl Driver {
         Driver { pause_marker: Some((path, exists)), ..self }
     }
 
-    /// A hold does not wait for a disk that fails. Without the file, a restart leaves the vehicle paused and off duty.
+    /// Creates or removes the marker file. A failure is ignored, so that it delays no hold. Without the file,
+    /// a restart leaves the vehicle paused and off duty.
     fn update_pause_marker(&mut self) {
         let owns_pause = self.master.owns_pause();
         let Some((path, exists)) = self.pause_marker.as_mut().filter(|(_, exists)| *exists != owns_pause)
@@ -66,7 +69,7 @@ impl Driver {
         *exists = if changed.is_ok() { owns_pause } else { path.exists() };
     }
 
-    /// It takes effect in [`Driver::report`].
+    /// Passes a command to the master control. Its messages are sent during [`Driver::report`].
     pub fn command(&mut self, command: Command) {
         self.master.command(self.start.elapsed(), command);
     }
@@ -110,7 +113,8 @@ pub async fn survey(login: Login, vehicles: &[Vehicle]) -> Vec<Result<Option<Str
                 Ok(input) => master.handle(start.elapsed(), input),
                 Err(_) => master.tick(start.elapsed()),
             }
-            // Each subscription to all vehicles' connections would bring all of them again.
+            // Duplicates are dropped: each subscription to all vehicles' `connection` topics would deliver
+            // their retained messages again.
             while let Some(output) = master.poll_output() {
                 if !outputs.contains(&output) {
                     outputs.push(output);
