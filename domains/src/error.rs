@@ -1,4 +1,5 @@
-//! What can be wrong with what a person asks of the household, and what to do about it.
+//! The errors for a scene, robot, object or rule of the built-in household that a user has named wrongly. The
+//! messages suggest a remedy where there is one.
 
 use thiserror::Error;
 
@@ -37,7 +38,7 @@ pub enum HouseError {
         /// All skills.
         known: String,
     },
-    /// A robot's description cannot be.
+    /// A robot's description is invalid.
     #[error("robot `{robot}`: {what}")]
     BadRobot {
         /// The robot.
@@ -45,7 +46,7 @@ pub enum HouseError {
         /// What is wrong.
         what: String,
     },
-    /// The team cannot be.
+    /// The team is invalid.
     #[error("the team {0}")]
     BadTeam(String),
     /// No such object type.
@@ -56,10 +57,10 @@ pub enum HouseError {
         /// `; did you mean …?` or empty.
         hint: String,
     },
-    /// An object of the task cannot be.
+    /// An object of the task is invalid.
     #[error("objects: {0}")]
     BadObject(String),
-    /// A rule of the task cannot be.
+    /// A rule of the task is invalid.
     #[error("rules: {0}")]
     BadRule(String),
 }
