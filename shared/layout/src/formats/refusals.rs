@@ -1,9 +1,10 @@
-//! Files that are refused before a reader begins: empty ones, those with too many values, and known formats that are not read.
+//! Checks on a site layout's file before it is imported. They refuse empty files, files with too many values,
+//! and known formats that lamma does not read, for which the error names a remedy.
 
 use super::field::Field;
 use crate::error::{LayoutError, Result};
 
-/// Bounds the memory of a parsed file to about 1 GiB. A LIF grid of 20,000 places has about a million.
+/// Bounds the memory of a parsed file to about 1 GiB. A LIF grid of 20,000 places has about a million values.
 const MOST_VALUES: usize = 5_000_000;
 
 const DRAW_LANES: &str =
