@@ -1,4 +1,8 @@
 //! Who the robots are, and which action is whose.
+//!
+//! Loading a world builds a [`Roster`] from its objects and domain files. A domain file is common to all
+//! robots, or has an *owner*: the robot or type that it is named after. A [`Skill`] is one definition of an
+//! action; a robot gets the one from its most specific file.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,7 +35,7 @@ pub(crate) struct Skill {
     pub actor: Option<usize>,
     /// The index of the first domain file that defines it.
     pub file: usize,
-    /// The domain of all robots has it, and not only some robots' own.
+    /// Whether the common domain defines the action, and not only the file of a robot or type.
     is_common: bool,
 }
 
@@ -142,7 +146,8 @@ impl<'a> Roster<'a> {
             only_robots || demands(action, param, self.agent_types)
         });
         robots.clone().find(|&at| owner_fills(at)).or_else(|| robots.next()).or_else(|| {
-            // Of a robot type that has no objects: nobody's.
+            // No robot fits any parameter. The actor may be of a robot type without objects, and then no
+            // robot gets the action.
             let typed = |param: &TypedName| {
                 self.agent_types.iter().any(|t| self.hierarchy.above(&param.types).contains(t))
             };
@@ -177,7 +182,7 @@ fn robot_kinds(robots: &[&TypedName], init: &[Init], files: &[DomainFile]) -> Ve
 }
 
 impl Skill {
-    /// Without `:agent`, and with these parameters.
+    /// The action and its durative form with these parameters, and without `:agent`.
     pub fn with_params(&self, params: Vec<TypedName>) -> (Action, Option<DurativeAction>) {
         let durative =
             self.durative.clone().map(|d| DurativeAction { agent: None, params: params.clone(), ..d });

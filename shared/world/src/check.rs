@@ -1,4 +1,6 @@
 //! The kinds of warning about a world: their stable codes, and the text behind `lamma explain CODE`.
+//!
+//! `lamma-checks` finds the mistakes. `allow` in `world.toml` silences a kind by its code.
 
 use lamma_pddl::Name;
 use lamma_pddl::suggest::did_you_mean;

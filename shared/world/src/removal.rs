@@ -1,4 +1,5 @@
-//! Actions that take a robot off the map. Staff do that to a lost robot, so no plan may.
+//! Recognises actions that take a robot off the map. Staff do that to a lost robot, so no plan may: loading a
+//! world gives such an action to no robot.
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Effect, Term};

@@ -14,7 +14,8 @@ pub fn drop_undeclared_numbers(problem: &mut Problem, domain: &Domain, source: &
     problem.init.retain(|item| {
         let Init::Value(term, _) = item else { return true };
         let name = &term.predicate;
-        // The check accepts a cost that no action has, and explains that a predicate has no value.
+        // Two cases are left to the problem's type check: it accepts an undeclared `total-cost`, and has its
+        // own message for a predicate that is given a value.
         let is_predicate = || domain.predicates.iter().any(|predicate| predicate.name == *name);
         if functions.contains(name) || *name == "total-cost" || is_predicate() {
             return true;

@@ -1,6 +1,8 @@
-//! A directed graph of places with positions.
+//! The map of an imported site or grid: a directed graph of places with positions, with checks of its size
+//! and connectivity. The importers build a [`Map`], from which a world's places and lanes are written.
 
-/// The facts of a grid of this size take at most half of the message that lists them.
+/// The most places of a map. The facts of a grid of this size take at most half of the message that lists
+/// them.
 const MAX_PLACES: usize = 125_000;
 /// The most directed lanes of a map. With a travel time for each, the problem stays within the parser's limit of tokens.
 pub const MAX_LANES: usize = 500_000;
@@ -27,9 +29,9 @@ pub struct Map {
 /// A place of a map.
 #[derive(Clone, Debug)]
 pub struct Place {
-    /// In PDDL.
+    /// Its name in PDDL.
     pub name: String,
-    /// With y pointing up.
+    /// Its x and y, with y pointing up.
     pub position: [f64; 2],
     /// How a message points to it in the map's file.
     pub origin: String,
@@ -116,7 +118,7 @@ impl Map {
     }
 }
 
-/// Which of so many places are in the largest strongly connected component (Kosaraju's algorithm).
+/// Which of the `places` are in the largest strongly connected component (Kosaraju's algorithm).
 pub fn largest_component(places: usize, lanes: &[(usize, usize)]) -> Vec<bool> {
     let forward = neighbours(places, lanes.iter().copied());
     let backward = neighbours(places, lanes.iter().map(|&(from, to)| (to, from)));
@@ -131,7 +133,7 @@ pub fn largest_component(places: usize, lanes: &[(usize, usize)]) -> Vec<bool> {
     inside
 }
 
-/// Which of so many places these lanes lead to from `start`.
+/// Which of the `places` these lanes lead to from `start`.
 pub fn reachable(places: usize, lanes: impl Iterator<Item = (usize, usize)>, start: usize) -> Vec<bool> {
     let mut reached = vec![false; places];
     finish_order(&neighbours(places, lanes), start, &mut reached);
