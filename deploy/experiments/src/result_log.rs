@@ -41,15 +41,15 @@ enum Outline {
     Complete {},
 }
 
-/// The lines of the results, by key. As text they take a fifth of the memory that their values would.
+/// The lines of the results, by key. They are kept as text, which takes a fifth of the memory of parsed values.
 type Stored = BTreeMap<String, Vec<u8>>;
 
 /// What to do with a folder that holds earlier results. The names are the files and folders about to be written.
 #[derive(Clone, Copy)]
 pub enum Earlier<'a> {
-    /// Reuse those of the same experiment, refuse any others.
+    /// Reuse results of the same experiment, and refuse a folder with any others.
     Keep(&'a [&'a str]),
-    /// Move them to `earlier/N`, unless they are an unfinished run of the same experiment.
+    /// Move the results to `earlier/N`, unless they are an unfinished run of the same experiment.
     MoveAside(&'a [&'a str]),
 }
 
@@ -88,8 +88,8 @@ pub(crate) fn world_fingerprint(spec: &RunSpec) -> Result<u64, Failure> {
 }
 
 impl ResultLog {
-    /// Opens the log of the experiment that `identity` describes. Without a folder it is an unfinished one below
-    /// `.lamma/runs`, or a new one there.
+    /// Opens the log of the experiment that `identity` describes. Without a folder, it resumes an unfinished log of
+    /// that experiment below `.lamma/runs`, or creates a new folder there.
     pub fn open(folder: Option<&Path>, identity: &str, earlier: Earlier<'_>) -> Result<ResultLog, Failure> {
         let fingerprint = format!("{:016x}", Seed::new(0, &[identity]).next_u64());
         let head = Line::Experiment { lamma: env!("CARGO_PKG_VERSION").into(), fingerprint };

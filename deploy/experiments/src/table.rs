@@ -1,4 +1,4 @@
-//! A table as text, Markdown, LaTeX and HTML.
+//! The table type of all experiments, rendered as text, Markdown, LaTeX or HTML, and the writer of their CSV files.
 
 use std::fmt::Write;
 use std::ops::Range;
@@ -6,13 +6,13 @@ use std::ops::Range;
 use lamma_plot::internal::escaped as markup;
 use serde_json::Value;
 
-/// Sets box 0, no wider than the line.
+/// LaTeX that typesets box 0, which holds the table, shrunk to the line's width if it is wider.
 const FIT: &str = "\\ifdefined\\resizebox\\ifdim\\wd0>\\linewidth\\sbox0{\\resizebox{\\linewidth}{!}{\\usebox0}}\\fi\\fi\\usebox0\n";
 
 /// Rows under their heads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
-    /// Above it.
+    /// The title above the table.
     pub title: String,
     /// The heads of the columns.
     pub heads: Vec<&'static str>,
@@ -20,7 +20,7 @@ pub struct Table {
     pub groups: Vec<(String, usize)>,
     /// The rows.
     pub rows: Vec<Vec<String>>,
-    /// Below it.
+    /// The notes below the table.
     pub notes: Vec<String>,
 }
 
@@ -72,7 +72,7 @@ impl Table {
         self.rows.first().and_then(|row| row.get(column)).is_some_and(|cell| is_figure(cell))
     }
 
-    /// For a page.
+    /// As a Markdown table.
     pub fn markdown(&self) -> String {
         let line = |cells: Vec<String>| format!("| {} |\n", cells.join(" | "));
         let mut out = format!("**{}**\n\n", unmarked(&self.title));
@@ -124,7 +124,7 @@ impl Table {
         out + "\\bottomrule\n\\end{tabular}}%\n" + FIT
     }
 
-    /// For a page. It shows no groups.
+    /// As an HTML table, without the groups.
     pub(crate) fn html(&self) -> String {
         let line = |tag: &str, cells: &mut dyn Iterator<Item = &str>| {
             let cell = |(column, text): (usize, &str)| {
@@ -170,7 +170,7 @@ pub fn csv(columns: &str, rows: impl Iterator<Item = Value>, partial: bool) -> S
     String::from_utf8_lossy(&writer.into_inner().unwrap_or_default()).into_owned()
 }
 
-/// Text as Markdown shows it.
+/// Escapes text for Markdown.
 fn unmarked(text: &str) -> String {
     let mut out = String::new();
     for letter in text.chars() {
@@ -183,7 +183,7 @@ fn unmarked(text: &str) -> String {
     out
 }
 
-/// Text as TeX prints it.
+/// Escapes text for TeX.
 fn escaped(text: &str) -> String {
     // At the start of a row, these would be read as arguments of the line break or the rule before it.
     let mut out = String::from(if text.starts_with(['[', '*']) { "{}" } else { "" });

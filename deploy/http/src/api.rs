@@ -1,4 +1,5 @@
-//! The router: checks a request's token, passes it on to the team, and gives the route's part of the answer.
+//! The HTTP router of a standing team. It checks a request's token and quota, passes the request on to the team's
+//! control socket, and returns the part of the answer that the route's `View` selects.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -27,7 +28,7 @@ use crate::{input, openapi};
 /// The routes that the live page uses.
 const OF_THE_PAGE: [&str; 6] = ["status", "submit", "answer", "cancel", "pause", "resume"];
 
-/// What the holders of one token may use, whatever those of the other do.
+/// The limits of one token. The read-only token and the full token each have their own.
 struct Quota {
     rate: RateLimit,
     streams: Arc<Semaphore>,
@@ -127,7 +128,7 @@ impl Api {
             );
         }
         let request = input::request(route, parts, body).await?;
-        // The client of the control socket ends such a request once the team stops answering others.
+        // The long timeout is safe: the control socket's client gives up on a team that has stopped answering.
         let limit = if may_wait_for_model(&request) { MODEL_TIMEOUT } else { TEAM_TIMEOUT };
         let response = timeout(limit, self.respond(route.view, request, access));
         match self.stop.run_until_cancelled(response).await {

@@ -1,16 +1,16 @@
-//! The limits of size, rate and clients.
+//! The limits of a standing team's HTTP server: connections, sizes, timeouts and the request rate.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 pub const MAX_CONNECTIONS: usize = 256;
-/// Of each token.
+/// Open event streams for each access token.
 pub const MAX_STREAMS: usize = 64;
-/// Of each token, and the size of a burst.
+/// Requests a second for each access token. This is also the largest burst.
 pub const REQUESTS_PER_SECOND: u32 = 1_000;
 /// The request line with the headers.
 pub const MAX_HEAD_BYTES: usize = 16 << 10;
-/// That of a line of the control socket.
+/// A body may be as long as a line of the control socket.
 pub const MAX_BODY_BYTES: usize = lamma_team::standing::internal::MAX_LINE;
 /// For each of the TLS handshake, the head and the body. It also ends a connection that is idle.
 pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
@@ -18,7 +18,7 @@ pub const READ_TIMEOUT: Duration = Duration::from_secs(10);
 pub const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// For the team's answer, restarts of the coordinator included.
 pub const TEAM_TIMEOUT: Duration = Duration::from_secs(30);
-/// The same for a request that may wait for a chat model.
+/// How long the team may take to answer a request that may wait for a chat model.
 pub const MODEL_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// A token bucket, kept as the time at which it will be full again.
@@ -26,7 +26,7 @@ pub const MODEL_TIMEOUT: Duration = Duration::from_secs(3_600);
 pub struct RateLimit(Mutex<Option<Instant>>);
 
 impl RateLimit {
-    /// Whether a request may pass now. One that may not counts for nothing.
+    /// Whether a request may pass now. A refused request takes nothing from the bucket.
     pub fn admits(&self, now: Instant) -> bool {
         let second = Duration::from_secs(1);
         let mut full_at = self.0.lock().unwrap_or_else(PoisonError::into_inner);

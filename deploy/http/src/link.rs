@@ -1,4 +1,5 @@
-//! The server's connections to the control socket. However many clients it has, it takes about a third of the socket's 256.
+//! The HTTP server's pool of connections to a standing team's control socket. However many HTTP clients there are, it
+//! takes about a third of the socket's 256 connections.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -18,7 +19,8 @@ const WAITS: usize = 64;
 /// For the writes that may wait for a chat model, behind which a `pause` must not queue.
 const SLOW_WRITES: usize = 8;
 
-/// After a listing, the team is left alone for so many times as long as that took, within a bound.
+/// The pause after a listing, as a multiple of the time that it took, up to `LONGEST_REST`. A larger factor leaves the
+/// coordinator more time for its work, and lets clients wait longer.
 const REST_FACTOR: u32 = 4;
 const LONGEST_REST: Duration = Duration::from_secs(1);
 
@@ -53,7 +55,7 @@ impl Link {
             let mut client = idle().pop().unwrap_or_else(|| Client::new(team));
             let answer = client.call(&request);
             idle().push(client);
-            // Only now, even if the HTTP client has gone.
+            // The slot is held until the call has ended, even if the HTTP client has gone.
             drop(slot);
             answer
         });

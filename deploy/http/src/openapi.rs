@@ -1,4 +1,5 @@
-//! The OpenAPI document, generated from the routes and from the types of the requests and answers.
+//! The OpenAPI document of a standing team's HTTP interface, served as `/openapi.json`. It is generated from the routes
+//! and from the types of the requests and answers.
 
 use lamma_team::standing::internal::Arguments;
 use lamma_team::standing::{Answer, Event, MissionStatus, RobotStatus, RuleStatus};
@@ -77,7 +78,7 @@ fn parameters(route: &Route) -> Vec<Value> {
     parameters
 }
 
-/// Null counts as a missing key.
+/// The schema of a request's body. Optional keys may be null, which counts as missing.
 fn body(arguments: &Arguments) -> Value {
     let mut schema = Value::Object(arguments.schema());
     for (key, property) in arguments.properties.iter().filter(|(key, _)| !arguments.required.contains(key)) {

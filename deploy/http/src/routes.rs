@@ -1,4 +1,5 @@
-//! The routes. Each stands for a request of the control socket, whose keys come from its path, query and body.
+//! The table of a standing team's HTTP routes, from which the router and the OpenAPI document are built. Each route
+//! stands for a request of the control socket, whose keys come from the path, the query and the body.
 
 use axum::http::Method;
 use lamma_team::standing::internal::{Arguments, request_types};

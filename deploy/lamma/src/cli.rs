@@ -1,4 +1,5 @@
-//! The command line.
+//! The subcommands of `lamma`, as clap parses them. Their arguments are in the submodules, and `commands` carries them
+//! out.
 
 use clap::{Parser, Subcommand};
 #[cfg(not(feature = "zenoh"))]
@@ -154,7 +155,7 @@ impl Command {
         }
     }
 
-    /// Whether it is to speak over Zenoh, as far as its arguments say.
+    /// Whether the arguments ask for Zenoh as the transport.
     #[cfg(not(feature = "zenoh"))]
     pub fn is_over_a_network(&self) -> bool {
         match self {
@@ -176,7 +177,7 @@ impl Command {
         }
     }
 
-    /// Whether the command has anything to log. Those that have not start faster without a logger.
+    /// Whether the command has anything to log. The other commands start faster without a logger.
     pub fn logs(&self) -> bool {
         !matches!(
             self,

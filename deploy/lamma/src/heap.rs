@@ -1,4 +1,4 @@
-//! The allocator: mimalloc in the coordinator and the simulator, and the system's in every other process.
+//! The memory allocator: mimalloc in the coordinator and the simulator, and the system's in every other process.
 //!
 //! mimalloc saves a busy team CPU time, but each process that uses it holds more memory, and a team may have thousands
 //! of robots' processes. A block must go back to the allocator that it came from, so the choice is made before the

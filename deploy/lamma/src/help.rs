@@ -1,5 +1,5 @@
-//! The commands in `lamma --help`, grouped by use. clap has only one heading for all of them.
-//! And the few options that `-h` shows of a command with many.
+//! Lays out the help texts. `lamma --help` groups the commands by use, where clap has only one heading for all of them.
+//! For a command with many options, `-h` shows only the common ones.
 
 use std::fmt::Write;
 

@@ -32,7 +32,7 @@ pub mod internal {
     pub use crate::heap::Heap;
 }
 
-/// For the benchmarks: the stages of planning to leave out. A team's processes inherit it.
+/// The environment variable with which benchmarks switch off stages of planning. A team's processes inherit it.
 const WITHOUT: &str = "LAMMA_WITHOUT";
 
 /// The whole command, with the arguments of the process.
@@ -158,7 +158,7 @@ fn report(failure: &Failure, format: Format) -> u8 {
 
 fn log_to_stderr(verbose: u8) {
     let default = match verbose {
-        // Zenoh warns of every client behind a socket without a name, which are all.
+        // Zenoh warns of every client whose Unix socket has no name, and no client's socket has one.
         0 => "warn,zenoh_link_unixsock_stream=error",
         1 => "info",
         2 => "debug",

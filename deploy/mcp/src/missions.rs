@@ -1,4 +1,5 @@
-//! The tools that are requests of the control socket, with answers that say what to do next.
+//! The MCP tools that are requests to a standing team's control socket, such as `submit` and `status`. Their answers
+//! are shortened for a language model, and say what it should do next.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -15,11 +16,12 @@ use crate::call::{Call, Refusal, first};
 use crate::subject::Subject;
 
 const POLL: Duration = Duration::from_millis(50);
-/// As a rule, an instruction is read in this time, so that a question about it is in the first answer.
+/// The default wait after `submit` and `answer`. As a rule an instruction is read in this time, so that a question
+/// about it is in the first answer.
 const READING_MS: u64 = 2_000;
-/// Missions, robots and rules in the overview.
+/// The most missions, robots and rules in the overview. More would fill the model's context.
 const LISTED: usize = 20;
-/// Of the text and the reason of each of them.
+/// The longest text or reason of an entry in the overview.
 const MAX_LISTED_CHARS: usize = 200;
 
 #[derive(Deserialize, JsonSchema)]
@@ -91,7 +93,7 @@ fn beginning(text: &str) -> String {
         .map_or_else(|| text.into(), |(end, _)| format!("{}…", &text[..end]))
 }
 
-/// What needs attention comes first, since the lists are cut.
+/// A summary of the team's status. What needs attention comes first, since the lists are cut.
 fn overview(status: &Answer) -> Value {
     let mut missions = Vec::from_iter(status.missions.iter().rev());
     missions.sort_by_key(|mission| match mission.state {

@@ -1,4 +1,6 @@
-//! The tools, as a model sees them.
+//! The tools of `lamma mcp`, with the descriptions and argument schemas that a language model sees. The server's
+//! `Subject` is a world, which gets only the tools that inspect and plan, or a standing team, which also gets those
+//! that act.
 
 use lamma_team::standing::internal::{Arguments, request_types};
 use rmcp::model::ToolAnnotations;

@@ -1,4 +1,5 @@
-//! PDDL files that the user names: one as a source, or a classical task of two, checked together.
+//! Reads and checks the PDDL domain and problem that the user names, and prints the warnings about them. `lamma plan`
+//! and `lamma validate` use it, and so does the loading of a run's world.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -24,7 +25,7 @@ pub struct PddlTask {
     pub timing: Timing,
     /// The problem.
     pub problem: Problem,
-    /// What is odd about them, as data.
+    /// The warnings about the domain and the problem, as JSON.
     pub warnings: Vec<Value>,
 }
 
@@ -65,7 +66,8 @@ pub fn read_task(domain: &Path, problem: &Path) -> Result<PddlTask, Failure> {
     })
 }
 
-/// The same with nothing compiled, and the warnings as data.
+/// Reads and checks domain and problem without compiling their constraints. The warnings are printed, and returned as
+/// JSON.
 #[doc(hidden)]
 pub fn read_written(domain: &Path, problem: &Path) -> Result<(WrittenTask, Vec<Value>), Failure> {
     let (domain_source, problem_source) = (read_source(domain)?, read_source(problem)?);
@@ -122,7 +124,8 @@ pub(crate) fn warn_of_repairs(domain: &Source, problem: &Source) {
     }
 }
 
-/// Prints the numbers that a problem sets in vain. Files that cannot be parsed are reported by whoever reads the task.
+/// Warns of numbers that the problem sets and the domain does not declare. Files that cannot be parsed are reported by
+/// whoever reads the task.
 pub(crate) fn warn_of_undeclared_numbers(domain: &Source, problem: &Source) {
     let (Ok(domain), Ok(mut parsed)) = (parse_constrained_domain(domain), parse_constrained_problem(problem))
     else {
@@ -135,7 +138,7 @@ pub(crate) fn warn_of_undeclared_numbers(domain: &Source, problem: &Source) {
     }
 }
 
-/// Takes down what a report says; its errors are the failure.
+/// Prints a report's warnings and adds them to `warnings`. A report with errors is the failure.
 fn note(report: &Report, warnings: &mut Vec<Value>) -> Result<(), Failure> {
     if report.has_errors() {
         return Err(Failure::diagnosed(report, std::mem::take(warnings)));
@@ -147,7 +150,8 @@ fn note(report: &Report, warnings: &mut Vec<Value>) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A domain without the action that happens to a lost robot. That writes much, and would hide the zones from recognition.
+/// The domain without the action that is applied when a robot is lost. That action changes many facts, which would keep
+/// zones from being recognised.
 pub(crate) fn domain_of_robots(domain: &Domain, on_lost: Option<&Name>) -> Domain {
     let mut own = domain.clone();
     own.actions.retain(|action| Some(&action.name) != on_lost && !removes_robot(action, &domain.actions));

@@ -1,6 +1,7 @@
 //! Chooses which preferences of a PDDL 3 problem to keep, by planning for sets of them and comparing the metric.
 //!
-//! The choice rests on bounded searches, so it is not proved to be the best.
+//! `lamma plan` and the loading of a run's world call it before the real planning. The choice rests on bounded
+//! searches, so it is not proved to be the best.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
@@ -13,7 +14,8 @@ use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, TimedStep, gro
 
 use crate::constrained_task::{ConstrainedTask, SearchTask};
 
-/// Up to so many preferences every set is tried. Of more, one at a time is added or dropped while that pays.
+/// Up to so many preferences every set is tried, and each one more doubles the sets. Of more, one at a time is added or
+/// dropped while that improves the metric.
 const EXHAUSTIVE: usize = 5;
 /// The most states that one search expands, and the largest task for it, in instances of actions and effects.
 const EXPANSIONS: u64 = 20_000;
@@ -36,7 +38,7 @@ pub fn share_of(limit: Duration) -> Duration {
 
 /// The preferences to plan for.
 pub struct Choice {
-    /// See [`ConstrainedTask::preferences`].
+    /// For each of [`ConstrainedTask::preferences`], whether it is to be kept.
     pub kept: Vec<bool>,
     /// Whether any search has found a plan.
     pub has_plan: bool,

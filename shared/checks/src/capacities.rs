@@ -1,7 +1,9 @@
-//! The facts that say that a place or a gripper has room, such as `(free ?p)` and `(empty ?r)`.
+//! Infers a world's *capacities*, for the rules that warn of mistakes: the facts that say that a place or a gripper has
+//! room, such as `(free ?p)` and `(empty ?r)`. A *position* is a fact that says where a robot or a load is, and so
+//! fills a capacity. A `Schema` is an action's conditions and effects.
 //!
-//! An action that fills the place requires the fact and takes it, and one that leaves the place gives it back. Any two of the
-//! three are evidence enough.
+//! An action that fills the place requires the fact and takes it, and one that leaves the place gives it back. Any two
+//! of these three signs are evidence enough, so that a capacity is still found when the third is missing by mistake.
 
 use std::collections::BTreeSet;
 
@@ -18,13 +20,14 @@ pub(crate) struct Capacity<'w> {
     pub predicate: &'w Name,
     /// The truth value that means room: true for `(free ?p)`, false for `(occupied ?p)`.
     pub available: bool,
-    /// The position that fills it, and for each of its own arguments the index in that position.
+    /// The predicate of the position that fills it. `arguments` has, for each argument of the capacity, its index in
+    /// that position.
     pub filled_by: &'w Name,
     pub arguments: Vec<usize>,
-    /// The index of the occupant in that position.
+    /// The index of the robot or load among the position's arguments.
     pub key: usize,
     pub occupants: KindSet,
-    /// The places or grippers that have it.
+    /// The kinds of places or grippers that have this capacity.
     pub holders: KindSet,
     pub is_required: bool,
     pub is_taken: bool,

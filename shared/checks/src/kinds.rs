@@ -1,4 +1,7 @@
 //! Objects grouped into kinds that no action can tell apart by type, so that typed and untyped PDDL are checked alike.
+//!
+//! The checks of a world use a set of kinds where a type would do in typed PDDL: for what a variable or an argument can
+//! be.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +22,7 @@ impl KindSet {
         !self.0.is_disjoint(&other.0)
     }
 
-    /// False for the empty set, so that a type without objects is taken for nothing.
+    /// Whether this is a subset of `other`. False for the empty set, so that a type without objects matches nothing.
     pub fn is_within(&self, other: &KindSet) -> bool {
         !self.0.is_empty() && self.0.is_subset(&other.0)
     }

@@ -1,9 +1,11 @@
 //! Warns where a world's PDDL is valid but describes no real site: a robot that jumps, a load that is copied, work from
-//! afar, a resource that is never given back. Internal to lamma, and no interface.
+//! afar, a resource that is never given back. `lamma show`, `run`, `solve` and `up` call [`warnings`]. The crate is
+//! internal to lamma.
 //!
-//! A site has invariants: each robot and load is in one place, and a place or gripper is either free or in use. A mistake
-//! breaks an invariant, so `positions` and `capacities` infer what the actions were meant to keep from the parts of them that
-//! are right. The modules in `rules` then hold each action, and the initial state, against that.
+//! A site has invariants: each robot and load is in one place, and a place or gripper is either free or in use. A
+//! mistake breaks an invariant, so `positions` and `capacities` infer the intended invariants from the parts of the
+//! actions that are right. The modules in `rules` then check each action, and the initial state, against these
+//! invariants.
 //!
 //! Nothing is inferred from names, and no action is grounded.
 #![doc(hidden)]

@@ -1,7 +1,8 @@
-//! The predicates that say where a robot or a load is.
+//! Infers a world's *positions*, for the rules that warn of mistakes: the predicates that say where a robot or a load
+//! is. They are found from the actions (`Schema`s) that move robots, and that pick loads up and put them down.
 //!
-//! One missing condition or effect must not hide them. So a fact that an action only requires counts as evidence too, where
-//! no action deletes it.
+//! One missing condition or effect must not hide a position. So a fact that an action only requires counts as evidence
+//! too, where no action deletes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,5 @@
-//! Whose results a table holds: how many of the tasks a chat model has answered, and what that took.
+//! A chat model's part in a suite of `lamma bench`: how many tasks it answered, and the tokens, time and cost of each
+//! of the paper's modules.
 
 use std::fmt;
 
@@ -10,7 +11,7 @@ use crate::bench::finished::Finished;
 use crate::bench::method::Switch;
 use crate::table::Table;
 
-/// The questions by the names of their answers, in the order in which they are asked, and whose they are.
+/// Each prompt's key in the usage ledger, with the module that it belongs to, in the order in which they are sent.
 const MODULES: [(&str, &str); 6] = [
     ("decomposition", "single prompt (old cassette)"),
     ("parts", "Precondition Identifier"),
@@ -23,18 +24,18 @@ const MODULES: [(&str, &str); 6] = [
 /// A chat model's part in a suite.
 #[derive(Clone, Debug)]
 pub struct Answers {
-    /// All that it did.
+    /// The model's usage, summed over all tasks.
     all: Account,
     /// Tasks that it answered.
     answered: usize,
     /// Tasks that it was to answer.
     asked: usize,
-    /// Whether the embedded default read the others.
+    /// Whether the built-in model read the tasks that the chat model did not answer.
     fall_back: bool,
 }
 
 impl Answers {
-    /// What the model called `name` did in these tasks. Where it never said a word, it is still the one that was asked.
+    /// Sums the chat model's usage over these tasks. `name` is its name if no task has a record of it.
     pub fn of(finished: &[Finished], name: &str, fall_back: bool) -> Answers {
         let mut all = Account { name: name.to_string(), ..Account::default() };
         for account in finished.iter().filter_map(|f| f.model.as_ref()) {
@@ -57,17 +58,17 @@ impl Answers {
         &self.all.name
     }
 
-    /// How long it was waited for.
+    /// The total time spent waiting for the model, in milliseconds.
     pub fn ms(&self) -> f64 {
         self.all.ms
     }
 
-    /// The same question by question.
+    /// The time spent waiting for the model, in milliseconds, for each kind of prompt.
     pub fn question_ms(&self) -> Value {
         self.all.ledger.questions.iter().map(|(name, spent)| (name.as_str(), spent.ms)).collect()
     }
 
-    /// What each module has had of it.
+    /// The table of the model's usage by module.
     pub fn modules(&self) -> Table {
         let row = |(name, module): &(&str, &str)| {
             let Spent { usage, ms } = self.all.ledger.questions.get(*name)?;
@@ -101,7 +102,7 @@ impl Answers {
         }
     }
 
-    /// As results name it.
+    /// The `model` object of `results.json`.
     pub fn json(&self) -> Value {
         let mut json = self.all.json();
         json["answered"] = json!(self.answered);

@@ -1,3 +1,3 @@
-//! Many pieces of work, some at once, with a bar that shows how far they are.
+//! The public path of the engine's runner, which does pieces of work in parallel with a progress bar.
 
 pub use crate::engine::runner::{Batch, each};

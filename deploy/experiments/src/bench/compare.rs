@@ -1,4 +1,5 @@
-//! Two results compared on the tasks that both have.
+//! Paired comparison of two methods on the tasks that both have: the difference in success rate (SR) with its interval
+//! and McNemar's test, and the difference in goal condition recall (GCR). Benchmarks and fault experiments both use it.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +30,7 @@ impl<'a> Pair<'a> {
         Pair::of_scores((&first.name, &first.scores()), (&other.name, &other.scores()))
     }
 
-    /// Of two named methods, each with its success and goal share for each case.
+    /// Compares two named methods, given each one's success and goal share by case. None without a common case.
     pub fn of_scores<K: Ord>(
         (first, a): (&'a str, &BTreeMap<K, (bool, f64)>),
         (other, b): (&'a str, &BTreeMap<K, (bool, f64)>),
@@ -59,7 +60,7 @@ impl<'a> Pair<'a> {
         }
     }
 
-    /// How likely such a difference is if there is none.
+    /// The p-value of McNemar's test on the successes.
     fn p(&self) -> f64 {
         self.successes.sign_test(0.0).p
     }

@@ -1,4 +1,8 @@
-//! `--method` and `--without`: what can be compared, and which of the paper's modules can be left out.
+//! The values of `--method` and `--without` of `lamma bench`: the methods, and the modules that an ablation can leave
+//! out.
+//!
+//! The command uses `Switch` and `Switches`. `Module` and `Without` are their released forms, which cannot leave out
+//! the robots' domains.
 
 use std::collections::BTreeSet;
 use std::str::FromStr;

@@ -1,4 +1,5 @@
-//! Results in the layout of the paper's two tables: a row for each method or set of modules, the categories side by side.
+//! Benchmark results in the layout of the LaMMA-P paper's two tables: a row for each method or set of modules, with the
+//! task categories side by side. `lamma bench` and `lamma compare` print and write these tables.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -18,10 +19,11 @@ use crate::table::Table;
 const METRICS: [(&str, &str); 5] =
     [("SR", "sr"), ("RU", "ru"), ("GCR", "gcr"), ("Eff", "eff"), ("Exe", "exe")];
 
-/// Letters of a reason that a table shows; results have all.
+/// The characters of a failure's reason that a table shows. `results.json` has the whole reason.
 const REASON: usize = 160;
 
-/// The metrics, the first results against the others, and where a model has failed. No clock has a part in them.
+/// Three tables: the metrics, the first results against the others, and the model's failures. None depends on wall
+/// time.
 pub fn tables(all: &[Results]) -> Vec<Table> {
     let tables = [metrics(all), pairs(&Pair::all(all)), failures(all)];
     tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
@@ -33,7 +35,7 @@ pub fn comparable_tables(all: &[Results]) -> Vec<Value> {
     common_reference::tables(all)
 }
 
-/// Writes them as `table.md` and `table.tex`.
+/// Writes the tables into `out` as `table.md` and `table.tex`.
 pub fn write(out: &Path, tables: &[Table]) -> Result<(), Failure> {
     std::fs::create_dir_all(out).map_err(|e| Failure::io("create", out, &e))?;
     for (name, form) in [("table.md", Table::markdown as fn(&Table) -> String), ("table.tex", Table::latex)] {

@@ -40,7 +40,7 @@ pub fn write(out: &Path, value: &Value, suite: &Suite, finished: &[Finished]) ->
     put("timings.json", pretty(&timings)?)
 }
 
-/// Leaves out what a repetition would not find again.
+/// Removes the keys that differ between repetitions of a benchmark, such as times and paths.
 fn without_the_run(value: &mut Value) {
     if let Value::Object(all) = value {
         all.remove("model_ms");
@@ -59,7 +59,7 @@ fn without_the_run(value: &mut Value) {
     }
 }
 
-/// What came of a suite in one way.
+/// The results of one suite with one method and one model.
 pub struct Results {
     /// Method and model.
     pub name: String,
@@ -68,7 +68,7 @@ pub struct Results {
 }
 
 impl Results {
-    /// Of a benchmark's JSON.
+    /// Wraps the content of a `results.json`.
     pub fn new(value: Value) -> Results {
         let mut results = Results { name: String::new(), value };
         results.name = format!("{}, {}", results.method(), results.reader());
@@ -101,12 +101,12 @@ impl Results {
         files.iter().map(one).collect::<Result<_, _>>().map_err(cure)
     }
 
-    /// `lamma-p-without-PV`
+    /// The method's name, such as `lamma-p-without-PV`.
     pub fn method(&self) -> &str {
         self.value["method"].as_str().unwrap_or("lamma-p")
     }
 
-    /// Who has read the sentences, with the options that change what the figures mean.
+    /// The name of the language model, followed by the options that change what the figures mean.
     pub fn reader(&self) -> String {
         let model = self.value["model"]["name"].as_str().unwrap_or("built-in model");
         let options = self.value["options"].as_array().into_iter().flatten().filter_map(Value::as_str);

@@ -1,4 +1,7 @@
-//! The metric table, laid out like the paper's: one row per category.
+//! The metric table of `lamma bench`, laid out like the LaMMA-P paper's: one row per category of tasks.
+//!
+//! The metrics are success rate (SR), goal condition recall (GCR), executability (Exe), robot utilisation (RU) and
+//! efficiency (Eff); see `docs/results.md`.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -19,15 +22,15 @@ pub struct Row {
     pub name: String,
     /// How many tasks.
     pub n: usize,
-    /// The paper's metrics.
+    /// Success rate.
     pub sr: f64,
-    /// See [`Row::sr`]; over the tasks in which somebody acted.
+    /// Executability, over the tasks in which some robot acted.
     pub exe: Option<f64>,
-    /// See [`Row::sr`].
+    /// Goal condition recall.
     pub gcr: f64,
-    /// See [`Row::sr`]; over successes.
+    /// Robot utilisation, over successes.
     pub ru: Option<f64>,
-    /// See [`Row::sr`]; over successes.
+    /// Efficiency, over successes.
     pub eff: Option<f64>,
     /// Makespan / proved lower bound, over successes.
     ratio: Option<f64>,
@@ -57,7 +60,7 @@ pub fn rows(suite: &Suite, finished: &[Finished]) -> Vec<Row> {
         let agreeing: Vec<&Finished> = all.iter().copied().filter(kept).collect();
         rows.push(Row::of("all, goal agrees", &agreeing));
     }
-    // With their own goals given, those that are not reached and not proved out of reach are failures.
+    // With the tasks' labelled goals given, a goal that is neither reached nor proved unreachable is a failure.
     if suite.imported && suite.goals_given {
         let reachable: Vec<&Finished> =
             all.into_iter().filter(|f| f.result.outcome != OutcomeKind::Infeasible).collect();
@@ -92,7 +95,7 @@ impl Row {
         Row { is_hidden: true, ratio: None, proved: None, ..self }
     }
 
-    /// As the contract prints it.
+    /// The row as `results.json` holds it.
     pub fn json(&self) -> Value {
         let mut value = json!({
             "n": self.n, "sr": self.sr, "exe": self.exe, "gcr": self.gcr, "ru": self.ru, "eff": self.eff,
@@ -218,7 +221,7 @@ pub fn references(suite: &Suite, _: usize, travel: bool) -> String {
     references_line(suite, travel)
 }
 
-/// How long it takes until somebody moves, and how long the plans are that were found by then.
+/// A line with the time until the first step (median and 95th percentile) and the sum of the makespans.
 pub fn first_steps(finished: &[Finished]) -> Option<String> {
     let mut times: Vec<f64> = finished.iter().filter_map(|f| f.result.time_ms.first_step).collect();
     times.sort_by(f64::total_cmp);
@@ -233,7 +236,7 @@ pub fn first_steps(finished: &[Finished]) -> Option<String> {
     ))
 }
 
-/// What the released evaluator's formulas give, over the runs that they can be applied to.
+/// A line with the scores by the formulas of MAT-THOR's released evaluator, over the runs to which they apply.
 pub fn compat(finished: &[Finished]) -> String {
     let scores: Vec<_> = finished.iter().filter_map(|f| f.compat).collect();
     let n = scores.len().max(1) as f64;

@@ -1,4 +1,7 @@
-//! `--method` and `--without`: which way `lamma bench` takes from an instruction to a plan, and the paper's ablation.
+//! Turns `--method` and `--without` of `lamma bench` into the settings of a run, for the baselines and the paper's
+//! ablation.
+//!
+//! The command uses `Configuration`. `Variant` is its released form.
 
 use std::fmt;
 
@@ -69,7 +72,7 @@ impl Configuration {
         if self.method == MethodKind::SmartLlm {
             spec.allocator = Allocator::Lm;
         }
-        // The methods to compare with have none of these modules, but they are told the scene.
+        // The baselines have none of LaMMA-P's modules, but their prompts still describe the scene.
         spec.lm.wording = Wording {
             bare: self.lacks(Preconditions),
             allocate: spec.allocator == Allocator::Lm,
@@ -112,7 +115,7 @@ impl Variant {
         self.without.contains(&module)
     }
 
-    /// The run in this way.
+    /// Sets the run's method, and the modules that it leaves out.
     pub fn apply(&self, spec: &mut RunSpec) {
         self.configuration().apply(spec);
     }

@@ -1,4 +1,5 @@
-//! The files that an experiment reads, and their copies in its folder.
+//! The files that a study or a fault campaign reads. They are copied into its folder, so that another host can repeat
+//! it.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -113,7 +114,7 @@ impl Inputs {
         self.sources.iter().map(|(copy, source)| (copy.as_path(), source.as_path()))
     }
 
-    /// Whether this file is among the copies, or this folder has one.
+    /// Whether the path is that of a copy, or of a folder that contains a copy.
     pub fn contains(&self, copy: &Path) -> bool {
         self.sources.keys().any(|known| known.starts_with(copy))
     }

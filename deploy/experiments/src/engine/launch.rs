@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 pub struct Cost {
     /// Time on the clock.
     pub wall_ms: f64,
-    /// Of all processes. It is the run's own only if this process does nothing else meanwhile.
+    /// CPU time of all processes. It is the run's own only if this process does nothing else meanwhile.
     pub cpu_ms: f64,
     /// Published and received by the coordinator and the simulator, each since its last start.
     pub messages: Option<u64>,
@@ -30,7 +30,7 @@ pub struct Cost {
 pub struct Measured {
     /// An error if the run could not be started, or not be ended in order.
     pub launched: Result<Launched, Failure>,
-    /// What it has used either way.
+    /// What the run has used, also if it ended with an error.
     pub cost: Cost,
 }
 

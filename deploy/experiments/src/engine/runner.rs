@@ -1,4 +1,5 @@
-//! Does the pieces of an experiment that its log does not hold yet, and shows the progress.
+//! Does an experiment's pieces of work, such as its runs, on several threads, and shows the progress. Each result goes
+//! to the `ResultLog`. A piece that is logged already is skipped, so an interrupted experiment resumes.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
@@ -19,7 +20,7 @@ const MOST_JOBS: usize = 64;
 pub struct Batch<T> {
     /// Which pieces were done, in their order, and what came of each.
     pub done: Vec<(usize, T)>,
-    /// Whether the user has ended it before all were.
+    /// Whether the user interrupted the batch.
     pub interrupted: bool,
 }
 
@@ -106,7 +107,7 @@ impl Stage<'_> {
 struct Progress {
     bar: ProgressBar,
     began: Instant,
-    /// Pieces that an earlier invocation did. They say nothing of this one's pace.
+    /// Pieces that an earlier invocation did. The estimate of the remaining time leaves them out.
     stored: u64,
     total: u64,
 }

@@ -1,4 +1,7 @@
-//! The table of an experiment's runs. Means and paired tests take their values from it, one for each independent case.
+//! The table of an experiment's runs, which is written as `runs.csv`. Means and paired tests take their values from it,
+//! one for each independent case.
+//!
+//! A *dimension* is a factor or the method. A *cell* gives each dimension a level, and holds the runs of all seeds.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +36,7 @@ pub struct Run {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
     AllRuns,
-    /// A run that gives up early would otherwise look fast.
+    /// Only runs that completed their mission, since a run that gives up early would look fast.
     CompletedRuns,
 }
 
@@ -42,7 +45,7 @@ pub enum Scope {
 pub enum Unit {
     /// The runs of equal cases are averaged.
     Case,
-    /// Each seed repeats a measurement of the host.
+    /// Each seed counts, also in equal cases, since it repeats a measurement of the host.
     Seed,
 }
 
@@ -71,11 +74,11 @@ impl Measure {
     }
 }
 
-/// See the module.
+/// The runs of an experiment with their values, indexed by cell.
 pub struct RunTable {
     pub dimensions: Vec<Dimension>,
     columns: Vec<&'static str>,
-    /// Each with its value in each column.
+    /// Each run, with its value in each column.
     rows: Vec<(Run, Vec<Value>)>,
     by_cell: BTreeMap<Cell, Vec<usize>>,
 }

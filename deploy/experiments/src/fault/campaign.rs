@@ -1,6 +1,8 @@
-//! A campaign: what is run, with which seeds, and what is done to it, as a file says it.
+//! A campaign: the TOML file that gives a fault experiment's task, seeds, faults and recovery policies. This module
+//! reads it, expands its lists and turns it into the `Plan` that `lamma fault` runs.
 //!
-//! Every experiment is one, also that of a single line: the file in its folder makes it again.
+//! An experiment that is given on the command line becomes a campaign too, so that the file in its folder repeats it.
+//! An *arm* is one entry of `faults`: the faults that come together in one run.
 
 pub(super) mod portable;
 
@@ -20,7 +22,7 @@ use super::verdict::Verdict;
 use crate::bench::suite::Unread;
 use crate::statistics::quantile;
 
-/// What is tried when nobody says otherwise: every single death.
+/// The default fault: each robot is killed before each of its steps, one kill per run.
 pub const EVERY_DEATH: &str = "kill each before every";
 
 /// The file. What is run is a household task, a world, a file of tasks, or PDDL files.
@@ -112,7 +114,7 @@ pub struct Expect {
     /// At most so many runs are lost [default: 0].
     #[serde(default)]
     pub lost: usize,
-    /// At most so many faults have not landed.
+    /// At most so many runs have a fault that did not land, that is, did not take place.
     #[serde(default)]
     pub not_landed: Option<usize>,
     /// The median makespan is at most so many times that of the clean runs.
@@ -126,7 +128,7 @@ pub struct Expect {
 /// Turns a campaign's task and `options` into runs. The caller supplies it, because `options` are command-line words.
 pub type Resolve = fn(&Campaign) -> Result<Tasks, Failure>;
 
-/// See [`Resolve`].
+/// The runs that a [`Resolve`] function makes of a campaign's task.
 pub struct Tasks {
     /// What is run.
     pub subjects: Vec<Subject>,
@@ -149,7 +151,7 @@ pub struct Program {
 }
 
 impl Expect {
-    /// What did not come out as it must.
+    /// A message for each expectation that the experiment breaks.
     pub fn broken(&self, experiment: &Experiment, rows: &[Row<'_>], unread: usize) -> Vec<String> {
         let mut broken = Vec::new();
         let mut most = |what: &str, is: f64, may: f64| {
@@ -195,7 +197,7 @@ impl Campaign {
         let bad = |what: &dyn fmt::Display| Failure::bad_input(format!("{}: {what}", path.display()));
         let mut campaign: Campaign = toml::from_str(text).map_err(|e| bad(&e.to_string().trim_end()))?;
         portable::point_to_copies(&mut campaign, path);
-        // The parser does not tell where a value of one of several forms stands; the fault itself does.
+        // The parser gives no position for a value of an untagged enum, so the fault's text is searched for.
         let line = |fault: &str| 1 + text.find(fault).map_or(0, |at| text[..at].matches('\n').count());
         let mut arms = vec![];
         for arm in &campaign.faults {

@@ -1,4 +1,5 @@
-//! Methods and recovery policies compared on the cases that they have in common.
+//! Compares the results of fault experiments on the cases that they have in common, for `lamma compare` and for the
+//! tables of an experiment with several recovery policies. A *contender* is one experiment under one policy.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -55,7 +56,7 @@ fn read_json(file: &Path) -> Option<Value> {
 }
 
 impl Contender {
-    /// Those in a folder or `results.json`; None if that is not a fault experiment's.
+    /// The contenders in a folder or a `results.json`. None if the results are not those of a fault experiment.
     pub fn read(path: &Path) -> Result<Option<Vec<Contender>>, Failure> {
         let file = if path.is_dir() { path.join("results.json") } else { path.to_path_buf() };
         let Some(results) = read_json(&file).filter(|results| results["cases"].is_array()) else {
@@ -90,7 +91,7 @@ impl Contender {
     }
 }
 
-/// The runs of two contenders that tell how well a team copes, on the cases that both have.
+/// The runs of two contenders on their common cases, without the runs whose verdict is not scored.
 fn run_table(first: &Contender, other: &Contender) -> RunTable {
     let mut table = RunTable::by("method", vec![first.name.clone(), other.name.clone()]);
     for (key, own) in &first.runs {
@@ -112,7 +113,7 @@ fn pair<'a>(first: &'a Contender, other: &'a Contender) -> Option<Pair<'a>> {
     Pair::of_cases(&first.name, &other.name, paired(Measure::COMPLETED), &paired(GOAL_SHARE))
 }
 
-/// Each contender with those after it.
+/// For each contender, its paired tests against the later ones.
 fn tests(all: &[Contender]) -> impl Iterator<Item = Vec<Pair<'_>>> {
     all.iter()
         .enumerate()
@@ -161,12 +162,12 @@ fn totals(all: &[Contender]) -> Vec<(&str, Totals)> {
     all.iter().map(|one| (one.name.as_str(), totals(one))).collect()
 }
 
-/// The scores of each.
+/// The table of each contender's scores.
 pub fn scores(all: &[Contender]) -> Table {
     Totals::table("method", totals(all).into_iter().map(|(name, totals)| (name.to_owned(), totals, false)))
 }
 
-/// The outages of each on the common cases; None for folders that hold none.
+/// The table of each contender's outages on the common cases. None if no contender has an outage.
 #[doc(hidden)]
 pub fn outages(all: &[Contender]) -> Option<Table> {
     let of = |one: &Contender| Vec::from_iter(common(all).filter_map(|(key, _)| one.runs[key].outage_ms));

@@ -1,4 +1,8 @@
-//! The cases of an experiment, and running them beside their clean twins.
+//! Runs a fault experiment for `lamma fault`: first each task and seed without faults, then each case under each
+//! recovery policy, judged against the clean run.
+//!
+//! A *subject* is a task, and its *twin* is its clean run with one seed. An *arm* is a list of fault lines that come
+//! together in one run, such as `kill each before every`. The twin's steps expand each arm into cases.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -34,13 +38,13 @@ pub(super) const KEPT_FOLDERS: usize = 200;
 pub struct Subject {
     /// Its name in tables.
     pub name: String,
-    /// Its run; seed and recovery policy are the experiment's.
+    /// The settings of its runs. The experiment replaces the seed and the recovery policy.
     pub spec: RunSpec,
 }
 
 /// What is tried.
 pub struct Plan {
-    /// On what.
+    /// The tasks.
     pub subjects: Vec<Subject>,
     /// With which seeds.
     pub seeds: Vec<u64>,
@@ -70,15 +74,15 @@ pub struct Pair {
     pub seed: u64,
     /// The clean run, or why there is none.
     pub twin: Result<Twin, NoTwin>,
-    /// Makespans with faults that are there from the start: many cases share them.
+    /// Makespans with the faults present from time 0, keyed by those faults. Many cases share an entry.
     foreseen: Mutex<BTreeMap<String, Option<f64>>>,
 }
 
 /// Faults on one task with one seed.
 pub struct Case {
-    /// Which clean run it belongs to.
+    /// The index of its clean run in the list of `Pair`s.
     pub pair: usize,
-    /// Which entry of the plan.
+    /// The index of its entry in `Plan::arms`.
     pub arm: usize,
     /// Its faults.
     pub faults: Vec<Fault>,
@@ -89,7 +93,7 @@ pub struct Case {
 /// A case with its slowdowns.
 #[doc(hidden)]
 pub struct Scenario {
-    /// Its other faults.
+    /// The case, with all faults but the slowdowns.
     pub case: Case,
     pub(super) slowdowns: Vec<Slowdown>,
     /// Equal for scenarios with the same task, world and faults.
@@ -172,7 +176,8 @@ impl Subject {
 }
 
 impl Plan {
-    /// Checks all lines against each task before anything starts. Whether the steps are there, only the clean runs know.
+    /// Checks all fault lines against each task before anything starts. Only the clean runs show whether a named step
+    /// exists.
     pub fn check(&self) -> Result<(), Failure> {
         let sizes = [self.subjects.len(), self.seeds.len(), self.arms.len(), self.policies.len()];
         within_limit(sizes.into_iter().fold(1, usize::saturating_mul))?;
@@ -255,7 +260,7 @@ impl Plan {
         pairs.iter().map(world).collect()
     }
 
-    /// What is to be run, now that it is known how the tasks go.
+    /// Expands the arms into cases, using the steps of the clean runs.
     pub fn cases(&self, pairs: &[Pair]) -> Result<Vec<Case>, Failure> {
         let case = |scenario: Scenario| match scenario.slowdowns.first() {
             Some(slowdown) => {
@@ -310,7 +315,8 @@ impl Plan {
         Ok(cases)
     }
 
-    /// Says which disturbance it is, where that was left open: one that concerns what the team works with.
+    /// Replaces `Mishap::Any` by a drawn disturbance, if possible of an object that the clean run uses and has not yet
+    /// changed. `more` is added to the seed, so that several draws differ.
     fn settle(&self, pair: &Pair, fault: &mut Fault, twin: &Twin, more: u64) -> Result<(), Failure> {
         let time = fault.time();
         let Fault::World(robot, Trigger::Step(when) | Trigger::Time(when), mishap @ Mishap::Any) = fault
@@ -447,14 +453,15 @@ impl Plan {
                 None => makespan(&auxiliary(Recovery::Replan, &known)?),
             };
             cache().insert(faults_of(&known), foreseen);
-            // Who knows the faults may also use a robot until it fails, as the reference run did.
+            // A clairvoyant team may also use a robot until it fails, as the reference run did.
             clairvoyant = foreseen.into_iter().chain(makespan(reference)).min_by(f64::total_cmp);
         }
         Ok(trials.iter().map(|trial| outlook.judge(trial, twin, clairvoyant)).collect())
     }
 }
 
-/// The fault at time 0, where the plan can allow for it. A failed attempt leaves nothing to allow for.
+/// The fault moved to time 0, so that the first plan allows for it. None for a failed attempt, and for faults of a link
+/// or the model.
 pub(super) fn from_the_start(fault: &Fault) -> Option<Fault> {
     match fault.clone() {
         Fault::World(_, _, Mishap::Fail) | Fault::Link(..) | Fault::Model(_) => None,

@@ -1,4 +1,5 @@
-//! When two runs have met the same case.
+//! The identity of a case: a hash of its world and its faults, and of the seed only where a fault depends on it. Fault
+//! experiments and studies use it to count equal cases once.
 
 use lamma_domains::seed::Seed;
 use lamma_team::fault::grammar::{Fault, Mishap, Weather};

@@ -1,4 +1,8 @@
 //! The verdict on a run: what it achieved, against what was still reachable after its faults.
+//!
+//! A `Trial` is a finished run, and its `Twin` is the clean run of the same task and seed. A fault has *landed* if it
+//! really took place. `Outlook::of` finds out what a case left possible, and `Outlook::judge` then judges each of its
+//! runs.
 
 use std::path::Path;
 
@@ -98,7 +102,7 @@ pub(super) struct Judged {
 }
 
 impl Judged {
-    /// Of a run that is not made, since its fault cannot land.
+    /// The judgement of a run that is skipped, since its fault cannot land.
     pub fn never(why: &str, faults: Vec<String>, twin: &Twin) -> Judged {
         let of = |fault| Evidence { fault, proof: why.into(), ..Evidence::default() };
         let tried = Tried {
@@ -132,8 +136,9 @@ pub(super) struct Outlook {
 }
 
 impl Outlook {
-    /// By the `reference` run. Any of the runs that met the same faults and completed the mission shows that this was
-    /// possible; otherwise the planner is asked, and an impossible task is written to `proof`.
+    /// Finds what was still possible after the faults of the `reference` run. If that run or one of the `others`
+    /// completed the mission, it was possible. Otherwise the planner is asked, and an impossible task is written to
+    /// `proof`.
     pub fn of(reference: &Trial, others: &[Trial], twin: &Twin, proof: &Path) -> Result<Outlook, Failure> {
         let completed = |trial: &Trial| trial.failure(&twin.early).is_none();
         // A team that fails at the first fault must not escape the count because the second never came.

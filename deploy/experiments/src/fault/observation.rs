@@ -1,4 +1,6 @@
-//! One run of a study, measured and judged by itself.
+//! Makes one run of a study in a worker process, and measures and judges it without the runs of other methods.
+//!
+//! The judge needs a `Twin`, the same run without faults. Where possible it is estimated from the run's first plan.
 
 use std::path::Path;
 
@@ -18,7 +20,8 @@ use super::trial::{Trial, Twin, clean};
 use super::verdict::Verdict;
 use crate::engine::launch::Cost;
 
-/// A run's progress is kept as the times at which it had taken 1, 2, … of so many equal shares of its steps.
+/// A run's steps are divided into this many equal shares, and the time at which each share was done is kept. More
+/// shares give smoother progress curves and a larger `runs.csv`.
 pub const SHARES: usize = 20;
 
 /// All that a study keeps of a run.
@@ -28,7 +31,7 @@ pub struct Observation {
     pub verdict: Verdict,
     /// Why the mission was not completed, or a fault did not land.
     pub why: String,
-    /// Only of a completed mission.
+    /// None unless the mission was completed.
     pub makespan: Option<f64>,
     pub steps: Option<u64>,
     pub faults_landed: usize,
@@ -87,7 +90,7 @@ impl Observation {
         })
     }
 
-    /// Of a run that ended with an error.
+    /// The observation of a run that ended with an error.
     pub fn failed(why: String) -> Observation {
         Observation {
             outcome: OutcomeKind::Error,
@@ -104,7 +107,8 @@ impl Observation {
     }
 }
 
-/// The same run without faults. As a rule the first plan tells how that goes, which spares a study half of its runs.
+/// The clean run to judge against. As a rule it is estimated from the first plan, which spares a study half of its
+/// runs.
 fn reference(trial: &Trial, bus: Transport, folder: &Path) -> Result<Twin, Failure> {
     let own = trial.as_twin();
     if trial.spec.inject.is_empty() {

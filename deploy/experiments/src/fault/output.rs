@@ -1,4 +1,4 @@
-//! What an experiment writes into its folder.
+//! The files that a fault experiment writes into its folder.
 //!
 //! `results.json` and `results.csv` hold what follows from tasks, faults and seeds alone; what depends on clocks, process
 //! numbers and chance on the links is in `timings.json`, `runs.csv` and `faults.jsonl`.
@@ -43,7 +43,7 @@ pub(super) fn merged(mut object: Value, more: Value) -> Value {
 }
 
 impl Output<'_> {
-    /// The line that stands in each file.
+    /// The line that says where tables and pictures come from: version, seeds and command.
     fn origin(&self) -> String {
         let seeds: Vec<String> = self.experiment.plan.seeds.iter().map(ToString::to_string).collect();
         let plural = if seeds.len() == 1 { "seed" } else { "seeds" };

@@ -1,4 +1,5 @@
-//! The figures of an experiment as pictures.
+//! The SVG charts of a fault experiment, with a series for each recovery policy: the rate of completed missions by
+//! robots or messages lost, and the distributions of makespans and recovery times.
 
 use lamma_plot::{Axes, Chart, ErrorBar, Series};
 use lamma_team::fault::grammar::{Fault, Weather};
@@ -8,7 +9,7 @@ use super::summary::{Row, Totals};
 
 const COLOURS: [&str; 4] = ["#1f77b4", "#d95f02", "#1b8a5a", "#7b52ab"];
 
-/// The pictures that there are figures for, with the names of their files.
+/// The charts for which there is data, each with the name of its file.
 pub fn all(experiment: &Experiment, rows: &[Row<'_>]) -> Vec<(&'static str, String)> {
     // The last row of each policy has all its runs.
     let rows = &rows[rows.len().saturating_sub(experiment.plan.policies.len())..];
@@ -88,7 +89,7 @@ fn rates(row: &Row<'_>, of: fn(&Run<'_>) -> Option<f64>) -> Vec<(f64, f64, (f64,
     places.into_iter().filter_map(at).collect()
 }
 
-/// The share of the values up to each.
+/// The cumulative distribution: each value with the percentage of the values up to it.
 fn distribution(values: &[f64]) -> Vec<(f64, f64)> {
     let mut sorted = values.to_vec();
     sorted.sort_by(f64::total_cmp);
@@ -101,7 +102,7 @@ fn distribution(values: &[f64]) -> Vec<(f64, f64)> {
         .collect()
 }
 
-/// With a description that says where it comes from.
+/// The SVG with `origin` as its `<desc>` element.
 pub fn signed(picture: &str, origin: &str) -> String {
     let plain = lamma_plot::internal::escaped(origin);
     picture.replacen(">\n", &format!(">\n<desc>{plain}</desc>\n"), 1)

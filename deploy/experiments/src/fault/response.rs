@@ -1,4 +1,5 @@
-//! How a team responded to its faults, by the clock of the event log.
+//! How a team responded to its faults in wall time, read from a run's event log: what noticed them, the outage, and the
+//! time to recover. Fault experiments and studies report it. A fault has *landed* if it really took place.
 
 use std::time::Duration;
 
@@ -24,7 +25,7 @@ pub enum Detector {
     Report,
     /// The coordinator saw that the plan was late, or no longer fitted the world.
     PlanMonitor,
-    /// Nobody had to: repeated messages or patience made up for the fault.
+    /// Nothing noticed the fault: repeated messages or waiting made up for it.
     None,
 }
 
@@ -74,7 +75,7 @@ impl Response {
 /// A run's faults with what became of them.
 pub struct Faults<'a> {
     pub faults: &'a [Fault],
-    /// Of each fault, in the same order.
+    /// What is known of each fault, in the order of `faults`.
     pub evidence: &'a [Evidence],
     pub slowdowns: &'a [Slowdown],
 }
@@ -146,7 +147,7 @@ impl Faults<'_> {
         let detector = match &notice.entry {
             Entry::Died { name, .. } if was_paused(name) => Detector::ProcessState,
             Entry::Died { .. } => Detector::ProcessExit,
-            // The launcher's news would be a line of its own, before this one.
+            // Had the launcher noticed the loss, an `Entry::Died` would come before this line.
             Entry::Lost { .. } => Detector::Silence,
             _ if refusal.is_some_and(|refusal| refusal.t <= notice.t) => Detector::RefusedStep,
             Entry::Fault { .. } if notice.by != "coordinator" => Detector::Report,
@@ -155,13 +156,13 @@ impl Faults<'_> {
         Some((detector, ms(notice)))
     }
 
-    /// None if no fault has landed.
+    /// The team's response according to the event log `lines`. None if no fault has landed.
     pub fn response(&self, lines: &[Line], is_completed: bool) -> Option<Response> {
         let spans = self.spans(lines);
         let onset = spans.iter().map(|(onset, _)| *onset).min_by(f64::total_cmp)?;
         let mut ends = step_ends(lines);
         ends.retain(|end| *end >= onset);
-        // A team that has taken all its steps is not out, however long its outcome takes.
+        // The wait for the outcome counts as an outage only if the mission was not completed.
         let outcome = first(lines, onset, |entry| matches!(entry, Entry::Outcome(_) | Entry::End { .. }))
             .filter(|_| !is_completed);
         let moments = Vec::from_iter([onset].into_iter().chain(ends.iter().copied()).chain(outcome.map(ms)));

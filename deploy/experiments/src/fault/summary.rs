@@ -1,4 +1,7 @@
-//! The tables of an experiment: a row for each line of faults and each recovery policy.
+//! The tables that `lamma fault` prints: a row for each entry of the plan's faults (an *arm*) under each recovery
+//! policy.
+//!
+//! A run's `twin` is the clean run of the same task and seed. A run is *kept* if it completed its mission.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +33,7 @@ pub struct Totals {
 }
 
 impl Totals {
-    /// Of these runs.
+    /// Sums and averages the scores of some runs.
     pub fn of<'a>(scores: impl IntoIterator<Item = &'a Score>) -> Totals {
         let scores: Vec<&Score> = scores.into_iter().collect();
         let mean = |of: fn(&Score) -> Option<f64>| Mean::of(scores.iter().copied().filter_map(of));
@@ -81,7 +84,7 @@ impl Totals {
     }
 }
 
-/// A row.
+/// The runs of one arm, or of all arms, under one policy.
 pub struct Row<'a> {
     /// What was tried, as it was written.
     pub line: String,
@@ -181,7 +184,8 @@ pub(super) fn spread(values: &[f64], digits: usize) -> String {
     }
 }
 
-/// The impossible runs, with those apart in which `only_lost_goals_open`; None if there are none of these.
+/// The table of impossible runs, split by whether only goals about lost robots were open. `only_lost_goals_open` has
+/// the numbers of such runs; None if it is empty.
 pub(super) fn impossible(rows: &[Row<'_>], only_lost_goals_open: &BTreeSet<usize>) -> Option<Table> {
     let cells = |row: &Row<'_>| {
         let (all, done) = (row.count(Verdict::Impossible), row.count_among(only_lost_goals_open));

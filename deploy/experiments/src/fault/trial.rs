@@ -1,4 +1,5 @@
-//! One run of an experiment, and what its record shows.
+//! Makes one run of a fault experiment or a study (a `Trial`), and audits it by replaying its event log (`Story`)
+//! against the mission. The judge then gives the verdict, against the clean run of the same task and seed (the `Twin`).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -45,11 +46,11 @@ pub struct Twin {
     pub first_changes: BTreeMap<String, u64>,
     /// Steps that it did twice.
     pub repeated: u64,
-    /// Sub-goals that hold before their predecessors even here, as side effects of these.
+    /// Sub-goals that hold before their predecessors even without faults, as side effects of the predecessors' steps.
     pub early: BTreeSet<usize>,
     /// How long it took, in milliseconds.
     pub took_ms: f64,
-    /// What it was asked to do, for runs that end before they know.
+    /// The mission, for faulty runs that end before their coordinator has understood the instruction.
     pub mission: Understanding,
 }
 
@@ -134,7 +135,7 @@ impl Trial {
         slowdowns: &[Slowdown],
         twin: Option<&Twin>,
     ) -> Result<Trial, Failure> {
-        // Runs at once need ids of their own.
+        // Concurrent runs need different ids.
         let id = format!("fault-{}-{}", std::process::id(), folder.file_name().unwrap_or_default().display());
         let spec = RunSpec {
             id,
@@ -164,7 +165,7 @@ impl Trial {
         Ok(Trial { spec, world, result, cut_short, story, cost, evidence, mission, audit })
     }
 
-    /// Whether something is left of the mission, and all of that is about lost robots and no others.
+    /// Whether parts of the mission are open, and every unmet condition names lost robots and no other robot.
     pub fn only_lost_goals_open(&self) -> bool {
         let team = self.spec.source.robot_names();
         let is_own = |unmet: &String| {

@@ -1,4 +1,7 @@
-//! What is measured of a rally from outside: memory, times, and what is left behind.
+//! The measurements of `lamma scale`: the figures of its transport benchmark, and the memory of processes from `/proc`.
+//!
+//! In that benchmark all robots repeatedly wait for each other at a barrier, and one robot, the *lead*, notes the
+//! times.
 
 use std::path::Path;
 
@@ -20,11 +23,11 @@ pub struct Level {
     pub plan_s: f64,
     /// Until all had acted, in seconds.
     pub act_s: f64,
-    /// Memory that belongs to one process alone, in KiB, divided by the robots it hosts: of all robots.
+    /// Private memory per robot, in KiB: that of a process, divided by the robots that it hosts.
     pub private_kib: Spread,
-    /// From one meeting of all to the next, in microseconds.
+    /// The time from one barrier to the next, in microseconds.
     pub barrier_us: Spread,
-    /// Meetings measured.
+    /// The number of barriers measured.
     pub barriers: usize,
     /// Steps of all robots.
     pub actions: u64,
@@ -40,7 +43,7 @@ pub struct Level {
     pub files_left: usize,
 }
 
-/// The middle, the 99th of a hundred and the greatest of some figures.
+/// The median, the 99th percentile and the maximum of some figures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Spread {
     /// The median.
@@ -85,7 +88,8 @@ pub fn alive(pids: &[u32]) -> usize {
     pids.iter().filter(|pid| Path::new(&format!("/proc/{pid}")).exists()).count()
 }
 
-/// The times between the lead's entries into the corridor: each is one meeting of all.
+/// The time that each barrier took. `asked` has the time at which the lead requested each of its steps; the first
+/// `lead_before` of them precede the barriers.
 pub fn barriers_us(asked: &[u64], outcomes: &Outcomes) -> Vec<f64> {
     let entries = asked.get(outcomes.lead_before as usize..).unwrap_or_default();
     entries.windows(2).map(|w| w[1].saturating_sub(w[0]) as f64).collect()

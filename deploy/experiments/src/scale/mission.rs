@@ -1,4 +1,5 @@
-//! The whole system at growing team sizes: the real coordinator and robots carry out a mission, several times a size.
+//! `lamma scale` for the whole system: the real coordinator and robots carry out a mission with several seeds at each
+//! team size. This module measures one such run, and turns all runs into tables and charts.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -82,9 +83,9 @@ struct Observer {
     first_step: Option<Instant>,
     is_half_done: bool,
     robot_pids: Vec<u32>,
-    /// The most that was seen.
+    /// The largest total memory of the launcher and the robots that was sampled.
     memory_kib: Option<f64>,
-    /// What looking has cost.
+    /// The CPU time spent on sampling memory, which is subtracted from the run's.
     cpu: Duration,
 }
 

@@ -1,5 +1,8 @@
-//! Teams of growing size. [`mission`] measures the whole system. The rest is the transport benchmark, in which a stand-in
-//! coordinator that allocates nothing drives robots through barriers.
+//! `lamma scale`: teams of growing size. [`mission`] measures the whole system. The rest is the transport benchmark
+//! (the *rally*), in which a stand-in coordinator that allocates nothing drives robots through barriers.
+//!
+//! This file launches and supervises the benchmark's processes. A `Meeting` is the transport's setup for one run, and a
+//! *seat* is a process that hosts one or more robots.
 
 mod coordinator;
 mod measure;
@@ -37,25 +40,25 @@ const PULSE: Duration = Duration::from_millis(100);
 /// How long a team may take beyond its own limit before it counts as hung.
 const GRACE: Duration = Duration::from_secs(10);
 
-/// Processes whose memory is looked at: a look costs milliseconds, and they are all alike.
+/// The most processes whose memory is sampled. Each sample costs milliseconds, and the processes are all alike.
 const MEMORY_SAMPLES: usize = 64;
 
 /// What is to be measured.
 #[derive(Clone, Copy, Debug)]
 pub struct Sizes {
-    /// Over what.
+    /// The transport.
     pub bus: Transport,
     /// Robots.
     pub agents: u16,
     /// Processes that host them; as many as there are robots if None.
     pub workers: Option<u16>,
-    /// How often all meet.
+    /// The number of barriers.
     pub rounds: u32,
-    /// Where they start is drawn from it.
+    /// The seed that draws the robots' starting places.
     pub seed: u64,
     /// Give up after this long.
     pub limit: Duration,
-    /// Write down what the robots do.
+    /// Whether to write an event log.
     pub recorded: bool,
 }
 
@@ -127,7 +130,7 @@ struct Team {
     bus: Box<dyn Bus>,
     start: Instant,
     pids: Vec<u32>,
-    /// Robots that each of the seats hosts, beside its process.
+    /// For each robot process, its id and the number of robots that it hosts.
     hosts: Vec<(u32, u16)>,
     stopped: bool,
 }
@@ -172,7 +175,7 @@ impl Team {
         Ok(pid)
     }
 
-    /// Until the outcome is there; with how long the start took, and the memory at the end.
+    /// Waits for the outcome. Also returns how long the robots took to join, and their memory at the end.
     fn watch(&mut self, limit: Duration) -> Result<(Outcomes, Duration, Spread), Failure> {
         let mut started = None;
         loop {
@@ -199,7 +202,7 @@ impl Team {
                     return Err(Failure::fault(format!("{name} {how} before the end; see its log")));
                 }
                 Ok(Event::Interrupted { .. }) => return Err(Failure::fault("interrupted")),
-                // Nothing has happened; a keeper that has gone takes the team along.
+                // No event. If the supervisor's thread has ended, the team's processes end with it.
                 Err(_) => {}
             }
             if self.start.elapsed() > limit {
@@ -222,7 +225,7 @@ impl Team {
         Spread::of(sample.filter_map(of).collect())
     }
 
-    /// Tells all to leave, and sees them out.
+    /// Publishes the stop command, and waits for the processes to end or ends them.
     fn end(&mut self) {
         self.stopped = true;
         let revision = Revision { incarnation: 0, number: 1 };

@@ -1,4 +1,4 @@
-//! Two methods on the same cases.
+//! Paired statistics for two methods on the same cases: differences, ratios, their intervals and their tests.
 
 use super::resampling::{bootstrap, differing, permutation_test};
 use super::{Mean, mcnemar};
@@ -47,7 +47,8 @@ impl Paired {
         Some(Mean { interval: Some(interval), ..mean })
     }
 
-    /// A case in which only one of the values is 0 has no ratio.
+    /// The logarithm of the other's value divided by the first's, for each case. A case in which only one value is 0 is
+    /// left out.
     fn log_ratios(&self) -> Vec<f64> {
         let log_ratio = |(first, other): &(f64, f64)| if first == other { 0.0 } else { (other / first).ln() };
         self.0.iter().map(log_ratio).filter(|value| value.is_finite()).collect()

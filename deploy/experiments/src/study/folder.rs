@@ -15,12 +15,12 @@ use crate::result_log::{Earlier, ResultLog, write_file};
 const STUDY: &str = "study.toml";
 const SHARDS: &str = "shards";
 
-/// The folders in which workers make drafts.
+/// The folders in which workers make drafts: hidden folders whose content is moved into place once it is complete.
 const WITH_DRAFTS: [&str; 2] = ["cases", "runs"];
 
 /// Whether the folder holds this study already. One that holds anything else of an experiment is refused.
 pub fn holds(design: &Design, folder: &Path) -> Result<bool, Failure> {
-    // In this order, since another shard may be writing: first the study, then the rest.
+    // Another shard may be writing. It writes the study before any output, so the outputs are looked for first.
     let has_outputs = OUTPUTS.iter().any(|name| *name != STUDY && folder.join(name).exists());
     let stored = folder.join(STUDY);
     let is_own_file = is_same_file(&stored, &design.file.path);

@@ -1,4 +1,5 @@
-//! The description of a host that made runs. It has nothing that names the host or its user.
+//! Describes the host that made a study's runs, for `host.json` and the report. Nothing in it names the host or its
+//! user.
 
 use std::fs::read_to_string;
 
@@ -7,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Host {
     pub processor: String,
-    /// Those that this process may use.
+    /// The number of cores that this process may use.
     pub cores: usize,
     pub memory_mib: u64,
     pub system: String,

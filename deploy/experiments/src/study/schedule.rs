@@ -1,4 +1,7 @@
-//! Carries a study out: first its cases are drawn, then its runs are made.
+//! Carries a study out for `lamma study`: first its cases are drawn, then its runs are made.
+//!
+//! Each piece of work is an `Order` to a new worker process, and its answer is logged so that the study can resume. A
+//! *block* is a seed with one world, which all methods and all levels of the faults share.
 
 use std::collections::BTreeMap;
 use std::path::Path;

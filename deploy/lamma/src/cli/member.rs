@@ -1,4 +1,5 @@
-//! Arguments of single processes of a run, and of a run that is spread over several hosts.
+//! Arguments of a run's single processes (`lamma robot`, `coordinator`, `simulator`), of the commands that spread a run
+//! over several hosts (`prepare`, `host`, `bridge`, `router`), and of `lamma new`.
 
 use std::path::PathBuf;
 use std::time::Duration;

@@ -1,4 +1,5 @@
-//! Arguments of the commands of a standing team.
+//! Arguments of `lamma up`, which starts a standing team, and of its clients, such as `lamma submit` and
+//! `lamma status`.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
@@ -10,7 +11,7 @@ use lamma_team::standing::Stay;
 use super::choice::{Format, seconds};
 use super::run::RunArgs;
 
-/// A script that computes a delay may arrive at none.
+/// Parses seconds, and accepts 0 too, since a script that computes a delay may arrive at 0.
 fn delay(text: &str) -> Result<f64, String> {
     if text.parse() == Ok(0.0) { Ok(0.0) } else { seconds(text) }
 }
@@ -77,7 +78,8 @@ fn listen_address(text: &str) -> Result<SocketAddr, &'static str> {
     address.map_err(|_| "give a port, or an IP address and a port, such as 8080, 0.0.0.0:8443 or [::1]:8080")
 }
 
-/// Nothing is required, since a team that is resumed has it all in its folder.
+/// Adapts an option of `lamma run` to `lamma up`. None is required, since a resumed team has its settings in its
+/// folder.
 fn for_up(arg: Arg) -> Arg {
     let arg = arg.required_unless_present(Resettable::Reset);
     match arg.get_id().as_str() {

@@ -1,4 +1,8 @@
-//! Answers to questions: `--reading`, `lamma answer`, and answers on the terminal.
+//! Passes on the user's answer when an instruction is ambiguous or is to be confirmed: from `--reading`, from
+//! `lamma answer`, or typed on the terminal. A single run is launched again with the answer; a standing team gets it as
+//! a request.
+//!
+//! A *reading* is one interpretation of an instruction, and the *read-back* says in words what was understood.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;

@@ -1,4 +1,7 @@
-//! `lamma bench`: a suite of tasks, each a run of its own, and the metric table.
+//! `lamma bench`: runs each task of a suite as a run of its own, and prints the metric table.
+//!
+//! A *variant* is a method with the modules that it leaves out. The `Purse` shares the token budget among parallel
+//! runs.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -188,7 +191,7 @@ fn try_one(
     }
     let mut spec = request::bench::spec(args, entry)?;
     variant.apply(&mut spec);
-    // A model's table holds what the model has made of the tasks.
+    // Without --fall-back, the built-in model must not answer in the chat model's place.
     spec.lm.alone |= !args.fall_back;
     spec.lm.budget = budget;
     let world = Arc::new(spec.world()?);
@@ -220,7 +223,7 @@ fn report(
     }
     match args.common.format {
         Format::Json => {
-            // One object, as ever; an ablation has one for each of its rows.
+            // Always one JSON object. Several methods, or the rows of an ablation, are a list in it.
             let json = match values.as_slice() {
                 [one] => json!(one),
                 several if args.without.is_empty() => {

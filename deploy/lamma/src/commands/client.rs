@@ -1,4 +1,5 @@
-//! The commands that speak to a standing team: `lamma submit`, `status`, `down` and the others.
+//! The commands that send a request to a standing team's control socket and print its answer: `lamma submit`, `status`,
+//! `down` and the others.
 
 use std::io::Write;
 use std::time::{Duration, Instant};
@@ -17,7 +18,7 @@ use super::answer;
 use crate::cli::{ClientCommand, Format, RuleCommand, StepOutcome, SubmitArgs};
 use crate::out::say;
 
-/// Finished missions in the text of `lamma status`.
+/// The most finished missions that `lamma status` lists as text.
 const RECENT: usize = 20;
 /// How long `submit --deadline` waits for the plan, to say whether it meets the deadline.
 const PLAN_WAIT: Duration = Duration::from_secs(3);
@@ -112,7 +113,7 @@ fn events(client: &mut Client, mut after: Option<u64>, follow: bool) -> Result<u
         was_up = true;
         for event in &events {
             let line = serde_json::to_string(event).map_err(Failure::fault)?;
-            // Without a reader, following would go on for ever.
+            // The pipe is closed. Without this check, `--follow` would go on for ever.
             if writeln!(std::io::stdout(), "{line}").is_err() {
                 return Ok(exit::SUCCESS);
             }

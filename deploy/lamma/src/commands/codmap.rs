@@ -1,5 +1,6 @@
-//! `lamma bench --codmap`: a folder of multi-agent PDDL tasks, each solved or carried out, against reference
-//! values.
+//! `lamma bench --codmap`: runs a folder of multi-agent PDDL tasks in the layout of the CoDMAP competition, validates
+//! the plans, and compares their makespans with reference values. An unfactored task is only planned; a factored one,
+//! with files for each agent, is also executed.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -100,7 +101,8 @@ fn attempt(args: &BenchArgs, folder: &Path, task: &TaskFolder) -> Result<Tried, 
     Ok((launched.result.result, json, invalid))
 }
 
-/// What a validator says against the plan: on our own compilation, and on the set's if it has one.
+/// Why the plan is invalid, if it is. It is validated on lamma's classical compilation of the task, and on the
+/// benchmark's own if there is one.
 fn check(task: &TaskFolder, world: &World, result: &RunResult) -> Option<String> {
     let World::Team(team) = world else { return None };
     let compiled = |a: &ActionResult| {

@@ -21,7 +21,7 @@ struct Folder<'a> {
 }
 
 impl Folder<'_> {
-    /// What cannot be read has none. It is reported when its results are read.
+    /// A folder that cannot be read has no methods here. The error is reported later, when its results are read.
     fn of(path: &Path) -> Folder<'_> {
         let file = if path.is_dir() { path.join("results.json") } else { path.to_path_buf() };
         let results: Option<Value> =
@@ -53,7 +53,7 @@ fn chosen(args: &CompareArgs) -> Result<Vec<Folder<'_>>, Failure> {
     Ok(folders)
 }
 
-/// Prints the tables, and writes them where that is wished.
+/// Prints the tables, and writes them into `--out` if that is given.
 pub fn compare(args: &CompareArgs) -> Result<u8, Failure> {
     let (mut all, mut contenders) = (Vec::new(), Vec::new());
     let folders = chosen(args)?;

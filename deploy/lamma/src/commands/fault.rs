@@ -1,4 +1,7 @@
-//! `lamma fault`: experiments with faults.
+//! `lamma fault` and its subcommands: builds a campaign from the arguments or a file, has `lamma-experiments` run it,
+//! and prints the results.
+//!
+//! A `Program` is a campaign that is ready to run. A `Pair` is a task with a seed, and its *twin* is its clean run.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -23,10 +26,10 @@ use crate::out::say;
 use crate::request::ranking::Request;
 use crate::request::{campaign, suite};
 
-/// Cases that are listed one by one.
+/// The most runs that are listed one by one. Of more, only those that went wrong are listed.
 const LISTED: usize = 60;
 
-/// See the module.
+/// Carries out `lamma fault` or one of its subcommands, and returns the exit code.
 pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
     match &args.what {
         None => {
@@ -47,7 +50,7 @@ pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
     }
 }
 
-/// How an experiment is run and told, whatever it is.
+/// Where an experiment writes, how many runs it makes at once, and how it prints.
 struct Options<'a> {
     out: Option<&'a Path>,
     runs: Option<&'a Path>,
@@ -91,7 +94,8 @@ fn frozen(args: &SuiteArgs) -> Result<u8, Failure> {
     )
 }
 
-/// One for each processor, but a run has a handful of processes itself.
+/// The number of runs at once. By default one for each core, but at most four, since a run has several processes
+/// itself.
 fn jobs(asked: Option<u16>) -> usize {
     let all = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
     asked.map_or(all.min(4), usize::from)
@@ -122,7 +126,7 @@ fn prepare(program: &Program, options: &Options<'_>) -> Result<Workspace, Failur
             runs.display()
         )));
     }
-    // It may be the user's own file.
+    // An existing `campaign.toml` may be the user's own file, so it is kept.
     if !log.folder().join("campaign.toml").exists() {
         store(log.folder(), "campaign.toml", &program.text)?;
     }
@@ -230,13 +234,13 @@ fn dry_run(mut program: Program, options: &Options<'_>) -> Result<u8, Failure> {
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
     let place = prepare(&program, &Options { out: None, runs: Some(folder.path()), ..*options })?;
     let seeds = program.plan.seeds.clone();
-    // Tasks hardly differ in length between seeds: one of them tells.
+    // Tasks hardly differ in length between seeds, so one seed is enough for the estimate.
     program.plan.seeds.truncate(1);
     let plan = program.plan;
     let Some(pairs) = plan.twins(&place)? else { return Ok(exit::GAVE_UP) };
     let cases = Vec::from_iter(plan.scenarios(&pairs)?.into_iter().map(|scenario| scenario.case));
     let never: Vec<String> = cases.iter().filter_map(|case| case.never.clone()).collect();
-    // A run with a fault takes the clean run, the stillness before it, and planning again.
+    // A run with a fault is estimated at twice the clean run's time plus 300 ms, for the injection and the replanning.
     let took = |pair: &Pair| pair.twin.as_ref().map_or(0.0, |twin| twin.took_ms);
     let faulty: f64 =
         cases.iter().filter(|c| c.never.is_none()).map(|c| 2.0 * took(&pairs[c.pair]) + 300.0).sum();

@@ -1,4 +1,8 @@
-//! The processes themselves: `lamma robot`, `lamma coordinator`, `lamma simulator`.
+//! The entry points of a team's processes: `lamma robot`, `lamma coordinator` and `lamma simulator`. Each reads the
+//! run's settings from its folder, builds its state machine, joins the bus and runs the event loop.
+//!
+//! The launcher starts them as a rule; over Zenoh they can be started by hand. A *seat* is the range of robots that
+//! share one process, and `Kept` is the journal from which a restarted process continues.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -52,7 +56,7 @@ pub fn robot(args: &ChildArgs) -> Result<u8, Failure> {
     }
     let mut bus = enter(args, &spec, Node::Robot(first))?;
     let settings = settings(args, &spec, Instant::now(), seat);
-    // It has the names of the whole team.
+    // The spec holds the names of the whole team, so it is freed before the long run.
     drop(spec);
     drive_robots(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner)
         .map_err(Failure::fault)?;
@@ -115,8 +119,8 @@ pub fn simulator(args: &ChildArgs) -> Result<u8, Failure> {
     serve(args, &spec, Node::Simulator, parts, kept.journal)
 }
 
-/// How the process's machine is driven. What it says counts more than what an earlier start of it has said.
-/// Its tick 0 was at `start`. What happens in it goes into the record of the run, by the names of its `robots`.
+/// The settings of the process's event loop. Its messages supersede those of earlier starts of the process, and its
+/// tick 0 was at `start`. Its events go into the run's event log under the names of its `robots`.
 fn settings<Done>(
     args: &ChildArgs,
     spec: &RunSpec,
@@ -130,7 +134,7 @@ fn settings<Done>(
     Settings { start, sink, incarnation: birth.incarnation, number: birth.number, ..Settings::default() }
 }
 
-/// The first revision of this start of the process.
+/// The revision with which this start of the process begins to number its messages. It exceeds those of earlier starts.
 pub(super) fn birth(args: &ChildArgs, spec: &RunSpec) -> Revision {
     let counted = |incarnation| Revision { incarnation, number: 0 };
     // A host of a standing team may restart, and count from zero again, while the other hosts remember it.

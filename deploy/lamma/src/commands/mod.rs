@@ -1,4 +1,5 @@
-//! One module per command.
+//! The implementations of the subcommands of `lamma`, as a rule one module each. `dispatch` in `lib.rs` calls them with
+//! the parsed arguments, and they return the exit code.
 
 mod answer;
 pub mod bench;

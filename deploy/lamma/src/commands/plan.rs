@@ -1,4 +1,8 @@
-//! `lamma plan`: the planner alone.
+//! `lamma plan`: the standalone planner for one classical, numeric or temporal PDDL task, without a team.
+//!
+//! Each plan that is found is validated and *told*: handed to the shared `Answer`, which does the printing. The `Guard`
+//! watches the time limit, the memory limit and signals, and ends the process with the answer so far. *Hints* are PDDL
+//! 3 constraints compiled into the task to guide the search.
 
 mod answer;
 mod found;
@@ -30,14 +34,14 @@ use self::guard::{Allowance, Guard, Stop};
 use crate::cli::PlanArgs;
 use crate::out::say;
 
-/// The part of the time limit that the work gets: ending takes time, too.
+/// The share of the time limit that the search gets. The rest is left for printing the answer and exiting.
 const PUNCTUALITY: f64 = 0.985;
 
 /// The reachable states that may be looked at to say which goals exclude each other: some tenths of a second.
 const STATES_TO_EXPLAIN: usize = 200_000;
 
-/// Files of up to so many bytes are read, and tasks of up to so many operators searched, without steps longer than
-/// some milliseconds.
+/// Files of up to so many bytes, and tasks of up to so many operators, are handled without the guard's thread, since
+/// none of their steps takes longer than some milliseconds.
 const SHORT_FILE_BYTES: u64 = 1 << 18;
 const FEW_OPERATORS: usize = 5_000;
 
@@ -47,7 +51,7 @@ const WITHOUT_HINTS: u64 = 100_000;
 /// How to search.
 #[derive(Clone, Copy)]
 enum Search {
-    /// Until the engine is content.
+    /// One search with this engine, which ends with its first plan.
     Engine(Engine),
     /// Until the best plan is proved to be one, or the limits end it.
     Anytime,
@@ -83,12 +87,12 @@ pub fn plan(args: &PlanArgs) -> Result<u8, Failure> {
             std::process::exit(i32::from(code));
         }
     })?;
-    // The guard holds the limit, by what is resident. What a search counts includes memory that it reserved and
-    // has not used, so it counts against more.
+    // The guard enforces the limit on resident memory. A search also counts memory that it has reserved and not used,
+    // so its own limit is twice as high.
     let limits =
         Limits { memory_bytes: memory_bytes.map(|bytes| bytes.saturating_mul(2)), ..Limits::default() };
     let code = Work { args, limits, answer: &answer, guard }.run(search);
-    // Whoever comes too late has nothing to say.
+    // From here on, the guard must not print a second answer.
     answer.lock().unwrap_or_else(PoisonError::into_inner).close();
     code
 }
@@ -111,7 +115,7 @@ impl<'a> Work<'a> {
         if matches!(search, Search::Anytime) || !short {
             self.guard.watch()?;
         }
-        // The process ends with this call: giving back what these hold piece by piece would be time lost.
+        // The process ends after this call, so `ManuallyDrop` saves the time of freeing these large values.
         let (written, warnings) = read_written(&self.args.domain, &self.args.problem)?;
         let written = ManuallyDrop::new(written);
         self.told().read(&written, warnings);
@@ -191,8 +195,9 @@ impl<'a> Work<'a> {
         }
     }
 
-    /// Hints may lose the plans in which happenings coincide. So if they lead nowhere, the search is repeated with only
-    /// those that lose none, and only that one can prove anything.
+    /// Plans for a temporal task. Hints may exclude the plans in which happenings coincide. So if the search finds no
+    /// plan, it is repeated with only the hints that exclude none, and only the repeated search can prove that there is
+    /// no plan.
     fn temporal(
         &mut self,
         search: Search,
@@ -277,7 +282,7 @@ impl<'a> Work<'a> {
                 }
                 (outcome, engine != Engine::Portfolio)
             }
-            // It is the guard that says with which plan this one was interrupted.
+            // This search is never cancelled: on a signal, the guard answers with the best plan so far.
             Search::Anytime => {
                 let end = solve_anytime(grounded, &self.limits, &AtomicBool::new(false), &mut found);
                 (end.outcome, end.optimal)
@@ -286,7 +291,8 @@ impl<'a> Work<'a> {
         told.map(|()| end)
     }
 
-    /// The search saw the signal before the guard did. Where the guard has answered it ends the process, too.
+    /// Answers a signal that the search saw before the guard did. If the guard has answered already, it also ends the
+    /// process.
     fn interrupted(&self) -> u8 {
         self.told().stopped(&Stop::Signal.to_string()).unwrap_or(exit::GAVE_UP)
     }

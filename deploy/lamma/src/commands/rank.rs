@@ -1,4 +1,5 @@
-//! `lamma fault rank` and `lamma fault suite 3`: methods ranked on the same faults.
+//! `lamma fault rank` and `lamma fault suite 3`: runs several methods, among them the example allocators, on the same
+//! faults, and prints their ranking. `lamma-experiments` makes the runs; this file sets up their folder.
 
 use std::path::Path;
 use std::time::Instant;
@@ -18,7 +19,7 @@ const CAMPAIGN: &str = "ranked-campaign.toml";
 const EXAMPLES: &str = "example-allocators";
 const RUNS: &str = "runs";
 
-/// Runs and prints a ranking. `command` makes it again.
+/// Runs and prints a ranking. `command` is the command line that repeats it, which is stored with the results.
 pub fn rank(
     request: &Request,
     out: Option<&Path>,

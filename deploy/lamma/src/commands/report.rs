@@ -1,4 +1,5 @@
-//! `lamma report`: a run, or a folder of runs, as one HTML file.
+//! `lamma report`: writes a run, or a folder of runs, as one HTML file. With `--live` it serves a page that follows a
+//! run.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -65,8 +66,7 @@ fn live(args: &ReportArgs) -> Result<u8, Failure> {
     server.serve().map(|()| exit::SUCCESS)
 }
 
-/// Has the desktop open the file, in whatever shows web pages there. Where there is no desktop, the file is there all the
-/// same.
+/// Opens the file or URL in the desktop's browser. Without a desktop it only prints a note.
 fn open(file: &OsStr) {
     let opener = if cfg!(target_os = "macos") { "open" } else { "xdg-open" };
     let desktop = ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|name| std::env::var_os(name).is_some());

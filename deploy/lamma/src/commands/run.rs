@@ -1,4 +1,5 @@
-//! `lamma run` and `lamma solve`.
+//! `lamma run` and `lamma solve`: turns the arguments into a run's settings, warns of mistakes in the world, launches
+//! the team and prints the result. `solve` stops at the plan.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! `lamma scale`: teams of growing size, a table and a plot.
+//! `lamma scale`: measures teams of growing size, and writes a table and a plot. With a world or a scene it measures
+//! the whole system on a mission; without one, only the transport.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -65,7 +66,7 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     let seeds = || (0..u64::from(args.repeats)).map(|repeat| args.seed.wrapping_add(repeat));
     let runs: Vec<(u16, u64)> = sizes.iter().flat_map(|size| seeds().map(|seed| (*size, seed))).collect();
     let names: Vec<String> = runs.iter().map(|(size, seed)| run_name(*size, *seed)).collect();
-    // Every size is checked before the first runs.
+    // Every size is checked before the first run starts.
     let mut identity = format!("{:?}", args.instruction);
     for size in &sizes {
         let scratch =

@@ -24,7 +24,8 @@ use crate::cli::{Format, ShowArgs};
 use crate::console::warnings;
 use crate::out::say;
 
-/// Reachability checks for single groups, beyond which only the whole team is checked.
+/// The most reachability checks of a goal for one group of robots. If more are needed, only the whole team is checked,
+/// which keeps the command quick.
 const MOST_CHECKS: usize = 4_000;
 /// Longer lists are cut in the text; JSON has them whole.
 const MOST_SHOWN: usize = 12;

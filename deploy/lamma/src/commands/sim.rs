@@ -1,4 +1,5 @@
-//! `lamma fault sim`: a team under drawn faults, in one process and under virtual time.
+//! `lamma fault sim`: deterministic simulation testing. `lamma-testbed` runs a team in one process under virtual time,
+//! with a *schedule* of faults drawn from each seed. This file starts those runs and prints the violated invariants.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,12 +20,12 @@ use serde_json::json;
 use crate::cli::{Format, SimArgs};
 use crate::out::say;
 
-/// Violations that are printed one by one.
+/// The most violations that are printed one by one.
 const LISTED: usize = 20;
 
 /// What came of the runs, in both formats.
 struct Findings {
-    /// By seed.
+    /// What was violated, by seed.
     violations: BTreeMap<u64, String>,
     figures: serde_json::Value,
     /// What follows the number of runs in the text.
@@ -32,7 +33,7 @@ struct Findings {
     runs: u64,
 }
 
-/// See the module.
+/// Runs the schedules of the given seeds, and returns the exit code.
 pub fn sim(args: &SimArgs) -> Result<u8, Failure> {
     let start = Instant::now();
     let stop = Arc::new(AtomicBool::new(false));
@@ -141,7 +142,7 @@ fn threads(jobs: Option<u16>) -> usize {
     jobs.map_or_else(|| std::thread::available_parallelism().map_or(1, std::num::NonZero::get), usize::from)
 }
 
-/// Does the work, and shows how far it is to whoever sits at a terminal.
+/// Does the work with a progress bar, which the work advances through the counter.
 fn watched<T>(runs: u64, work: impl FnOnce(&AtomicU64) -> T) -> T {
     let style = ProgressStyle::with_template("{bar:40} {pos}/{len} schedules, {eta} left");
     let bar = ProgressBar::new(runs).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));

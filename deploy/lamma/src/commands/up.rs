@@ -1,4 +1,5 @@
-//! `lamma up`.
+//! `lamma up`: starts a standing team, or resumes a stopped one from its folder. Unless `--foreground` is given, the
+//! team's launcher goes on in the background.
 
 use std::io::IsTerminal;
 
@@ -22,9 +23,9 @@ use crate::console::warnings;
 use crate::out::say;
 use crate::request::run::{new_folder, spec_of};
 
-/// Stands in the spec and the record where a run has its instruction.
+/// The placeholder for the instruction in the team's settings and event log, since a standing team starts without one.
 const TASK: &str = "standing team";
-/// Open missions of a stopped team that are named.
+/// The most open missions of a stopped team that a note names.
 const NAMED: usize = 5;
 
 /// Starts or resumes a standing team.
@@ -180,7 +181,8 @@ fn stopped_team(asked: &RunSpec, may_ask: bool) -> Option<TeamDir> {
     None
 }
 
-/// A team is resumed with its own settings, so that a forgotten flag cannot turn real robots into simulated ones.
+/// Refuses to resume a team of another world than the arguments name. A team is resumed with its own settings, so that
+/// a forgotten flag cannot turn real robots into simulated ones.
 fn compare(team: &TeamDir, asked: &RunSpec) -> Result<(), Failure> {
     let folder = team.path().display();
     match likeness(team, asked)? {

@@ -1,4 +1,4 @@
-//! The warnings about a world, on standard error.
+//! Prints the warnings of `lamma-checks` about a world on standard error, for `lamma show`, `run`, `solve` and `up`.
 
 use lamma_checks::Warning;
 

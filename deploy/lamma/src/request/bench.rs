@@ -1,4 +1,5 @@
-//! The suite, variants and runs that the arguments of `lamma bench` ask for.
+//! Turns the arguments of `lamma bench` into its suite of tasks, the settings of each run, and its *variants*: the
+//! methods to run, each with the modules that it leaves out.
 
 use lamma_domains::robots::team;
 use lamma_domains::scene;

@@ -1,4 +1,7 @@
-//! Fault campaigns from command-line arguments, and the runs that a campaign's `options` describe.
+//! Builds a fault campaign from the arguments of `lamma fault`, and turns a campaign's task and `options` into runs by
+//! parsing them as a command line of `lamma run` or `lamma bench`. Studies use `resolve` too.
+//!
+//! A `Program` is a campaign that is ready to run, a `Subject` one of its tasks, and an *arm* the faults of one run.
 
 use clap::parser::ValueSource;
 use clap::{CommandFactory, Parser};
@@ -44,7 +47,7 @@ pub fn of(args: &FaultArgs) -> Result<Program, Failure> {
     campaign.program(arms, resolve)
 }
 
-/// A campaign from a file. One over a network goes to the program that speaks over it.
+/// Prepares a campaign from a file. In a build without Zenoh, a campaign that needs it is handed over to `lamma-zenoh`.
 pub fn program(campaign: &Campaign, arms: Vec<Vec<String>>) -> Result<Program, Failure> {
     let program = campaign.program(arms, resolve)?;
     #[cfg(not(feature = "zenoh"))]
@@ -164,7 +167,7 @@ pub fn run_of(line: &[String]) -> Result<(RunSpec, Transport), Failure> {
     Ok((spec_of(&args)?, args.common.bus))
 }
 
-/// The words as the command line takes them.
+/// Parses the words as the arguments of `lamma`.
 fn parse(line: &[String]) -> Result<Command, Failure> {
     let words = std::iter::once("lamma").chain(line.iter().map(String::as_str));
     Cli::try_parse_from(words).map(|cli| cli.command).map_err(|error| {

@@ -1,4 +1,4 @@
-//! The runs that `lamma scale` measures.
+//! Builds the settings of each run that `lamma scale` measures, by writing and parsing a command line of `lamma run`.
 
 use std::path::Path;
 

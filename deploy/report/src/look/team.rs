@@ -1,4 +1,5 @@
-//! Where each member of a team is, from the record of its run.
+//! What each process of a team is doing, for `lamma top`: rebuilt from the run's event log, with CPU and memory from
+//! the system.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -27,7 +28,7 @@ pub struct Team {
     pub phase: String,
     /// How it ended, once it has.
     pub outcome: Option<String>,
-    /// Since the run began, up to the last that is known of it.
+    /// The time from the run's beginning to its latest event.
     pub elapsed_ms: f64,
     /// The robots, then the coordinator and the simulator.
     pub members: Vec<Member>,
@@ -44,7 +45,7 @@ pub struct Team {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// It has not been heard of.
+    /// Nothing has been heard from it yet.
     #[default]
     Joining,
     /// It has nothing to do for now.
@@ -85,7 +86,7 @@ impl State {
 /// A robot, the coordinator or the simulator.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct Member {
-    /// `robot1`
+    /// Its name, such as `robot1`.
     pub name: String,
     /// What it does.
     pub state: State,
@@ -99,7 +100,7 @@ pub struct Member {
     pub pid: Option<u32>,
     /// How often its process was started again.
     pub restarts: u32,
-    /// What it has told and was told, repetitions left out.
+    /// The messages that it has sent and received, without repetitions.
     pub messages: u64,
     /// Share of one processor, in percent: since the last look, or since its start.
     pub cpu_percent: Option<f64>,
@@ -116,12 +117,12 @@ pub struct Member {
 }
 
 impl Team {
-    /// Nobody is known yet.
+    /// A team without members, to be filled by [`Team::learn`].
     pub fn new(run: &str) -> Team {
         Team { run: run.to_string(), ..Team::default() }
     }
 
-    /// Takes in what has happened.
+    /// Updates the team with new events of the event log.
     pub fn learn(&mut self, events: &[Event]) {
         self.update(events.iter().filter_map(Event::mission).collect());
         for Event { line, json } in events {
@@ -253,21 +254,22 @@ impl Team {
 }
 
 impl Member {
-    /// Who is gone stays gone until a process of its name is started again.
+    /// Sets the state. A lost member stays lost until a process of its name is started again.
     fn turn(&mut self, state: State) {
         if self.state != State::Lost {
             self.state = state;
         }
     }
 
-    /// Steps count from 1 in each epoch. The plan may be written down when its first steps are done.
+    /// Resets the count of steps if the epoch is new. Plans and steps both call this, since a plan may be logged after
+    /// its first steps.
     fn enter(&mut self, epoch: u64) {
         if epoch > self.epoch {
             (self.epoch, self.step) = (epoch, 0);
         }
     }
 
-    /// Says what it does or waits for.
+    /// Sets `state` and `what` from the member's next step in the plan, and from the steps that it waits for.
     fn place(&mut self, plan: &BTreeMap<(String, u32), PlannedStep>, done: &BTreeMap<String, u32>) {
         self.what.clear();
         if let Some(attempt) = &self.attempt_in_doubt {

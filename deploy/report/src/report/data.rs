@@ -1,4 +1,5 @@
-//! The data of a run's page, which `page/model.js` unpacks. What a run has thousands of is stored as rows of numbers.
+//! Turns a replayed run into the JSON data of its HTML report, which `page/model.js` unpacks. What a run has thousands
+//! of, such as steps, is stored as rows of numbers. The limits below trade detail for the page's size.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -53,13 +54,13 @@ struct Member<'a> {
     absences: Vec<(Short, Option<Short>)>,
     removed: Option<Short>,
     has_steps_left: bool,
-    /// Its charge among the numbers.
+    /// The key of its charge in `Data::numbers`.
     battery: Option<&'a str>,
 }
 
 #[derive(Serialize)]
 pub(super) struct Data<'a> {
-    /// Of a live page: it changes when the data does.
+    /// Set for a live page. It changes when the data does.
     version: Option<u64>,
     running: bool,
     from: Short,
@@ -116,7 +117,7 @@ impl Data<'_> {
             numbers,
             changing_numbers: changing().count(),
             analysis: findings(run, &analysis),
-            // A live page is sent anew several times a second.
+            // A live page is sent anew several times a second, so it leaves out the modules' long texts.
             modules: if version.is_none() { modules::of_run(&replay.folder) } else { Vec::new() },
         }
     }
@@ -134,7 +135,7 @@ fn samples(samples: &[(f64, f64)]) -> Vec<(Short, Short)> {
 
 fn team(run: &Run) -> Vec<Member<'_>> {
     let mut batteries = HashMap::new();
-    // One that starts at 0 counts what is used, and would look empty when it is full.
+    // A number that starts at 0 counts what is used, so as a battery it would look empty when it is full.
     for (term, _) in run.numbers.iter().filter(|(_, samples)| samples[0].1 > 0.0) {
         let (function, args) = words(term);
         if let [robot] = args[..]
@@ -188,7 +189,7 @@ fn details(run: &Run) -> Vec<Value> {
     details.collect()
 }
 
-/// Of a large run, only what is left of the last plan.
+/// The planned steps. For a large run, only the steps of the last plan that were not executed.
 fn planned(run: &Run) -> Vec<PlannedRow> {
     let steps = &run.steps;
     let last_epoch = steps.planned.keys().map(|id| id.epoch).max();
@@ -242,7 +243,8 @@ fn map(run: &Run, motion: &Motion) -> Value {
     })
 }
 
-/// A fact belongs to its robot, or else to its last argument.
+/// For a run without a map: a box for each robot or object, with its facts over time. A fact belongs to its robot, or
+/// else to its last argument.
 fn boxes(run: &Run) -> Vec<Value> {
     let mut contents: BTreeMap<&str, Vec<Value>> = BTreeMap::new();
     for (fact, held) in run.facts.all() {
@@ -280,7 +282,8 @@ fn goals(run: &Run) -> Vec<Value> {
     goals.collect()
 }
 
-/// Where there is too much, what the team was ever wrong about has priority.
+/// The hidden facts, with truth and belief over time. If there are too many, those that the team was ever wrong about
+/// come first.
 fn hidden(run: &Run) -> Value {
     let mut subjects = subjects(run);
     subjects.sort_by_cached_key(|subject| !subject.was_ever_wrong());

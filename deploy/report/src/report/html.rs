@@ -1,4 +1,5 @@
-//! The page: its style, its script and its data in one HTML text.
+//! Assembles a report's HTML page from the style and scripts in `page/` and the data as JSON. The scripts draw the
+//! page.
 
 use lamma_team::error::Failure;
 use serde::Serialize;
@@ -30,9 +31,9 @@ const CONTROLS: &str = include_str!("page/controls.js");
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Page {
     Run,
-    /// It may ask its server for data.
+    /// The page of `lamma report --live`, which may ask its server for data.
     LiveRun,
-    /// The same, with the controls of a standing team.
+    /// A live page with the controls of a standing team.
     ControlledRun,
     Suite,
 }
@@ -42,7 +43,7 @@ impl Page {
         Ok(self.of_json(&serde_json::to_string(data).map_err(Failure::fault)?))
     }
 
-    /// What users wrote is in the page as JSON, where no `<` is left that could end the element.
+    /// The page with this JSON as its data. Each `<` is escaped, so that a user's text cannot end the script element.
     pub fn of_json(self, json: &str) -> String {
         let (id, title) = match self {
             Page::Run | Page::LiveRun | Page::ControlledRun => ("record", "Report of a run"),

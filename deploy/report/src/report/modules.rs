@@ -1,15 +1,17 @@
-//! The paper's modules as a run's page shows them, from `modules/` in the run's folder.
+//! The calls of the LaMMA-P paper's six modules, read from `modules/` in a run's folder and shortened for its HTML
+//! report.
 
 use std::path::Path;
 
 use lamma_team::record::internal::{Module, ModuleCall, module_calls, shortened};
 use serde::Serialize;
 
-/// Bytes of all calls on the page. A benchmark has a page for each of its runs.
+/// The bytes of all calls that a page shows in full. More would enlarge a benchmark's report, which has a page for each
+/// run.
 const MOST_BYTES: usize = 96 << 10;
-/// The same for a run with a PDDL goal, whose page may have thousands of steps.
+/// The lower limit in bytes for a run with a PDDL goal, whose page may have thousands of steps.
 const MOST_BYTES_WITH_GOAL: usize = 16 << 10;
-/// What a section keeps once the page is full. The file has the rest.
+/// The bytes that a section keeps once the page is full. The call's file has the rest.
 const EXCERPT: usize = 600;
 
 /// A module with its calls.

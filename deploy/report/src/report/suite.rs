@@ -1,4 +1,6 @@
-//! A folder of many runs: what `lamma bench --out`, `lamma fault --out` and `lamma scale` leave.
+//! The data of the HTML report of many runs, from the results of `lamma bench`, `lamma fault` or `lamma scale`: a table
+//! with a row for each run, summaries and plots. `page/suite.js` draws them. The reports of the single runs are written
+//! too.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -12,13 +14,13 @@ use super::data::Data;
 use super::html::Page;
 use crate::replay::Replay;
 
-/// What such a folder is known by.
+/// The file that marks a folder as that of an experiment with results.
 pub const FILE: &str = "results.json";
 
-/// What it has from its first result on.
+/// The log that an experiment's folder has even before its results are written.
 pub const LOG: &str = "progress.jsonl";
 
-/// Where the runs are, beside the results.
+/// The file with the runs' timings and folders, beside the results.
 const TIMINGS: &str = "timings.json";
 
 /// The table of a suite.
@@ -29,9 +31,9 @@ pub struct Suite {
     lead: String,
     command: Option<String>,
     columns: Vec<&'static str>,
-    /// The column that says how it came out.
+    /// The index of the column with a run's outcome or verdict.
     by: usize,
-    /// The column that groups.
+    /// The index of the column by which the runs are grouped.
     group: Option<usize>,
     summaries: Vec<Summary>,
     plots: Vec<Value>,
@@ -138,7 +140,7 @@ fn tasks(results: &Value, timings: &Value, reports: &Reports) -> Suite {
     }
 }
 
-/// A suite is called by its file, as a rule.
+/// The title of a suite: as a rule, the name of its file without the folders.
 fn name_of(suite: &str) -> String {
     Path::new(suite).file_name().map_or_else(|| suite.into(), |name| name.to_string_lossy().into_owned())
 }
@@ -390,7 +392,8 @@ struct Reports {
 }
 
 impl Reports {
-    /// Writes the report of the run in `run_dir`, if that has a record, and gives the way to it from the page.
+    /// Writes the report of the run in `run_dir`, if that has an event log, and returns the link to it from the suite's
+    /// page.
     fn of(&self, id: &Value, run_dir: &Value) -> Option<String> {
         let run = &self.base.join(run_dir.as_str()?);
         if !run.join(record::FILE).is_file() {

@@ -1,4 +1,6 @@
-//! The I/O of one robot's executor link: starting or connecting, JSON lines, and doing it again after a crash.
+//! The I/O between one robot and its executor, which is a child process, a Unix socket or a VDA 5050 vehicle: starting
+//! or connecting, exchanging JSON lines, and doing so again after a crash. It runs on a thread beside the robot's, and
+//! sends it `Notice`s.
 
 use std::io;
 use std::os::unix::process::ExitStatusExt;
@@ -36,7 +38,7 @@ const SHORT_LIFE: Duration = Duration::from_secs(10);
 const MAX_FAILED_CONNECTIONS: u32 = 25;
 /// The longest pause between two starts of an unavailable command.
 const LONGEST_PAUSE: Duration = Duration::from_secs(30);
-/// How long such a command must run before it counts as connected.
+/// How long an unavailable command must run before it counts as connected again.
 const PROBATION: Duration = Duration::from_secs(1);
 
 /// What the connection tells the robot's thread.
@@ -46,7 +48,7 @@ pub(super) enum Notice {
     Event(LinkEvent),
 }
 
-/// How far a child came.
+/// How far an executor's process got before it ended.
 #[derive(Clone, Copy, PartialEq)]
 enum Life {
     NeverConnected,
@@ -188,7 +190,7 @@ impl Connection {
         };
         let _ = timeout(GRACE, exit_of(&mut child, GRACE / 100)).await;
         drop(group);
-        // It may have left the group; as a rule it has ended.
+        // Dropping the group has killed the child, unless it had left the group.
         let _ = child.kill();
         let status = child.wait()?;
         Ok(match status.code() {

@@ -1,4 +1,6 @@
-//! The equipment's channels. Each is driven like a robot with an executor, and all share one connection to it.
+//! The equipment's channels, which take the steps that have no robot, such as those of doors and lifts. Each channel is
+//! driven like a robot with an executor. All share one connection to the equipment's executor, whose messages this
+//! module routes.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
@@ -31,7 +33,7 @@ pub struct EquipmentChannel {
     machine: LinkedRobot,
     notices: mpsc::Receiver<Notice>,
     waker: Arc<OnceLock<Waker>>,
-    /// Dropped after the notices, whose end ends it.
+    /// Must be dropped after `notices`: the connection's thread ends only once all receivers are gone.
     connection: Option<Arc<ConnectionThread>>,
 }
 
@@ -53,7 +55,7 @@ impl EquipmentChannel {
     ) -> Result<Vec<EquipmentChannel>, Failure> {
         let (mut channels, mut routes) = (Vec::new(), Vec::new());
         for (agent, name) in members {
-            // It is never asked to plan.
+            // A channel is never asked to plan, so an empty domain will do.
             let domain = Ok(Team::of_names([]).domain);
             let config =
                 RobotConfig { id: agent, pid: std::process::id(), domain, expansions: 0, share: None };
@@ -110,7 +112,7 @@ fn connect(endpoint: Endpoint, folder: &Path, routes: Vec<Route>) -> Result<Conn
     Ok(ConnectionThread(Some(thread)))
 }
 
-/// The way to one channel.
+/// Where the executor's messages for one channel are sent.
 struct Route {
     /// How the ids of its attempts begin.
     id_prefix: String,

@@ -1,7 +1,8 @@
-//! The process group of a user's command, which must not outlive the process that has started it.
+//! The process group of a user's command, such as an executor, which must not outlive the lamma process that has
+//! started it.
 //!
 //! The kernel's parent-death signal reaches only the shell, not the programs that it forks. So the group's leader is a
-//! watchdog: it waits for the end of a pipe that only that process holds, and then kills the group.
+//! watchdog: it waits for the end of a pipe that only the lamma process holds, and then kills the group.
 
 use std::io;
 use std::os::unix::process::CommandExt;
@@ -12,7 +13,7 @@ use rustix::process::{Pid, Signal, kill_process_group};
 
 const WATCHDOG: &str = "trap '' HUP INT TERM; read -r line; kill -s KILL 0";
 
-/// Dropping it kills all its processes.
+/// A process group. Dropping it kills all its processes.
 pub struct Group {
     watchdog: Child,
 }

@@ -1,4 +1,5 @@
-//! Drives the robots of one process together with their executors.
+//! Runs the event loop of the robots in one process, and connects their state machines to their executors. The
+//! connections run on a second thread, and `Channels` passes events and commands between the two threads.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, RandomState};
@@ -51,7 +52,7 @@ impl Channel {
             return None;
         };
         let notice = notice?;
-        // Another one may be waiting.
+        // Another notice may be waiting, so the robot is marked as ready again.
         self.waker.wake_by_ref();
         match notice {
             Notice::Event(event) => Some(event),
@@ -80,7 +81,7 @@ impl Channels {
 impl Port<LinkedRobot> for Channels {
     fn connect(&mut self, _: Waker) {}
 
-    /// One event for each robot, which may be congested after it.
+    /// At most one event for each robot, since the robot may be too congested for a second.
     fn receive(&mut self) -> Vec<(Node, LinkedDone)> {
         let ready = std::mem::take(&mut *lock(&self.ready));
         let next = |node: Node| {

@@ -1,4 +1,5 @@
-//! What a killed simulator has not written into the record: its journal, which it keeps before it says anything, has it.
+//! Restores the steps and epochs that a killed simulator did not write to the event log. Its journal has them, since it
+//! is written before anything is published. This lets a fault experiment replay the whole run.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -8,7 +9,7 @@ use lamma_protocol::message::Grant;
 use lamma_protocol::record::{Applied, Entry, Line, StepEntry};
 use serde::Deserialize;
 
-/// A line of the journal is a checksum and a blank before the record.
+/// The bytes before the record in a line of the journal: a checksum and a space.
 const CHECKSUM: usize = 9;
 
 /// The records that matter here; see `agents/simulator/src/journal.rs`.
@@ -35,7 +36,7 @@ pub fn fill(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us: u64) 
     let Some(Head { began_us: journal_us }) = head else { return Unrecorded::new() };
     let time = |at: u64| (journal_us + at).saturating_sub(began_us);
     let mut missing = Unrecorded::new();
-    // Both tell things in the same order: whatever is missing comes behind the last that both know.
+    // Journal and event log have the same order, so a missing entry goes after the last entry that both have.
     let mut place = 0;
     for record in records {
         let Ok(kept) = serde_json::from_str::<Kept>(record) else { continue };

@@ -14,7 +14,7 @@ use lamma_protocol::internal::{Directive, Order, Payload, ScheduledStep, Schedul
 use lamma_protocol::message::Gate;
 use lamma_protocol::{Awaits, Epoch, Node, Topic};
 
-/// The gates of each step, by the robot's place in the roster.
+/// The gates (precedence constraints) of each step, by the robot's index in the team.
 pub type Schedule = BTreeMap<u16, Vec<Vec<Gate>>>;
 
 fn file(folder: &Path, epoch: Epoch) -> PathBuf {
@@ -31,7 +31,7 @@ pub(super) fn read_steps(folder: &Path, epoch: Epoch) -> Option<ScheduledSteps> 
     serde_json::from_slice(&std::fs::read(file(folder, epoch)).ok()?).ok()
 }
 
-/// An endpoint that writes down the schedules that it publishes.
+/// Wraps the coordinator's endpoint of the bus, and writes each epoch's schedule that it publishes to a file.
 pub struct ScheduleTap<B> {
     inner: B,
     folder: Option<PathBuf>,
@@ -45,7 +45,8 @@ impl<B: Bus> ScheduleTap<B> {
         ScheduleTap { inner, folder: folder.map(Path::to_path_buf), written: None, pending: BTreeMap::new() }
     }
 
-    /// A driver publishes all outputs of one input before it receives or waits: by then a schedule is complete.
+    /// Writes the pending schedules. They are complete when the event loop receives or waits, since it first publishes
+    /// all outputs of an input.
     fn flush(&mut self) {
         let Some(folder) = &self.folder else { return };
         for (epoch, schedule) in std::mem::take(&mut self.pending) {

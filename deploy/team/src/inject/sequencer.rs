@@ -1,10 +1,14 @@
-//! Faults at a logical time: requests reach the arbiter in the order of their logical times, however fast robots are.
+//! Injects faults at logical times. The `Sequencer` wraps the arbiter in the simulator process, and holds robots'
+//! requests back so that they reach the arbiter in the order of their logical times, however fast the robots' processes
+//! are.
 //!
 //! This is conservative discrete-event simulation. Time advances only when every robot with an enabled step has asked
 //! for it. A kill or a refused step stops time until the next epoch, and a newly slow robot until the coordinator has
 //! decided, so detection and replanning take no logical time.
 //!
 //! Executors' steps take real time, so a team that has executors is held back only at a fault's time.
+//!
+//! The `Board` has marks that a run's processes share through its folder. A *gate* is a precedence constraint.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -30,10 +34,10 @@ use crate::manifest::is_standing;
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
 
-/// How often a schedule that is not written yet is looked for.
+/// How often the coordinator's schedule file is looked for while it is missing. Requests are held meanwhile.
 const POLL_MS: u64 = 2;
 
-/// The mark on the board on which a robot ends its process.
+/// The name of the mark on the board that tells a robot to kill its own process for this fault.
 pub fn kill_mark(fault: u32) -> String {
     format!("fault-{fault}-due")
 }
@@ -169,7 +173,7 @@ impl Sequencer {
                 Timed::Slowdown(agent, slowdown) => slowdowns.push((agent, slowdown)),
             }
         }
-        // After a restart, the arbiter's journal has those that have happened.
+        // After a restart, the faults in the arbiter's journal have happened already and must not be repeated.
         for (agent, happening) in arbiter.injected() {
             let is_it =
                 |fault: &Pending| fault.agent == agent && fault.happening.as_ref() == Some(&happening);
@@ -291,7 +295,8 @@ impl Sequencer {
             }
             for agent in agents {
                 let Some(held) = self.round.held.remove(&agent) else { continue };
-                // Only failures are still due. Each takes one attempt, so that repeated ones hit the retries.
+                // Only faults that fail a step can still be due here. Each fails one attempt, so that repeated ones hit
+                // the retries.
                 let failure = self
                     .faults
                     .iter()

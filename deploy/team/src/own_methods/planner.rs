@@ -1,4 +1,5 @@
-//! A robot's worker that bids with the user's planner.
+//! Bids with the user's own planner (`--planner`) in a robot's process. For each call for bids it writes the domain and
+//! the problem to files, runs the planner's command under a time limit, and reads the plan.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -22,10 +23,11 @@ const LARGEST_PLAN: u64 = 1 << 20;
 /// The exit statuses with which a planner may say that it has no plan: success, and Fast Downward's for a task that is
 /// unsolvable or unsolved (10 to 13) and for a limit on its time or memory (20 to 24). Its errors begin at 30.
 const NO_PLAN: [i32; 10] = [0, 10, 11, 12, 13, 20, 21, 22, 23, 24];
-/// Calls that come so soon after a failure have waited behind it. They fail with it, instead of each hanging in turn.
+/// A call for bids that comes this soon after a failure has queued behind the failed call. It fails at once with the
+/// same reason, so that a hanging planner is not waited for once per call.
 const SAME_ROUND: Duration = Duration::from_millis(200);
 
-/// What a planner has done instead of answering. It reads after the planner's name.
+/// Why a planner gave no answer. The message is written to follow the planner's name.
 #[derive(Debug, Error)]
 enum NoAnswer {
     #[error("could not be started: {0}")]
@@ -155,7 +157,8 @@ fn last_plan(file: &Path, may_be_cut_off: bool) -> Result<Option<String>, NoAnsw
     match numbered.as_slice() {
         [] => read_plan(file),
         [.., before, last] if may_be_cut_off => {
-            // Only the closing comment of the IPC format shows that the last file is complete. The one before it is.
+            // Only the closing comment of the IPC format shows that the last file is complete. Earlier files always
+            // are.
             let is_complete = |plan: &String| plan.lines().any(|line| line.starts_with("; cost"));
             read_plan(last)?.filter(is_complete).map_or_else(|| read_plan(before), |plan| Ok(Some(plan)))
         }

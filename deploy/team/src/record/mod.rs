@@ -1,7 +1,8 @@
-//! The record of a run: one file that every process of it appends to, a line for each thing that happened.
+//! The record (event log) of a run: one file that every process of it appends to, a line for each thing that happened.
 //!
-//! The lines are those of [`lamma_protocol::record`]; `docs/record.md` describes them. Beside it, `modules/` has what each
-//! module of the method was given and has answered.
+//! The lines are those of [`lamma_protocol::record`]; `docs/record.md` describes them. A [`Pen`] appends lines, and the
+//! [`Chronicle`] writes the launcher's. Beside the file, `modules/` has what each module of the LaMMA-P paper was given
+//! and has answered.
 
 mod chronicle;
 mod clock;

@@ -1,4 +1,4 @@
-//! A language model whose calls are in the record.
+//! Wraps a language model so that each of its calls is written to the run's event log, through a `Pen`.
 
 use lamma_lm::{LanguageModel, Overheard};
 use lamma_protocol::record::{Entry, Model};
@@ -6,8 +6,7 @@ use lamma_protocol::record::{Entry, Model};
 use super::modules::language::observer;
 use super::pen::Pen;
 
-/// The same model. How long each call took and what it cost is written down, and its prompts and answers are kept in
-/// `modules/`.
+/// Wraps the model. Each call's duration and tokens go to the event log, and its prompts and answers to `modules/`.
 pub fn recorded(model: Box<dyn LanguageModel>, pen: Pen) -> Box<dyn LanguageModel> {
     let observer = observer(pen.folder().to_owned());
     let overheard = Overheard::new(model, move |model, call| {

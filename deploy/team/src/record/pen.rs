@@ -1,4 +1,4 @@
-//! Writing lines into the record.
+//! The writer of a run's event log (the *record*). Each process of the run appends to the same file through a `Pen`.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufRead, BufReader, Write};
@@ -19,7 +19,7 @@ use crate::run::spec::RunSpec;
 /// The record's name in the folder of a run.
 pub const FILE: &str = "record.jsonl";
 
-/// A [`Line`] of what belongs to others.
+/// A [`Line`] with borrowed fields, for serialising.
 #[derive(Serialize)]
 struct Written<'e> {
     t: u64,
@@ -122,13 +122,13 @@ impl Pen {
         }
     }
 
-    /// What a driver hands the entries of its machines to. `start` is when the driver's tick 0 was, and `team` the
-    /// names of the robots.
+    /// The sink to which an event loop hands the log entries of its state machines. `start` is when the loop's tick 0
+    /// was, and `team` has the names of the robots.
     pub fn sink(self, start: Instant, team: Vec<String>) -> Sink<'static> {
         self.sink_from(start, 0, team)
     }
 
-    /// The same with the names of only some robots, which begin at the place `first` in the team.
+    /// As [`Pen::sink`], with the names of only some robots, which begin at the index `first` in the team.
     #[doc(hidden)]
     pub fn sink_from(self, start: Instant, first: usize, names: Vec<String>) -> Sink<'static> {
         // A standing team's journals are older than its record, so tick 0 may lie before time 0.
@@ -155,7 +155,7 @@ impl Pen {
 
 /// Puts the record of an earlier run in this folder aside, and removes that run's files from `modules/`.
 pub fn put_aside(folder: &Path) {
-    // There is none, as a rule.
+    // As a rule there is no earlier record, and the rename fails.
     if std::fs::rename(folder.join(FILE), folder.join(FILE).with_extension("old.jsonl")).is_ok() {
         remove_calls(folder);
     }

@@ -1,4 +1,5 @@
-//! What a chat model did for a run: written into the run's folder by the process that asks it, read by the launcher.
+//! A chat model's usage in a run: its answers, tokens, time and cost. The process that calls the model writes them to
+//! `model.json` in the run's folder, and the launcher reads them.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -21,7 +22,7 @@ pub struct Account {
     pub usage: Usage,
     /// How long it was waited for, in milliseconds.
     pub ms: f64,
-    /// The same question by question.
+    /// The usage and time for each kind of prompt.
     #[serde(default)]
     pub ledger: Ledger,
     /// What its tokens cost, where that is known.
@@ -29,7 +30,7 @@ pub struct Account {
     pub price: Option<Price>,
 }
 
-/// What a million tokens cost: those of questions, and those of answers.
+/// The price of a million input tokens, and of a million output tokens.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Price(f64, f64);
 
@@ -45,10 +46,10 @@ impl FromStr for Price {
 }
 
 impl Account {
-    /// Where a run's account will be. One of an earlier run in this folder is gone.
+    /// The path of a run's account. The account of an earlier run in this folder is removed.
     pub fn begin(folder: &Path) -> PathBuf {
         let path = folder.join(FILE);
-        // There is none, as a rule.
+        // As a rule there is no such file.
         let _ = std::fs::remove_file(&path);
         path
     }
@@ -72,7 +73,7 @@ impl Account {
         self.usage.questions > 0 && self.usage.answered == self.usage.questions
     }
 
-    /// All that it was asked and has answered.
+    /// The input and output tokens together.
     pub fn tokens(&self) -> u64 {
         self.usage.tokens()
     }
@@ -83,7 +84,7 @@ impl Account {
         Some((usage.prompt_tokens as f64 * asked + usage.completion_tokens as f64 * said) / 1e6)
     }
 
-    /// As results name it: what a repetition with the same answers finds again.
+    /// The account as results hold it. It has no times, so a repetition with the same answers gives the same JSON.
     pub fn json(&self) -> Value {
         let figures = |usage: &Usage| {
             let mut json = json!(usage);
@@ -124,7 +125,7 @@ impl fmt::Display for Account {
     }
 }
 
-/// The same model. What it does is written into the file.
+/// Wraps the model so that its account is written to the file after each call.
 pub fn accounted(model: Box<dyn LanguageModel>, file: &Path, price: Option<Price>) -> Box<dyn LanguageModel> {
     JointAccount::new(file, price).of(model)
 }
@@ -142,7 +143,7 @@ impl JointAccount {
         JointAccount { file: file.to_path_buf(), price, parts: Arc::default() }
     }
 
-    /// The same model. After each of its calls, the sum of all is written.
+    /// Wraps a model. After each of its calls, the sum over all wrapped models is written to the file.
     pub fn of(&self, model: Box<dyn LanguageModel>) -> Box<dyn LanguageModel> {
         let (file, price, parts) = (self.file.clone(), self.price, self.parts.clone());
         let mut own = None;

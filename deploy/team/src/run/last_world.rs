@@ -1,5 +1,5 @@
-//! The large world that a process has loaded last. A run asks for its world a dozen times, and a large one takes
-//! seconds to parse.
+//! A cache of the large world that this process has loaded last. A run asks for its world a dozen times, and a large
+//! one takes seconds to parse.
 
 use std::fs;
 use std::path::{Path, PathBuf};

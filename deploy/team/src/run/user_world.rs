@@ -1,4 +1,5 @@
-//! A user's own world as the source of a run.
+//! A user's own PDDL world as the source of a run: where its files are, how each process loads them, and the vocabulary
+//! in which instructions for it are read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -61,7 +62,7 @@ impl UserWorld {
         Ok(UserWorld { location, agent_types: Vec::new(), first: None, reveal: false })
     }
 
-    /// With the words of `--agent-type`, of which `auto` says nothing.
+    /// Sets the agent types from `--agent-type`. The value `auto` names none, so that they are inferred.
     #[must_use]
     pub fn with_agent_types(self, types: &[String]) -> Self {
         let types = types.iter().map(|name| name.trim()).filter(|name| !name.is_empty() && *name != "auto");
@@ -92,7 +93,8 @@ impl UserWorld {
     }
 }
 
-/// A robot's name also names its files in the run's folder.
+/// Refuses robot names that cannot be part of a file name, since a robot's files in the run's folder are named after
+/// it.
 pub(super) fn check_robot_names(task: &TeamTask, problem: &Path) -> Result<(), Failure> {
     let mut names = task.agents.iter().map(|agent| agent.name.as_str());
     let Some(name) = names.find(|name| name.contains('/') || name.len() > LONGEST_NAME) else {

@@ -1,5 +1,5 @@
-//! The keys that a request takes, read from the JSON schema of its type. HTTP and MCP publish them and check their
-//! clients' input against them, so that a refusal names the key.
+//! The keys that each request of a standing team's control socket takes, read from the JSON schema of its type. HTTP
+//! and MCP publish them and check their clients' input against them, so that a refusal names the key.
 
 use lamma_coordinator::standing::{Pause, Rejection, Request, Resume};
 use lamma_pddl::Name;
@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 /// The greatest integer that every JSON library reads exactly.
 const MAX_INTEGER: i64 = (1 << 53) - 1;
-/// Of an unknown key, in a message.
+/// The most characters of an unknown key that a message repeats.
 const MAX_SHOWN_CHARS: usize = 64;
 
 /// The keys of a JSON object whose values are strings, integers, booleans or lists of strings.
@@ -39,7 +39,7 @@ pub fn request_types() -> Vec<(String, Arguments)> {
         let mut arguments = Arguments::of_schema(variant);
         let kind = arguments.remove("type")?["const"].as_str()?.to_owned();
         if kind == "submit" || kind == "add_rule" {
-            // `request_of` draws one.
+            // `request_of` draws a random id if none is given.
             arguments.required.retain(|key| key != "id");
         }
         match kind.as_str() {
@@ -98,7 +98,7 @@ impl Arguments {
         let refuse = |why: String| Err(Rejection::BadRequest(why));
         for (key, value) in given.iter_mut() {
             if let Some(whole) = value.as_f64().filter(|number| value.is_f64() && number.fract() == 0.0) {
-                // One that is too large for this is out of every range.
+                // The cast saturates, and a saturated value is out of every key's range.
                 *value = json!(whole as i64);
             }
             let Some(schema) = self.properties.get(key) else { return refuse(self.unknown(key)) };
@@ -132,7 +132,7 @@ fn types(schema: &Value) -> impl Iterator<Item = &str> {
     items(&schema["type"]).chain([&schema["type"]]).filter_map(Value::as_str)
 }
 
-/// Without null, and with the range of an integer in the place of its Rust type.
+/// A value's schema without null, and with the range of an integer in the place of its Rust type.
 fn normalised(mut schema: Value) -> Value {
     let kinds = Vec::from_iter(types(&schema).filter(|kind| *kind != "null").map(String::from));
     let Some(keys) = schema.as_object_mut() else { return schema };

@@ -1,4 +1,5 @@
-//! A blocking client of the control socket.
+//! A blocking client of a standing team's control socket. It reconnects and repeats a request while the coordinator
+//! restarts.
 
 use std::io::{self, BufRead, BufReader, ErrorKind, Write};
 use std::os::unix::net::UnixStream;
@@ -33,7 +34,7 @@ pub enum ClientError {
 }
 
 impl ClientError {
-    /// With the exit code of a command.
+    /// The error as a command's failure, with its exit code.
     pub fn failure(self) -> Failure {
         let code = match &self {
             ClientError::Rejected(Rejection::Limit(_)) => exit::GAVE_UP,
@@ -75,7 +76,7 @@ impl Client {
         let mut start = Instant::now();
         loop {
             let team = self.team.clone();
-            // It is waited for as long as the team answers other requests.
+            // A request that may wait for the model has no timeout as long as the team answers other requests.
             let keeps_waiting = || {
                 let is_alive =
                     may_wait_for_model(request) && Client::new(team.clone()).call(&Request::Rules).is_ok();
@@ -132,7 +133,7 @@ impl Client {
     /// Takes the team down, and returns when its processes have ended.
     pub fn down(&mut self) -> Result<(), ClientError> {
         let start = Instant::now();
-        // Repeated, because a coordinator that restarts has forgotten it.
+        // The request is repeated, because a coordinator that restarts has forgotten it.
         while start.elapsed() < TIMEOUT {
             match self.call(&Request::Down) {
                 Ok(_) => std::thread::sleep(RETRY),

@@ -1,4 +1,6 @@
-//! The coordinator process of a standing team.
+//! The coordinator process of a standing team: resumes the `Standing` state machine from its journal, and runs it with
+//! the control socket and with worker threads for planning and for *readings*, which turn instructions and rules into
+//! PDDL.
 
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
@@ -33,8 +35,8 @@ use crate::team::journals::Kept;
 use crate::team::machines::{Parts, coordinator_parts, language_model};
 use crate::team::roster;
 
-/// One each for the auction, a check, a long plan and a rule, and one for a search that is slow to notice its
-/// cancellation. Those for instructions come on top.
+/// Worker threads: one each for the auction, a check, a long plan and a rule, and one for a search that is slow to
+/// notice its cancellation. The workers that read instructions come on top.
 const WORKERS: usize = 5;
 
 /// Runs the coordinator and its control socket until the team goes down.
@@ -129,10 +131,10 @@ fn models(spec: &RunSpec, folder: &Path, timeout: Duration) -> Result<Models, Fa
 struct Decomposer {
     models: Models,
     world: Arc<World>,
-    /// With the names and phrases of a world folder.
+    /// The user's world, if there is one, for the names and phrases in its settings.
     user_world: Option<lamma_world::World>,
     present: Present,
-    /// The words for the objects of this team.
+    /// The vocabulary, cached with the team whose objects it was built for.
     vocabulary: Mutex<Option<(Arc<Team>, Arc<Vocabulary>)>>,
     deadline: Duration,
     assume: bool,
@@ -195,7 +197,8 @@ impl Decomposer {
         Ok(words)
     }
 
-    /// A job may begin a moment before the port has passed the team on.
+    /// The team with its present objects. It is waited for, since a job may begin a moment before the control port has
+    /// shared it.
     fn present_team(&self) -> Result<Arc<Team>, Failure> {
         for _ in 0..1_000 {
             if let Some(team) = self.present.lock().unwrap_or_else(PoisonError::into_inner).upgrade() {

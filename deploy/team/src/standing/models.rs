@@ -1,4 +1,5 @@
-//! The language models of a standing team: one for each reading that is under way.
+//! The pool of a standing team's language models: one for each *reading* that is under way. A reading turns an
+//! instruction or a rule into PDDL, on one of the coordinator's worker threads.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
@@ -36,7 +37,7 @@ pub(super) struct Models {
     is_parallel: bool,
     /// The time that a model has for an instruction.
     timeout: Duration,
-    /// The last one is lent first: it has learnt which parameters the server refuses.
+    /// The model that was returned last is lent first, since it has learnt which parameters the server refuses.
     idle: Mutex<Vec<Numbered>>,
     /// When the server has last answered each model, by its number.
     answered: Arc<Mutex<BTreeMap<usize, Option<Instant>>>>,

@@ -1,4 +1,6 @@
-//! Between the control socket and the state machine: pairs requests with answers, archives, and keeps the spans.
+//! Connects a standing team's control socket to the coordinator's state machine, which does no I/O itself. It pairs
+//! requests with answers, archives finished missions, tells the launcher which robots exist, and keeps the `tracing`
+//! spans.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -24,13 +26,13 @@ use super::server::{Call, serve};
 use super::wire::Reply;
 use crate::team::roster::Roster;
 
-/// With less free disk space no mission is accepted: it is kept for those that were.
+/// With less free disk space no mission is accepted, so that the accepted ones can still be journalled and archived.
 const MIN_FREE_MIB: u64 = 16;
-/// How often the disk is looked at for the missions that recur: as often as they may.
+/// How often the free disk space is checked for series, whose turns begin without a submission and may come this often.
 const STORAGE_POLL: Duration = Duration::from_millis(100);
 
-/// The team with its present objects, for the thread that reads instructions. With a strong reference the coordinator
-/// would have to copy the team for each new object. A change voids this one until the next flush.
+/// The team with its present objects, for the threads that read instructions. With a strong reference the coordinator
+/// would have to copy the team for each new object. A change of the team voids the reference until the next flush.
 pub(super) type Present = Arc<Mutex<Weak<Team>>>;
 
 pub(super) struct ControlPort {
@@ -48,7 +50,7 @@ pub(super) struct ControlPort {
     /// Finished missions that could not be archived yet. No mission is accepted meanwhile, which bounds them.
     unarchived: Vec<MissionStatus>,
     next_storage_poll: Instant,
-    /// By mission id, and by robot.
+    /// The span of each open mission, by id. `step_spans` has that of each running step, by robot.
     mission_spans: BTreeMap<String, Span>,
     step_spans: BTreeMap<String, Span>,
 }

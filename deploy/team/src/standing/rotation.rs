@@ -1,4 +1,5 @@
-//! Rotation of the record. Each file can be read alone: it opens with what the one before it had led to.
+//! Rotates a standing team's event log (the *record*) when it grows too long. Each file can be read alone: it opens
+//! with the lines that still hold from the file before, such as the open missions, and with the world state.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -12,7 +13,7 @@ use serde_json::json;
 
 use crate::record::FILE;
 
-/// Rotated files that are kept.
+/// The number of rotated files that are kept. More keep a longer history, and take more disk space.
 const KEPT: u32 = 4;
 
 /// What rotation needs of a line of any kind.
@@ -65,8 +66,8 @@ fn apply(facts: &mut BTreeSet<String>, deleted: &[String], added: Vec<String>) {
     facts.extend(added);
 }
 
-/// If the record is longer than `limit`, makes it `record.1.jsonl` and begins a new one. Writers follow by themselves.
-/// Gives the size of the new one, if there is one.
+/// If the record is longer than `limit`, makes it `record.1.jsonl`, begins a new record and returns its size. Writers
+/// open the file for each write, so they follow by themselves.
 pub(super) fn rotate(folder: &Path, limit: u64) -> io::Result<Option<u64>> {
     let record = folder.join(FILE);
     if record.metadata()?.len() <= limit {

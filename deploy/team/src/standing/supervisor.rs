@@ -1,4 +1,5 @@
-//! The process that starts a standing team's other processes, and restarts them.
+//! The launcher of a standing team: the process of `lamma up` that starts the other processes, restarts them, and
+//! rotates the event log. `start` puts it into the background.
 
 use std::fs::OpenOptions;
 use std::os::unix::process::CommandExt;
@@ -35,7 +36,8 @@ pub fn supervise(team: &TeamDir) -> Result<(), Failure> {
     supervise_beside(team, || Ok(()))
 }
 
-/// The same beside a service, which is started before the team's processes and dropped before the team counts as down.
+/// As [`supervise`], beside a service such as the HTTP server, which is started before the team's processes and dropped
+/// before the team counts as down.
 pub fn supervise_beside<S>(
     team: &TeamDir,
     service: impl FnOnce() -> Result<S, Failure>,
@@ -117,7 +119,7 @@ fn watch(team: &TeamDir, host: Box<dyn Host>, chronicle: &Chronicle) -> Result<(
         });
         launch::supervise(host, Duration::MAX, &mut Silent, chronicle)
     })?;
-    // There is none if the team was interrupted while it started.
+    // There is no socket if the team was interrupted while it started.
     let _ = std::fs::remove_file(team.socket());
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! The lines of the control socket: one JSON object for each request, and one for its answer.
+//! The encoding on a standing team's control socket: one line of JSON for each request, and one for its answer.
 
 use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, SystemTime};
@@ -41,7 +41,7 @@ pub fn fresh_rule_id() -> String {
 }
 
 fn line(body: impl Serialize) -> Vec<u8> {
-    // Names, numbers and texts do encode.
+    // Serialising names, numbers and texts cannot fail.
     let mut line = serde_json::to_vec(&Versioned { version: VERSION, body }).unwrap_or_default();
     line.push(b'\n');
     line
@@ -93,7 +93,7 @@ pub fn request_of(mut fields: Map<String, Value>) -> Result<Request, Rejection> 
     if let Some(number) = fields.get_mut("answer").filter(|answer| answer.is_number()) {
         *number = number.to_string().into();
     }
-    // Without keys they are the released requests.
+    // Without `robots` or `now`, `pause` and `resume` are the released requests for the whole team.
     let has = |key: &str| fields.contains_key(key);
     let request = match fields.get("type").and_then(Value::as_str) {
         Some("pause" | "resume") if fields.get("robots").is_some_and(|robots| *robots == json!([])) => {
@@ -101,7 +101,8 @@ pub fn request_of(mut fields: Map<String, Value>) -> Result<Request, Rejection> 
                 "`robots` is empty: name some, or leave it out for all".into(),
             ));
         }
-        // `leave` and `join` have that key. Were it ignored here, every held robot would go on.
+        // `robot` is a likely slip, since `leave` and `join` take it. Were it ignored here, every held robot would go
+        // on.
         Some("pause" | "resume") if has("robot") => {
             return Err(Rejection::BadRequest("unknown key \"robot\"; give a list as `robots`".into()));
         }

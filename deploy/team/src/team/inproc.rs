@@ -1,4 +1,5 @@
-//! A run whose machines are threads of this process.
+//! A run on the in-process bus: the state machines of the simulator, the coordinator, the robots and the equipment run
+//! as threads of the launcher's process. `InprocHost` starts, watches and ends them.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -22,7 +23,7 @@ use crate::team::join::behind_faults;
 use crate::team::large_result::AnyResult;
 use crate::team::machines::{Parts, arbiter_parts, coordinator_parts, planner_of, robot_parts};
 
-/// All machines as threads of this process.
+/// The threads of a run's state machines, with the launcher's endpoint of the bus.
 pub struct InprocHost {
     bus: Inproc,
     stop: Stop,

@@ -1,4 +1,5 @@
-//! The machines of a run with what they need from the outside: files, a language model, a clock.
+//! Builds the state machines of a run (robot, simulator, coordinator) with what they need from the outside: files, a
+//! language model, a clock.
 //!
 //! Each `…_parts` builds a machine and its workers from the spec; whether they then run as a process over
 //! shared memory or as a thread is the caller's affair.
@@ -105,7 +106,7 @@ pub fn planner_of(
     with_own_planners(planner(), &spec.options.own_methods, spec.time_limit_ms, folder, first)
 }
 
-/// What plans a robot's packages, and takes the time.
+/// The worker that answers a robot's calls for bids with the built-in planner, and measures how long each takes.
 pub fn planner() -> Worker<RobotJob, RobotDone> {
     let mut bidder = Bidder::default();
     Box::new(move |job: RobotJob, cancel: &AtomicBool| {
@@ -141,7 +142,7 @@ fn own_domain(folder: &Path, name: &str) -> Result<Domain, String> {
     if report.has_errors() { Err(report.to_string()) } else { Ok(domain) }
 }
 
-/// The simulator, as its journal has kept it if it has one.
+/// The simulator's state machine. With `kept`, it continues from its journal.
 pub fn arbiter_parts(
     spec: &RunSpec,
     world: &World,
@@ -209,11 +210,12 @@ struct Briefing {
     mission: Mission,
     score: Option<ScoreGoal>,
     metric: Option<Metric>,
-    /// For the language model.
+    /// The household's world, which the language model needs to read an instruction.
     household: Option<Arc<World>>,
 }
 
-/// `world` is asked for only by a coordinator that may see it.
+/// Gathers the team and the mission. `world` is not called for a factored task, whose coordinator may not see the whole
+/// world.
 fn briefing(
     spec: &RunSpec,
     world: impl FnOnce() -> Result<Arc<World>, Failure>,
@@ -283,7 +285,7 @@ fn briefing(
     }
 }
 
-/// The coordinator with its language model, as its journal has kept it if it has one.
+/// The coordinator's state machine, and its worker with the language model. With `kept`, it continues from its journal.
 pub fn coordinator_parts(
     spec: &RunSpec,
     folder: &Path,
@@ -320,16 +322,17 @@ pub fn coordinator_parts(
     let machine = machine.with_allocator(allocator(&spec.options.own_methods));
     let machine = machine.with_read_back(read_back_of_goal(&spec.source)).with_hidden(spec.hidden()?);
     let machine = Responsive(match spec.source {
-        // The agents tell theirs.
+        // The agents of a factored task send their timing themselves.
         WorldSource::Factored(_) => machine,
         _ => machine.with_timing(spec.timing()?).with_constraints(spec.source.task_constraints()?),
     });
-    // Who has nothing to read does not learn the words either.
+    // A run without an instruction does not load a language model.
     let reading = match spec.instruction() {
         Some(instruction) => {
             let mut reading =
                 Reading { instruction, spec: spec.clone(), folder: folder.to_path_buf(), model: None };
-            // One that comes back may have read already, and learning the words takes time.
+            // A restarted coordinator may have read the instruction already, so it loads the model only when it needs
+            // it.
             if kept.is_none_or(|kept| kept.records.is_empty()) {
                 reading.model()?;
             }
@@ -357,7 +360,7 @@ pub fn coordinator_parts(
     Ok(Parts { machine, workers: vec![Box::new(work)] })
 }
 
-/// Who asks the language model.
+/// The coordinator's access to the language model, for reading the instruction and for ordering or writing plans.
 struct Reader {
     reading: Option<Reading>,
     household: Option<Arc<World>>,
@@ -408,7 +411,7 @@ impl Reading {
     }
 }
 
-/// What is said where there is nothing to read.
+/// The error if the model is asked in a run without an instruction.
 const NO_INSTRUCTION: &str = "this run has no instruction";
 
 impl Author for Reader {
@@ -468,8 +471,8 @@ impl Author for Reader {
     }
 }
 
-/// What may be spent on a shorter plan. Without a wish of the person's no clock is asked, so that the same input
-/// gives the same plan on every machine.
+/// The limits of the search for a shorter plan. Without `--makespan-limit` they count work and not time, so that the
+/// same input gives the same plan on every host. Higher limits may find shorter plans, and delay the first step.
 fn makespan_limits(spec: &RunSpec, household: bool) -> MakespanLimits {
     match spec.makespan_ms {
         None if household => household_limits(),

@@ -1,4 +1,5 @@
-//! Each object of an agent type has an action. One that has none is left out of the team.
+//! A check of a world: warns of an object that has an agent type but is the actor of no action, and so is left out of
+//! the team.
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::TypedName;

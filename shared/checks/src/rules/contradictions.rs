@@ -1,4 +1,5 @@
-//! An action's conditions can hold: they contradict neither each other nor its own effects.
+//! A check of a world: warns of an action (`Schema`) that is never possible, because it requires a fact and its
+//! negation, or undoes at its start what it requires over all.
 
 use lamma_world::internal::Check;
 

@@ -1,4 +1,5 @@
-//! A robot can leave each place that it can enter.
+//! A check of a world: warns of a dead end, a place that a lane leads into and none leads out of. A *position* is a
+//! predicate that says where a robot is, and the lanes are the static facts that its moves require.
 
 use std::collections::BTreeSet;
 
@@ -30,7 +31,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, most_lanes: usiz
         let origins = BTreeSet::from_iter(all.iter().map(|(from, _)| *from));
         let dead_ends = Vec::from_iter(lanes.iter().filter(|lane| !origins.contains(lane.ends().1)));
         let Some(lane) = dead_ends.first() else { continue };
-        // On a map of one-way lanes, an end is meant.
+        // Where at least half of the lanes are one-way, a dead end is taken to be intended.
         let two_way = all.iter().filter(|(from, to)| all.contains(&(to, from))).count();
         if 2 * two_way <= all.len() {
             continue;

@@ -1,4 +1,7 @@
-//! A number that stands for a resource, such as a charge or a payload, is compared, used up, and given back.
+//! A check of a world's *levels*: the numbers that stand for a resource, such as a charge or a payload. It warns if one
+//! is used without being compared, is compared but never used up, or takes room that no action gives back.
+//!
+//! A `Schema` is an action's conditions and effects. A *position* is a fact that says where a robot or a load is.
 
 use std::collections::BTreeSet;
 
@@ -69,7 +72,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
 }
 
 impl<'a> Level<'a> {
-    /// `None` where a direction is unknown, as in an equation.
+    /// Collects the uses of a function. `None` if the direction of some use is unknown, as in an equation.
     fn of(site: &'a Site<'a>, positions: &'a Positions<'a>, function: &Name) -> Option<Self> {
         let is_in_formula = site.is_in_formula(function);
         let mut level = Level { positions, limits: Vec::new(), steps: Vec::new(), is_in_formula };
@@ -165,8 +168,8 @@ impl<'a> Level<'a> {
         for Limit { schema, term, bound, towards } in &self.limits {
             let own = self.steps.iter().find(|step| std::ptr::eq(step.schema, *schema));
             let is_use = self.is_own_move(schema, term) || self.position_at(schema, term, true).is_some();
-            // An action that refills the number tests that there is room in it, which is no use.
-            // One that needs an amount and then adds the same amount has the wrong sign.
+            // An action that refills the number tests that there is room in it, which does not consume it. An action
+            // that needs an amount and then adds the same amount has the wrong sign.
             let is_reversed = own.is_some_and(|step| {
                 *towards == Direction::Down
                     && step.direction == Some(Direction::Up)

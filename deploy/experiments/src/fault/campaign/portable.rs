@@ -1,4 +1,7 @@
 //! A campaign beside copies of its inputs, so that its folder repeats it on any host.
+//!
+//! `store` writes the campaign and the copies. `point_to_copies` redirects the paths of a stored campaign when it is
+//! read.
 
 use std::path::{Path, PathBuf};
 
@@ -46,7 +49,7 @@ pub fn store(folder: &Path, name: &str, text: &str) -> Result<(), Failure> {
     let mut campaign: Campaign = toml::from_str(text).map_err(Failure::fault)?;
     let mut inputs = Inputs::default();
     let Campaign { world, codmap, pddl, tasks, .. } = &mut campaign;
-    // The name of a frozen suite is no path.
+    // `tasks` may also be the name of a built-in suite. Only real paths have been made absolute.
     let paths = world.iter_mut().chain(codmap).chain(pddl).chain(tasks);
     for path in paths.filter(|path| Path::new(path).is_absolute()) {
         let (source, copy) = (PathBuf::from(&path), Path::new(INPUTS).join(place(path)));
@@ -59,7 +62,7 @@ pub fn store(folder: &Path, name: &str, text: &str) -> Result<(), Failure> {
     }
     for text in texts(&mut campaign) {
         for word in path_words(text).filter(|word| is_copied(word)) {
-            // The experiment runs without the copy.
+            // The experiment itself does not need the copy, so a failure is only a warning.
             if let Err(failure) = inputs.add(Path::new(word), &Path::new(INPUTS).join(place(word))) {
                 eprintln!("warning: the folder has no copy of {word}: {failure}");
             }

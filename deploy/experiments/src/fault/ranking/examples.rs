@@ -1,4 +1,5 @@
-//! The example allocators. They travel with the program, with the Python package that they import.
+//! The example allocators that `lamma fault rank` compares. They are embedded in the binary, with the Python package
+//! that they import, and are written into a folder to be run.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};

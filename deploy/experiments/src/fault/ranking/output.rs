@@ -1,4 +1,7 @@
-//! A ranking as tables, JSON and CSV.
+//! The results of `lamma fault rank` as tables, JSON and CSV.
+//!
+//! A `Round` is one case with the runs of all methods, a `Mark` the score of one run, a `Standing` a method's mean
+//! scores, and a `Duel` the paired tests of two methods.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -19,7 +22,7 @@ use crate::table::{self, Table};
 
 const CLAIRVOYANT: &str = "clairvoyant";
 
-/// Runs that are listed one by one.
+/// The most rows in the table of runs that were unsafe, ended with an error or gave up.
 const LISTED: usize = 20;
 
 /// A task on which the clairvoyant team fails even without faults.
@@ -42,14 +45,14 @@ pub struct Ranking {
 }
 
 struct Run<'a> {
-    /// The clairvoyant team's runs have none.
+    /// The run's number. None for the clairvoyant team.
     number: Option<usize>,
     method: &'a str,
     round: &'a Round,
     mark: &'a Mark,
 }
 
-/// From 1; it names the run's folder.
+/// The number of a method's run on a case, from 1. It names the run's folder.
 pub fn run_number(case: usize, method: usize, methods: usize) -> usize {
     case * methods + method + 1
 }

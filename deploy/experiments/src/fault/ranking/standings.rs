@@ -1,4 +1,5 @@
-//! The methods' scores, their order, and the paired tests between them.
+//! The statistics of `lamma fault rank`: the methods' mean scores, their order, and the paired tests between them. The
+//! input is a `Round` for each case, with the score (`Mark`) of each method's run.
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -84,9 +85,9 @@ pub struct Test {
     /// Cases in which the first is better, and in which it is worse.
     pub better: u64,
     pub worse: u64,
-    /// Of the exact sign test, which is McNemar's on these counts.
+    /// The p-value of the exact sign test, which is McNemar's on `better` and `worse`.
     pub p: f64,
-    /// The same, corrected for the number of pairs.
+    /// The p-value with Holm's correction for the number of pairs.
     pub p_holm: f64,
 }
 
@@ -122,7 +123,7 @@ impl Duel {
     }
 }
 
-/// Each method of the order with those after it.
+/// The paired tests of each method in `order` against each later one.
 pub fn duels(table: &RunTable, order: &[usize]) -> Vec<Duel> {
     let mut all = Vec::new();
     for (place, first) in order.iter().enumerate() {

@@ -1,4 +1,5 @@
-//! What the entries of `[factors]` and `[methods]` mean.
+//! Interprets the entries of `[factors]` and `[methods]` in a study's file. A factor's levels change the task, the
+//! faults or an option of `lamma run`; a method is a named list of such options.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +13,7 @@ use super::task;
 
 const FAULTS: &str = "faults";
 
-/// The level of [`FAULTS`] without any.
+/// The level of [`FAULTS`] that injects no fault.
 const NO_FAULT: &str = "none";
 
 /// Options of `lamma run` that a study sets for each run, or has a key for.
@@ -52,7 +53,7 @@ pub struct RunOption {
 pub struct Factor {
     /// As it is written.
     pub name: String,
-    /// Of each level.
+    /// The name of each level in tables and figures.
     pub labels: Vec<String>,
     pub levels: Levels,
 }

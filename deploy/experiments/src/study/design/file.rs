@@ -1,4 +1,5 @@
-//! A study's file, in the order in which it is written.
+//! Reads and writes a study's TOML file. Entries keep their order, and their line numbers for error messages. What they
+//! mean is left to `factor` and `task`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{Display, Write};
@@ -13,7 +14,7 @@ use crate::fault::campaign::Seeds;
 
 const VERSION: i64 = 1;
 
-/// Without `seeds`: enough for a clear difference to be significant in a small study.
+/// The number of seeds if the file gives none: enough for a clear difference to be significant in a small study.
 const DEFAULT_SEEDS: u64 = 10;
 
 /// The method of a study that names none.
@@ -44,7 +45,7 @@ pub struct Entry {
     pub line: usize,
 }
 
-/// See the module.
+/// A parsed study, whose entries have not been interpreted yet.
 #[derive(Clone, Debug)]
 pub struct StudyFile {
     pub path: PathBuf,

@@ -26,11 +26,11 @@ use crate::fault::campaign::Seeds;
 /// The most runs of a study: at three a second, a day.
 pub const MOST_RUNS: usize = 250_000;
 
-/// See the module.
+/// A checked study, from which the seed, task and options of each run follow by the run's number.
 pub struct Design {
     pub(super) file: StudyFile,
     pub(super) inputs: Inputs,
-    /// About the file.
+    /// Warnings about the study's file.
     pub warnings: Vec<String>,
     seeds: Vec<u64>,
     factors: Vec<Factor>,
@@ -126,7 +126,7 @@ impl Design {
         self.ids.iter().any(Option::is_some)
     }
 
-    /// The number of seeds, or of seeds with a task of a file.
+    /// The number of seeds, times the number of tasks if they come from a file of tasks.
     fn draws(&self) -> usize {
         self.seeds.len() * self.ids.len()
     }
@@ -141,7 +141,7 @@ impl Design {
         Block { seed: self.seeds[draw / self.ids.len()], task: &self.tasks[task], id }
     }
 
-    /// A number by which blocks can be dealt out in turn, so that everybody gets worlds of each size.
+    /// A number for assigning blocks to shards round-robin, such that each shard gets worlds of each size.
     pub(super) fn turn(&self, block: usize) -> usize {
         block / self.tasks.len() + block % self.tasks.len()
     }
@@ -264,7 +264,7 @@ fn settings(file: &StudyFile, factors: &[Factor]) -> Result<(Vec<(Cell, usize)>,
     Ok((settings, tasks))
 }
 
-/// See [`Design::ids`].
+/// The ids of the tasks that `only` selects from a file of tasks, or a single None for any other source.
 fn ids(file: &StudyFile, inputs: &Inputs, tasks: &[Task]) -> Result<Vec<Option<String>>, Failure> {
     let Source::Tasks { file: copy, only, .. } = &tasks[0].source else { return Ok(vec![None]) };
     if let Some(factor) = file.factors.iter().find(|entry| matches!(entry.key().as_str(), "tasks" | "only")) {

@@ -1,4 +1,5 @@
-//! The files that a study names, and their places in its folder.
+//! Finds the files that a study names, and rewrites its paths to those of their copies in the study's folder. Runs
+//! start in that folder, so that it can be repeated on another host.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -111,7 +112,8 @@ fn add_task_file(
     Ok(copy)
 }
 
-/// Runs start in the study's folder, where they find only the copies. And that folder is meant to be passed on.
+/// Refuses a command or an option that names a file without a copy, since runs start in the study's folder. Also
+/// refuses a URL with a secret, since that folder is meant to be passed on.
 fn check_words(text: &str, folder: &Path, inputs: &Inputs) -> Result<(), String> {
     let after_scheme = text.split("://").skip(1).filter_map(|rest| rest.split_whitespace().next());
     let has_secret = |address: &str| {

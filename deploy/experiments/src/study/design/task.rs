@@ -1,4 +1,5 @@
-//! A study's task, once each of its factors has a level.
+//! Reads the `[task]` section of a study, with one level of each factor that is about the task, into a `Task`: where
+//! the worlds come from, and what the team is asked. A worker process later makes a world of it for each seed.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -38,7 +39,7 @@ pub fn keys() -> impl Iterator<Item = &'static str> {
     SOURCES.into_iter().chain(DETAILS)
 }
 
-/// See the module.
+/// The source of the worlds and the mission, for one combination of the factors' levels.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Task {
     pub source: Source,
@@ -89,7 +90,7 @@ pub struct Map {
     pub keeps_largest_part: bool,
 }
 
-/// Each `{name}` of a command, with its place. A shell's `${name}` is none.
+/// Each `{name}` of a command, with its byte range. A shell's `${name}` is not a placeholder.
 pub fn placeholders(command: &str) -> Vec<(String, Range<usize>)> {
     let placeholder = |(start, _): (usize, &str)| {
         let rest = &command[start + 1..];
@@ -101,7 +102,7 @@ pub fn placeholders(command: &str) -> Vec<(String, Range<usize>)> {
     command.match_indices('{').filter_map(placeholder).collect()
 }
 
-/// The settings that have not been used yet.
+/// The entries of `[task]` that have not been read yet. Any that is left at the end is an error.
 struct Settings<'a> {
     file: &'a StudyFile,
     unused: BTreeMap<String, &'a Entry>,

@@ -1,10 +1,12 @@
-//! A study's answer in two sentences.
+//! The two sentences that open a study's report: how the methods compare with the baseline in the headline quantity,
+//! such as the makespan, and how many runs completed their missions. A `View` is the table of runs, seen as that
+//! comparison.
 
 use super::comparisons::{Comparison, Comparisons};
 use super::measures::{COMPLETED, View};
 use crate::statistics::{Mean, Rate, p_text};
 
-/// The tables have the others.
+/// The most methods that the answer compares with the baseline. More make the sentence too long; the tables have all.
 const MOST_NAMED: usize = 4;
 
 pub fn of(view: &View<'_>, comparisons: &Comparisons) -> String {

@@ -1,4 +1,6 @@
-//! Each method against the baseline, in each setting and by each measure.
+//! A study's paired tests: each method against the baseline, in each setting and by each measure.
+//!
+//! Holm's correction is applied within each `Family` of measures, and each family gets a fixed share of `ALPHA`.
 
 use std::num::NonZero;
 use std::panic::resume_unwind;
@@ -17,7 +19,7 @@ use crate::table;
 pub const ALPHA: f64 = 0.05;
 
 pub struct Comparison {
-    /// That of the method which is compared with the baseline.
+    /// The setting with the method that is compared with the baseline.
     pub cell: Cell,
     pub quantity: Quantity,
     /// The independent cases in which both have the measure.
@@ -27,7 +29,7 @@ pub struct Comparison {
     /// The method's value minus the baseline's.
     pub difference: Option<Mean>,
     pub test: Test,
-    /// Corrected for all comparisons of the study.
+    /// The p-value, corrected for all comparisons of the study.
     pub p: f64,
 }
 
@@ -48,7 +50,7 @@ impl Comparison {
     }
 }
 
-/// See the module.
+/// All comparisons of a study.
 pub struct Comparisons(pub Vec<Comparison>);
 
 impl Comparisons {
@@ -88,7 +90,7 @@ impl Comparisons {
         Comparisons(all)
     }
 
-    /// Those of one quantity.
+    /// The comparisons of one quantity.
     pub fn by(&self, quantity: Quantity) -> impl Iterator<Item = &Comparison> {
         self.0.iter().filter(move |one| one.quantity == quantity)
     }

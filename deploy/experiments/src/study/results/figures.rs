@@ -1,4 +1,6 @@
-//! A study's figures, each with the recipe by which `plot.py` draws it again from `runs.csv`.
+//! A study's figures as SVG: means by factor, distributions, and progress under faults. Each comes with a *recipe*, the
+//! JSON from which `plot.py` draws it again out of `runs.csv`. A `View` is the table of runs, seen as a comparison of
+//! methods.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +20,7 @@ const MOST_PANELS: usize = 12;
 const MOST_STEPS: usize = 300;
 
 pub struct Figure {
-    /// Of its file.
+    /// The name of its file, without the extension.
     pub name: String,
     pub caption: String,
     pub svg: String,
@@ -28,7 +30,7 @@ pub struct Figure {
 /// A panel with its part of the recipe.
 type Drawn = (Panel, Value);
 
-/// The headline's figures come first.
+/// All figures of a study, beginning with those of the quantity that answers its question.
 pub fn of(view: &View<'_>) -> Vec<Figure> {
     let has_failures = view.table.rows().any(|row| !row.run.is_completed);
     let mut quantities = view.quantities.clone();
@@ -52,7 +54,7 @@ pub fn of(view: &View<'_>) -> Vec<Figure> {
     figures
 }
 
-/// The parts that all figures have. None without a panel.
+/// Assembles a figure and its recipe from its panels. None without a panel.
 fn figure(
     name: String,
     caption: String,

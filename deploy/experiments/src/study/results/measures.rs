@@ -1,4 +1,4 @@
-//! What a study compares, and along which dimension.
+//! The quantities that a study compares, and the `View` of its runs from which its tests, tables and figures are made.
 
 use std::collections::BTreeSet;
 
@@ -98,7 +98,7 @@ pub struct View<'a> {
     pub table: &'a RunTable,
     /// The dimension whose levels are compared with its first.
     pub compared: usize,
-    /// Those that the table has, and that can be trusted.
+    /// The quantities that the table has values for, without elapsed times if runs shared the cores.
     pub quantities: Vec<Quantity>,
     /// The quantity that answers the study's question.
     pub headline: Quantity,

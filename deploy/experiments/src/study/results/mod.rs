@@ -1,4 +1,5 @@
-//! What a study has found. All of it is a function of the [`table`] of its runs.
+//! Turns a study's measurements into its answer, tables, figures and report, and writes them into its folder. All of
+//! them are computed from the [`table`] of its runs.
 
 mod answer;
 mod comparisons;
@@ -31,7 +32,7 @@ const PLOT_SCRIPT: &str = include_str!("plot.py");
 pub struct Summary {
     runs: usize,
     planned: usize,
-    /// Empty for a shard.
+    /// The result in two sentences. Empty for a shard.
     pub answer: String,
     /// What limits the answer.
     pub warnings: Vec<String>,
@@ -62,7 +63,7 @@ impl Summary {
         format!("{} of {} runs", self.runs, self.planned)
     }
 
-    /// A method that fails its missions is a result, so the code is 0 then.
+    /// The exit code. A mission that a method fails is an ordinary result, and leaves the code 0.
     pub fn exit(&self) -> u8 {
         match self.is_broken {
             _ if self.is_partial() => exit::GAVE_UP,

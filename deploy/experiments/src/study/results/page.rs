@@ -1,4 +1,5 @@
-//! `report.html`: one file without scripts, which needs no network.
+//! A study's `report.html`, with its answer, warnings, figures and tables: one file without scripts, which needs no
+//! network.
 
 use lamma_plot::internal::escaped;
 

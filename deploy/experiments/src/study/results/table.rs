@@ -1,4 +1,6 @@
-//! The table of a study's runs, with the columns of `runs.csv`.
+//! Builds the table of a study's runs, with the columns of `runs.csv`, from the logged measurements.
+//!
+//! A *block* is a seed with one world, which all methods and all levels of the faults share.
 
 use std::collections::BTreeMap;
 
@@ -27,15 +29,15 @@ pub struct Finished {
 /// All that a study has logged.
 #[derive(Default)]
 pub struct Measurements {
-    /// By block.
+    /// What was drawn for each block.
     pub cases: BTreeMap<usize, Case>,
-    /// By block and transport. None where the benchmark has failed.
+    /// The barrier latency of the transport benchmark, by block and transport. None where the benchmark has failed.
     pub barriers: BTreeMap<(usize, &'static str), Option<Spread>>,
-    /// With their numbers, in order.
+    /// The finished runs with their numbers, in order.
     pub runs: Vec<(usize, Finished)>,
 }
 
-/// In the study's folder.
+/// The folder of a run, relative to the study's folder.
 pub fn run_folder(run: usize) -> String {
     format!("runs/run-{}", run + 1)
 }

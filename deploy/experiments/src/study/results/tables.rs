@@ -1,4 +1,5 @@
-//! A study's results as tables, one for each measure.
+//! A study's results as tables: one for each measure, with a row for each setting and method, and one of what noticed
+//! the faults. A `View` is the table of runs, seen as a comparison with the baseline.
 
 use std::collections::BTreeMap;
 
@@ -31,7 +32,7 @@ fn not_negative(mean: Mean) -> Mean {
     Mean { interval: mean.interval.map(|(low, high)| (low.max(0.0), high)), ..mean }
 }
 
-/// The tables of the answer, and the others.
+/// The table of the quantity that answers the study's question, and the other tables.
 pub fn of(view: &View<'_>, comparisons: &Comparisons) -> (Vec<Table>, Vec<Table>) {
     let has_failures = view.table.rows().any(|row| !row.run.is_completed);
     let shown = view.quantities.iter().filter(|quantity| **quantity != COMPLETED || has_failures);

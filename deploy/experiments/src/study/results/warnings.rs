@@ -1,4 +1,5 @@
-//! What limits a study's answer.
+//! The warnings that are shown with a study's answer: too few or repeated cases, faults that did not take place
+//! (*land*), searches cut short, broken runs, and timings that cannot be compared.
 
 use std::collections::BTreeSet;
 

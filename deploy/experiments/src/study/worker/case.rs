@@ -1,4 +1,8 @@
-//! Draws the faults of a case, without regard to any method.
+//! Draws the faults of a study's case in a worker process, before any method runs, so that all methods meet the same
+//! faults.
+//!
+//! A `Subject` is a task with its seed. A `Course` has each robot's steps and their start times, from which `random` is
+//! drawn.
 
 use std::sync::Arc;
 
@@ -70,7 +74,7 @@ pub fn draw(
     Ok(drawn.iter().map(ToString::to_string).collect())
 }
 
-/// None if no first plan is found.
+/// Plans the task quickly, and gives the course from which random moments are drawn. None if no plan is found.
 fn estimate(spec: &RunSpec) -> Result<Option<Course>, Failure> {
     let folder =
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;

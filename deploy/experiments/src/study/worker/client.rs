@@ -1,4 +1,5 @@
-//! The study's side of a worker.
+//! The study's side of a worker: starts `lamma study-worker`, sends it one `Order` as JSON on its standard input, and
+//! reads the answer from its standard output. Closing the input tells the worker to stop.
 
 use std::fs::File;
 use std::io::{self, Seek, Write};
@@ -17,7 +18,8 @@ use super::world::last_words;
 /// The hidden command that is a worker.
 const COMMAND: &str = "study-worker";
 
-/// How often the wait looks for an interrupt. It is seldom enough not to disturb a measurement.
+/// How often the worker's end and an interrupt are polled for. A shorter interval reacts sooner, but disturbs
+/// measurements.
 const POLL: Duration = Duration::from_millis(20);
 
 /// Has a new process do the order in `folder`. It is told to stop when `interrupted` is set.

@@ -1,4 +1,5 @@
-//! What a worker is asked. Paths are relative to the study's folder.
+//! The requests that a study sends to its worker processes as JSON, one per process. Paths are relative to the study's
+//! folder.
 
 use lamma_team::Transport;
 use lamma_team::error::Failure;
@@ -26,7 +27,7 @@ pub enum Order {
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Subject {
     pub task: Task,
-    /// Which of a file of tasks.
+    /// The task's id, if it comes from a file of tasks.
     pub id: Option<String>,
     pub seed: u64,
     /// Where its world goes, if that is generated.

@@ -1,4 +1,5 @@
-//! A worker's own side.
+//! The hidden command `lamma study-worker`: a process that carries out one `Order` of a study in the study's folder,
+//! and prints the answer. An order checks runs, draws a case, makes a run or measures the transport.
 
 use std::io::{BufRead, Read};
 use std::path::Path;
@@ -25,7 +26,7 @@ use crate::scale::{self, Sizes};
 /// The time limit of the transport benchmark.
 const BARRIER_LIMIT: Duration = Duration::from_secs(600);
 
-/// How long a run has to end in order.
+/// How long a run gets to shut down after SIGTERM, before the worker exits anyway.
 const TEARDOWN: Duration = Duration::from_secs(10);
 
 /// Reads an order from the standard input, and prints its answer as a line of JSON.
@@ -128,7 +129,7 @@ fn observe(
     observation.why = why;
     if is_kept_if_completed || observation.makespan.is_none() {
         let unwritable = |error: std::io::Error| Failure::io("write", folder, &error);
-        // Journals serve only a run that goes on, and their checksums forbid any edit.
+        // The journals are removed: only a restart needs them, and their checksums forbid rewriting the paths in them.
         let _ = std::fs::remove_dir_all(working.join("journal"));
         rewrite_files(&working, &relative).map_err(unwritable)?;
         let _ = std::fs::remove_dir_all(folder);
@@ -137,7 +138,7 @@ fn observe(
     Ok(observation)
 }
 
-/// The text with one path in place of another, which it may also have as JSON escapes it.
+/// Replaces the path `old` by `new` in the text, also where it is escaped as in JSON.
 fn replaced(text: &str, old: &Path, new: &Path) -> String {
     let (old, new) = (old.to_string_lossy(), new.to_string_lossy());
     let escaped = json!(old).to_string();

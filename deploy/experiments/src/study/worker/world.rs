@@ -1,4 +1,5 @@
-//! Writes the world that a seed draws.
+//! Writes the world of a study's case in a worker process, from a shipped example, a map or the user's generator
+//! command. A `Subject` is a task with its seed.
 
 use std::io::{Read, Seek};
 use std::path::Path;
@@ -31,7 +32,7 @@ pub fn write(subject: &Subject) -> Result<(), Failure> {
     if !is_generated || folder.exists() {
         return Ok(());
     }
-    // A world that a kill has cut short must not be taken for a whole one.
+    // The world is written as a draft and then renamed, so that a kill cannot leave half a world in place.
     let draft = draft_beside(folder)?;
     let name = folder.with_file_name(draft.path().file_name().unwrap_or_default()).join("world");
     std::fs::create_dir(&name).map_err(|e| Failure::io("create", &name, &e))?;

@@ -1,4 +1,7 @@
-//! The executor protocol in terms of one vehicle.
+//! Lets a VDA 5050 vehicle act as a robot's executor: translates the executor protocol into commands for the vehicle's
+//! `Driver`, and the driver's reports back. The `Site` maps between PDDL and the vehicle's layout.
+//!
+//! A step's *closings* are the observations that mark its doors as closed again, in case the step fails.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -79,8 +82,9 @@ impl VehicleLink {
         None
     }
 
-    /// What to observe for the steps that are no longer open, although the vehicle has not ended them. A person may have
-    /// failed such a move. Lists and steps come in the order of their frames, so no list is older than a step before it.
+    /// The closings of the steps that are no longer `open`, although the vehicle has not ended them: a person may have
+    /// resolved such a move as failed. Lists of open steps and the steps themselves arrive in the order of their world
+    /// states, so a step is never missing merely because the list is older.
     fn closings_of_settled(&mut self, open: &[String]) -> Vec<String> {
         let (kept, settled): (BTreeMap<_, _>, _) =
             std::mem::take(&mut self.closings).into_iter().partition(|(id, _)| open.contains(id));
@@ -88,14 +92,15 @@ impl VehicleLink {
         settled.into_values().flatten().collect()
     }
 
-    /// The step, or else its id.
+    /// Translates an assignment into the vehicle's step, and notes its closings. The error is the id of an unknown
+    /// action's step.
     fn step(&mut self, Assignment { id, action, args, after, .. }: Assignment) -> Result<Step, String> {
         let Some(kind) = self.site.step_kind(&self.robot, &action, &args) else { return Err(id) };
         self.closings.insert(id.clone(), self.site.closings(&self.robot, &action, &args));
         Ok(Step { id, after, kind })
     }
 
-    /// It may be cancelled without loss.
+    /// Waits for the vehicle's next report. The future may be dropped without losing a report.
     pub async fn event(&mut self) -> LinkEvent {
         let message = match self.driver.report().await {
             Report::Surveyed => return LinkEvent::Surveyed,

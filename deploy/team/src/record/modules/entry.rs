@@ -1,4 +1,5 @@
-//! One call of a module, and its text: three lines of a header, and then sections as in a prompt's file.
+//! One call of one of the LaMMA-P paper's six modules, and its text format in a run's `modules/` folder: a header of
+//! three lines, and then named sections. The coordinator writes these files, and the report reads them.
 //!
 //! ```text
 //! module: Task Allocator
@@ -18,7 +19,8 @@ use serde::Serialize;
 
 use crate::text::plain;
 
-/// Bytes of a section. The prompt for a building with all its fleets takes a fifth of it.
+/// The most bytes of a section; a longer one loses its middle. The prompt for a building with all its fleets takes a
+/// fifth of it.
 const LONGEST_SECTION: usize = 64 << 10;
 /// Begins the line with a section's name.
 const MARK: &str = "--- ";
@@ -95,7 +97,7 @@ impl ModuleCall {
         ModuleCall { module, by: by.into(), result: result.into(), sections: Vec::new() }
     }
 
-    /// The same with one more section, unless its text is empty.
+    /// Adds a section, unless its text is empty.
     pub(super) fn with(mut self, name: &str, text: &str) -> Self {
         if !text.trim().is_empty() {
             self.sections.push((name.to_owned(), shortened(text.trim_end(), LONGEST_SECTION)));
@@ -147,7 +149,8 @@ impl fmt::Display for ModuleCall {
     }
 }
 
-/// The beginning and the end of a text, with about so many bytes together. A prompt ends with its instruction.
+/// The beginning and the end of a text, with about `most` bytes together. The end is kept because a prompt ends with
+/// its instruction.
 pub fn shortened(text: &str, most: usize) -> String {
     if text.len() <= most {
         return text.to_owned();

@@ -1,4 +1,6 @@
-//! The files of `modules/`. Their numbers come from the folder itself, so a restarted coordinator goes on where it was.
+//! Writes and reads `modules/` in a run's folder, which has a numbered text file for each call of one of the LaMMA-P
+//! paper's modules. The next number comes from the files that are there, so a restarted coordinator goes on where it
+//! was.
 
 use std::collections::VecDeque;
 use std::path::{Path, PathBuf};
@@ -11,7 +13,8 @@ use crate::run::spec::domain_file;
 /// The folder's name in the folder of a run.
 const FOLDER: &str = "modules";
 
-/// Numbered files. A single run stays below it; a standing team keeps its newest.
+/// The most numbered files; beyond it the oldest are removed. A single run stays below it, and a standing team keeps
+/// its newest.
 const MOST_FILES: usize = 128;
 
 /// A standing team's workers read instructions side by side, and must not take the same number.
@@ -48,7 +51,8 @@ impl Folder {
         self.write(&format!("problem-{robot}.pddl"), text)
     }
 
-    /// Adds a robot's domain, and returns the file's name. An agent of a factored task keeps its domain to itself.
+    /// Adds a robot's domain, and returns the file's name. None for an agent of a factored task, which keeps its domain
+    /// to itself.
     pub fn add_domain(&self, robot: &str) -> Option<String> {
         let name = format!("domain-{robot}.pddl");
         let (own, path) = (domain_file(&self.run, robot), self.run.join(FOLDER).join(&name));
@@ -94,7 +98,8 @@ fn file_names(run: &Path) -> io::Result<Vec<(Option<u64>, String)>> {
     Ok(names)
 }
 
-/// A user's own file in the folder has no number, so it is never removed as the oldest.
+/// The number of a file that lamma wrote. A user's own file in the folder has none, so it is never removed as the
+/// oldest.
 fn number_of(name: &str) -> Option<u64> {
     let (number, rest) = name.split_once('-')?;
     let is_call = Module::ALL.iter().any(|module| rest.starts_with(module.in_file_names()));

@@ -1,4 +1,6 @@
-//! The modules' calls that a language model answers.
+//! Writes a language model's work into `modules/` in the run's folder, filed under the LaMMA-P paper's modules. An
+//! `Exchange` is one request to a chat model with its answer, and a `Reading` is the sub-tasks that an instruction was
+//! turned into.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};

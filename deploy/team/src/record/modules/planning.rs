@@ -1,4 +1,8 @@
-//! The modules' calls that planning answers: each robot's problems and bids, the allocation and the combined plan.
+//! Writes the planning of a run into `modules/` in its folder, filed under the LaMMA-P paper's modules: each robot's
+//! problems and bids, the allocation and the combined plan.
+//!
+//! The coordinator's worker calls `PlanningLog::before` and `PlanningLog::after` around each piece of its work, which
+//! is what *job* means in this file. The limits below trade completeness for time and disk space.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -20,19 +24,19 @@ use crate::run::spec::RunSpec;
 struct Allowance {
     calls: usize,
     calls_of_a_robot: usize,
-    /// Of all problems together.
+    /// The bytes of all kept problems together.
     bytes: usize,
 }
 
 /// Enough for the whole auction of a household task.
 const WITH_INSTRUCTION: Allowance = Allowance { calls: 32, calls_of_a_robot: 12, bytes: 1 << 20 };
-/// Experiments make thousands of runs with PDDL goals, and measure their time.
+/// Small, since experiments make thousands of runs with PDDL goals, and measure their time.
 const WITH_GOAL: Allowance = Allowance { calls: 4, calls_of_a_robot: 1, bytes: 128 << 10 };
-/// Auctions that are kept. A search for hidden objects has one for each discovery.
+/// The most auctions that are kept. A search for hidden objects has one for each discovery.
 const MOST_AUCTIONS: usize = 4;
-/// Awards or steps in one file. The event log has all.
+/// The most awards or steps in one file. The event log has all.
 const MOST_LINES: usize = 100;
-/// Bids of one award.
+/// The most bids that are listed for one award.
 const MOST_BIDS: usize = 8;
 
 /// A call for bids that is kept, and waits for its answer.
@@ -221,7 +225,8 @@ fn steps(count: usize) -> String {
     if count == 1 { "1 step".to_owned() } else { format!("{count} steps") }
 }
 
-/// A call has its initial state in one line, which no person can read.
+/// Puts each initial fact of a call for bids on a line of its own. The call has them in one line, which is hard to
+/// read.
 fn with_a_fact_a_line(call: &str) -> String {
     match call.split_once("\n(:init ") {
         Some((head, rest)) => format!("{head}\n(:init\n  {}\n", rest.replace(")(", ")\n  (")),

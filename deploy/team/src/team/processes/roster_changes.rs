@@ -1,4 +1,7 @@
 //! Starts and ends the processes of robots that are added to a standing team and removed from it.
+//!
+//! The launcher polls the *roster*, a file in which the coordinator lists the robots that exist by *slot*: a robot's
+//! index in the team and on the bus. A *seat* is a group of robots that share a process.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -21,7 +24,7 @@ const RETRY: Duration = Duration::from_secs(5);
 pub(super) struct Followed {
     /// The robots that exist, as last read.
     wanted: Roster,
-    /// The robots that have been seen to.
+    /// The robots whose processes have been started, or that need none of their own.
     present: Roster,
     /// Slots whose process is shared or on another host. It stays while their robots are removed.
     kept: BTreeSet<u16>,
@@ -129,7 +132,7 @@ impl ProcessHost {
         let log =
             Some(log_file(&self.folder, name)).filter(|log| log.metadata().is_ok_and(|log| log.len() == 0));
         for file in ledgers.filter(is_own).map(|file| file.path()).chain(log) {
-            // One that stays only takes space.
+            // A file that cannot be removed only takes space.
             let _ = fs::remove_file(file);
         }
     }
