@@ -1,4 +1,4 @@
-"""Every benchmark: its command, and the columns of its tables that are compared."""
+"""The benchmarks that `run.py` offers: the command of each, and the columns of its tables that are compared."""
 
 from dataclasses import dataclass, replace
 
@@ -6,13 +6,13 @@ from dataclasses import dataclass, replace
 @dataclass(frozen=True)
 class Benchmark:
     about: str
-    # From the repository's root. {lamma} is the binary, and {data} the folder of third-party data.
+    # The script, relative to the repository's root. {lamma} is the binary, and {data} the folder of third-party data.
     command: str
     # What the caller must add behind `--`.
     needs: str = ""
     # Whether its tables say what was measured, so that a result may be stored with any arguments.
     states_arguments: bool = False
-    # How many cells at its beginning name a row.
+    # How many leading cells of a row identify it.
     keys: int = 1
     # Columns of plan quality, by what is better, and columns of time.
     lower: tuple[str, ...] = ()
@@ -20,7 +20,7 @@ class Benchmark:
     times: tuple[str, ...] = ()
     # The share by which a column's geometric mean may get worse. A standing team's figures vary from run to run.
     tolerance: float = 0.01
-    # Whether that holds for each row, too.
+    # Whether the tolerance also applies to each single row.
     is_strict: bool = False
 
 

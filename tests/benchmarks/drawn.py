@@ -1,4 +1,7 @@
-"""Small tasks that a seed draws from each family of worlds. No task has an option that changes its planning."""
+"""Small tasks that a seed draws from each family of worlds, for `stages.py`.
+
+No task has an option that changes its planning.
+"""
 
 import csv
 import itertools
@@ -17,7 +20,7 @@ from sites.grid import Size
 from skills_worlds import read_instance, read_schedule
 from stored import DATA, ROOT
 
-# These keep a task to a few CPU seconds. Larger ones may need other stages.
+# These limits keep a task to a few CPU seconds. Larger tasks may need other stages of planning.
 SMALLEST_PROBLEMS = 3
 MOST_CREW_TASKS = 30
 
@@ -97,7 +100,7 @@ def codmap(rng: random.Random) -> Drawn:
 
 
 def families() -> dict[str, Callable[[random.Random], Drawn]]:
-    """Those with third-party data are left out where that is absent."""
+    """The families by name. Those that need third-party data are left out if it is absent."""
     found: dict[str, Callable[[random.Random], Drawn]] = {"shipped": shipped, "traffic": traffic}
     found |= {"household": household, "twists": twist, "fresh": fresh}
     if (DATA / "skills").is_dir():

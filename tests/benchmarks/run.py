@@ -72,7 +72,7 @@ def report(benchmark: Benchmark, old: Result | None, new: Result, against: str |
 
 
 def run(name: str, args: argparse.Namespace, arguments: list[str]) -> bool:
-    """Says whether all is well."""
+    """Runs one benchmark and compares or stores its result. False if it has failed or become worse."""
     benchmark = BENCHMARKS[name]
     print(f"## {name}: {benchmark.about}\n", flush=True)
     if "{data}" in benchmark.command and not DATA.is_dir():

@@ -25,7 +25,8 @@ ALLOCATORS = ["scheduler", "crews", "insertion", "sequential", "joint"]
 # These work on the grounded task, and the allocator `joint` calls on them itself.
 GROUNDED = ["joint-search", "sat-windows", "sat-shortest", "relocation"]
 IMPROVERS = ["grounding", *GROUNDED, "reinsertion", "local-search"]
-# These leave no entry in the event log. Each is a part of other stages, which stand before it.
+# Stages that leave no entry in the event log, each with the stages that it is a part of. Owners are listed before
+# parts.
 PARTS = {
     "router": ["scheduler"],
     "reassignment": ["router"],
@@ -47,7 +48,7 @@ class Effect:
 
     ran_in: int = 0
     seconds: float = 0.0
-    # The value without it ÷ with it, for each task that was run again and still has a result.
+    # The plan's value without the stage, divided by its value with it, for each task that still has a result.
     ratios: list[tuple[float, str]] = field(default_factory=list)
     lost: list[str] = field(default_factory=list)
     weaker_bounds: int = 0
@@ -69,7 +70,7 @@ class Effect:
 
 
 def contributors(run: quick.Run) -> set[str]:
-    """Any other stage has left the plan and the bound as they were, so its absence would only save its time."""
+    """The stages that changed the plan or the lower bound. Leaving out any other stage would only save its time."""
     found, bound = set(run.planners()), 0.0
     for entry in run.stages:
         if entry["stage"] in IMPROVERS and entry.get("bound", 0) > bound:
@@ -83,7 +84,7 @@ def contributors(run: quick.Run) -> set[str]:
 
 
 def cpu_seconds() -> float:
-    """Of this script and all that it has started."""
+    """The CPU time of this script and all that it has started."""
     return sum(os.times()[:4])
 
 

@@ -1,4 +1,4 @@
-"""The stored results, and the tables that the manual and DECISIONS.md take from them."""
+"""Loads and stores the results of benchmarks for `run.py`, and copies their tables into the manual and DECISIONS.md."""
 
 import os
 import re
@@ -13,7 +13,7 @@ RESULTS = Path(__file__).resolve().with_name("results")
 PAGES = [ROOT / "docs/benchmarks.md", ROOT / "DECISIONS.md"]
 # On a page, the tables of a benchmark stand between these two comments.
 PLACE = re.compile(r"(<!-- results: (\S+) -->\n).*?(<!-- end of results -->)", re.DOTALL)
-# The pages say this once, for all their tables.
+# The pages state this setting once, for all their tables.
 USUAL_SETTING = "Measured with a release build on 2 cores (AMD EPYC)."
 
 

@@ -20,7 +20,7 @@ from lamma._team import command
 
 
 def service(latency: float, slots: int) -> ThreadingHTTPServer:
-    """It works on so many requests at a time."""
+    """A fake chat service that answers after `latency` seconds, and works on `slots` requests at a time."""
     free = threading.Semaphore(slots)
 
     class Handler(BaseHTTPRequestHandler):

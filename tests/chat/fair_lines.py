@@ -14,7 +14,7 @@ from ceiling import UNFAIR
 
 
 def fair_lines(folder: Path) -> list[tuple[Path, str, str]]:
-    """Each with its file and its id."""
+    """The task lines that `ceiling.UNFAIR` does not list, each with its file and its id."""
     found = []
     for file in sorted(folder.glob("*.json")):
         lines = [line for line in file.read_text().splitlines() if line.strip()]

@@ -1,4 +1,7 @@
-"""Compares what lamma has said with what the vehicles have logged themselves."""
+"""Checks for the tests with virtual VDA 5050 vehicles: compares what lamma has reported with the vehicles' own logs.
+
+A check that returns a list of strings gives one for each thing that is wrong.
+"""
 
 import math
 from collections import Counter
@@ -102,7 +105,7 @@ def wrong_rounds(vehicle: str, log: Log, stops: Sequence[str], rounds: int, retu
 
 
 def metres_driven(log: Log, start: float, end: float) -> float:
-    """Between two times."""
+    """The distance that a vehicle has driven between two times."""
     samples = [entry for entry in log if "x" in entry and entry["t"] <= end]
     return sum(math.dist((a["x"], a["y"]), (b["x"], b["y"])) for a, b in pairwise(samples) if b["t"] > start)
 

@@ -29,7 +29,8 @@ EXAMPLE = ROOT / "deploy/python/examples/building.py"
 VICTIMS = ("the equipment's program", "lamma")
 # The run is given up after so long without a finished mission.
 STALL_S = 90
-# The building is no faster, or a door would be open before an order that was sent too early has reached its vehicle.
+# The building's greatest time lapse. With more, a door would be open before an order that was sent too early has
+# reached its vehicle, which would hide that mistake.
 BUILDING_LAPSE = 40
 # A hold lasts so long after it is confirmed. At the usual time lapse, a vehicle would cross the building meanwhile.
 HOLD_S = 2
@@ -61,7 +62,7 @@ class Shift:
         return [json.loads(line) for line in self.log.read_text().split("\n")[:-1]]
 
     def kill(self, victim: str) -> None:
-        """While a lift moves, if one soon does."""
+        """Kills lamma or the equipment's program: while a lift moves, if one soon does."""
         with suppress(TimeoutError):
             eventually("a trip", lambda: any(it["event"] == "moving" for it in self.building()[-1:]), 2 * self.random.random())
         if victim == "lamma":
@@ -84,7 +85,7 @@ class Shift:
         waiting = list(self.goals)
         kills_at = [self.args.missions * (kill + 1) // (self.args.kills + 1) for kill in range(self.args.kills)]
         while len(self.done) < len(self.goals):
-            # So a mission follows the last kill.
+            # One mission is held back while kills remain, so that a mission follows the last kill.
             held_back = 1 if kills_at else 0
             while len(waiting) > held_back and len(self.goals) - len(waiting) - len(self.done) < 2 * len(self.vehicles):
                 tote = waiting.pop(0)
@@ -194,7 +195,7 @@ class Patrols(Shift):
         self.until("rounds", lambda _: sum(self.turns.values()) >= share * len(self.turns) * self.args.patrols)
 
     def hold(self, *named: str) -> None:
-        """Without names, of all. lamma is killed during it."""
+        """Holds the named vehicles, or else all. lamma is killed during the hold."""
         robots = list(named) or [vehicle.serial for vehicle in self.vehicles]
 
         def are_held(status: Any) -> bool:

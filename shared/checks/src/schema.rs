@@ -1,4 +1,6 @@
-//! An action, plain or durative, as lists of what it tests and what it changes.
+//! An action, plain or durative, as flat lists of what it tests and what it changes. The checks of a world read actions
+//! only in this form. `holds` is an atom's truth value throughout, and a *kind* is a class of objects that no action
+//! tells apart by type.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,5 @@
-//! A world in the form that the checks read.
+//! A world in the form that its checks read: the actions as lists of tests and changes (`Schema`), the initial facts by
+//! predicate, and the objects grouped into `Kinds`, which stand in for types.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! What a check has found, and where.
+//! A warning about a world, with its file, line and remedy, and the list to which the checks add their warnings.
 
 use std::fmt;
 use std::sync::Arc;
@@ -66,7 +66,7 @@ impl<'w> Warnings<'w> {
     }
 }
 
-/// What stands behind the first of so many findings that one warning stands for.
+/// The suffix ` (and N more)` for a warning that names only the first of `count` findings.
 pub(crate) fn and_more(count: usize) -> String {
     if count > 1 { format!(" (and {} more)", count - 1) } else { String::new() }
 }

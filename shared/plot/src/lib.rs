@@ -1,5 +1,5 @@
-//! Figures of a measurement as a picture: charts side by side. By [`svg`] both axes are logarithmic, so that what grows
-//! linearly is a straight line of slope one; by [`linear`] both begin at zero.
+//! Line charts of measurements, side by side in one SVG picture. With [`svg`] both axes are logarithmic, so that linear
+//! growth is a straight line of slope one; with [`linear`] both begin at zero.
 //!
 //! ```
 //! use lamma_plot::{Chart, Series};
@@ -29,7 +29,7 @@ const MARGIN: f64 = 56.0;
 pub struct Chart<'a> {
     /// Above it: what the lines show, with the unit.
     pub title: &'a str,
-    /// Below it: what they are drawn over.
+    /// The label of the horizontal axis.
     pub over: &'a str,
     /// The lines.
     pub series: Vec<Series<'a>>,
@@ -39,9 +39,9 @@ pub struct Chart<'a> {
 pub struct Series<'a> {
     /// What it is called in the legend.
     pub name: &'a str,
-    /// As SVG writes it.
+    /// An SVG colour, such as `#1f77b4`.
     pub colour: &'a str,
-    /// Where it goes.
+    /// Its points as x and y, in the order in which they are joined.
     pub points: Vec<(f64, f64)>,
 }
 
@@ -82,7 +82,7 @@ pub struct ErrorBar {
 
 /// Where figures lie along a side of a chart.
 struct Axis {
-    /// Figures that are written beside it.
+    /// The values of the ticks.
     marks: Vec<f64>,
     /// Where a figure lies, from 0 to 1.
     place: Box<dyn Fn(f64) -> f64>,

@@ -1,4 +1,7 @@
-"""Instances in which each task needs a crew of robots with certain skills, and their encodings in PDDL."""
+"""Instances in which each task needs a crew of robots with certain skills, for the benchmark `skills`.
+
+It reads the public instances, and writes each in several PDDL encodings, with its best known schedule as a plan.
+"""
 
 import json
 import math

@@ -1,4 +1,8 @@
-"""The executor of the benchmark `lockstep`, and its world with turns."""
+"""The executor of the benchmark `lockstep`, and its world with turns.
+
+The `Floor` carries out the steps of all robots of a standing team on a grid, and checks each against the true state.
+All running steps end together, when the benchmark advances its clock.
+"""
 
 import json
 import re
@@ -55,7 +59,7 @@ class Floor:
         self.at: dict[str, str] = dict(re.findall(r"\(robot-at (\S+) ([^\s)]+)\)", problem))
         self.faces = dict.fromkeys(self.at, "east")
         self.taken = set(self.at.values())
-        # On a place, or with a robot.
+        # For each tote, the place where it lies or the robot that carries it.
         self.totes: dict[str, str] = {}
         self.running: list[tuple[Step, socket.socket]] = []
         self.faults: list[str] = []

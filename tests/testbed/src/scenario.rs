@@ -1,4 +1,5 @@
-//! Small worlds for the testbed.
+//! The small worlds of the deterministic testbed. A `Scenario` is a world, a team and a goal; it builds the state
+//! machines of a simulated run, optionally with a seeded `Bug`, and tells the checker what is true.
 
 mod hidden;
 mod turning;
@@ -38,7 +39,7 @@ pub struct Scenario {
     pub(crate) on_lost: Name,
     /// Whether the coordinator searches for shorter plans.
     improves: bool,
-    /// Of planning, by the wall clock.
+    /// The time limit of planning, by the wall clock.
     time_limit_ms: u64,
     /// What the team does not know at the start.
     hidden: Hidden,
@@ -64,7 +65,8 @@ fn traffic_problem() -> (&'static str, Problem) {
 }
 
 impl Scenario {
-    /// All of them: three worlds, with two to eight robots, and two of the worlds with hidden state too. A seed draws one.
+    /// The scenarios from which a seed draws: three worlds with two to eight robots, and two of the worlds with hidden
+    /// state too.
     pub fn all() -> Vec<Scenario> {
         let workshops = [2, 3, 5, 8].map(Scenario::workshop);
         [Scenario::hand_over(), Scenario::chain(), Scenario::cupboard(6)]
@@ -91,7 +93,7 @@ impl Scenario {
         Scenario {
             init: problem.init.clone(),
             on_lost: Name::new("clear-away"),
-            // On a map that would take ten times as long as the rest of a run.
+            // On a map, improving the plan would take ten times as long as the rest of a run.
             improves: false,
             ..Scenario::build(domain, &robots, &objects, &[], &subgoals, "(or)")
         }
@@ -162,8 +164,8 @@ impl Scenario {
         Scenario::build(MINI, robots, &objects, &init, &subgoals, out_of_order)
     }
 
-    /// One thing after the other, where the one in the middle needs nothing to be done: the order of the
-    /// outer two must not get lost over it.
+    /// Three ordered sub-goals, of which the second holds from the start. The order of the first and the third must be
+    /// kept all the same.
     pub fn chain() -> Self {
         let robots: [(&str, &[&str]); 2] =
             [("carrier", &["Go", "Open", "Pick", "Put"]), ("switcher", &["Go", "Darken"])];
@@ -338,7 +340,7 @@ impl Scenario {
         })
     }
 
-    /// The simulator that has kept these records.
+    /// The simulator, restored from these records of its journal.
     pub(crate) fn arbiter(&self, bug: Option<Bug>, records: &[String]) -> Result<Arbiter, String> {
         Arbiter::with_options(self.world(bug), with_hidden(WorldOptions::default(), self.hidden.clone()))
             .and_then(|new| new.replay(records.iter().map(String::as_str)))
@@ -369,7 +371,7 @@ impl Scenario {
         }
     }
 
-    /// The coordinator that has kept these records.
+    /// The coordinator, restored from these records of its journal.
     pub(crate) fn coordinator(&self, bug: Option<Bug>, records: &[String], now: Tick) -> Coordinator {
         let mut options = Options::default();
         options.improve = self.improves;
@@ -426,9 +428,9 @@ impl Scenario {
         self.interpreter.holds(state, &self.goal)
     }
 
-    /// Whether the team without these could reach the goal from the start: then "infeasible" is a lie. Judged by what the
-    /// skills allow, not by a planner: each skill that is needed must be left. A robot that was cleared away, and is in no
-    /// fact with a place any more, is of no use when it returns.
+    /// Whether the team without the `lost` robots could reach the goal from the start, so that "infeasible" would be
+    /// false. It is judged by skills, not by a planner: each skill that is needed must be left. A robot that was
+    /// cleared away, and is in no fact with a place any more, is of no use when it returns.
     pub(crate) fn is_feasible_without(&self, lost: &[AgentId], state: &WorldState) -> bool {
         let is_placed = |member: &&Member| {
             state.facts.iter().any(|fact| fact.args.len() == 2 && fact.args[0] == member.name)

@@ -40,8 +40,8 @@ const PUNCTUALITY: f64 = 0.985;
 /// The reachable states that may be looked at to say which goals exclude each other: some tenths of a second.
 const STATES_TO_EXPLAIN: usize = 200_000;
 
-/// Files of up to so many bytes, and tasks of up to so many operators, are handled without the guard's thread, since
-/// none of their steps takes longer than some milliseconds.
+/// Files of up to so many bytes, and tasks of up to so many operators, do not need the guard's thread, since none of
+/// their steps takes longer than some milliseconds.
 const SHORT_FILE_BYTES: u64 = 1 << 18;
 const FEW_OPERATORS: usize = 5_000;
 
@@ -51,7 +51,7 @@ const WITHOUT_HINTS: u64 = 100_000;
 /// How to search.
 #[derive(Clone, Copy)]
 enum Search {
-    /// One search with this engine, which ends with its first plan.
+    /// One search with this engine, until the engine ends by itself.
     Engine(Engine),
     /// Until the best plan is proved to be one, or the limits end it.
     Anytime,

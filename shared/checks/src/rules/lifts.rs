@@ -1,4 +1,6 @@
-//! Equipment that is no object, as in `(lift-at ?floor)`, is in one place too.
+//! A check of a world: equipment that is not an object, such as the lift in `(lift-at ?floor)`, must stay in one place.
+//! It warns of an action (`Schema`) that adds such a fact without deleting the old one, or deletes it without requiring
+//! it.
 
 use std::collections::BTreeSet;
 
@@ -49,7 +51,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
 
 /// The only initial fact of its predicate, if the action passes it from one place to another.
 fn moved_by<'w>(site: &Site<'_>, positions: &Positions<'_>, schema: &Schema<'w>) -> Option<&'w Atom> {
-    // A robot's move takes `(free ?to)` from its target, and one free place is no equipment.
+    // A robot's move passes `(free ?to)` on too, which must not be taken for equipment where only one place is free.
     let is_entered = |atom: &Atom| positions.changed(schema, true).any(|placed| placed.is_at(&atom.args));
     let is_passed_on = |from: &&Atom| {
         matches!(&from.args[..], [place] if schema.kinds(place).is_within(&positions.places))

@@ -1,4 +1,7 @@
-//! Each action takes a robot or load from exactly one position to one other.
+//! A check of a world: each action must take a robot or load from exactly one position to one other. It warns where an
+//! object ends up in two places or in none, or is moved from a place where it need not be.
+//!
+//! A *position* is a fact that says where a robot or a load is. A `Schema` is an action's conditions and effects.
 
 use lamma_pddl::ast::Atom;
 use lamma_world::internal::Check;
@@ -111,7 +114,7 @@ impl<'a> Moved<'a> {
 
     fn check_new_position_is_added(&self, found: &mut Warnings<'_>) {
         let (schema, Placed { atom, object, position }) = (self.schema, self.placed);
-        // Any fact counts, since `(shipped ?t)` may be the last state of a load.
+        // Any added fact about the object counts, since `(shipped ?t)` may be the last state of a load.
         let is_result = |added: &Atom| self.is_about_object(added);
         // A load is thrown away at a special place, such as `(bin ?p)`.
         let is_special = |required: &Atom| {

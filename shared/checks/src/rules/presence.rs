@@ -1,4 +1,7 @@
-//! A robot works only where it is: its action's conditions connect it with each place and object that the action works on.
+//! A check of a world: warns of work from afar. An action's conditions must connect its robot with each place and
+//! object that the action works on.
+//!
+//! A *position* is a fact that says where a robot or a load is. A `Schema` is an action's conditions and effects.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +15,8 @@ use crate::schema::{Schema, variable};
 use crate::site::Site;
 use crate::warning::Warnings;
 
-/// How many facts of a predicate are looked at to learn which objects it places. More finds rare kinds on large maps.
+/// How many facts of a predicate are looked at to learn which kinds of object it ties to a place. More would find rare
+/// kinds on large maps, and take longer.
 const SAMPLE: usize = 200;
 
 pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warnings<'_>) {
@@ -102,7 +106,7 @@ fn links(leaf: &Condition) -> Vec<Vec<&Term>> {
     }
 }
 
-/// The fact that the robot is at the place, if one term names a place.
+/// The fact that the robot is at the place. `None` unless the position's predicate has exactly these two arguments.
 fn presence(site: &Site<'_>, position: &Position<'_>, robot: &Term, place: &Term) -> Option<Atom> {
     let declared = site.world.task.domain.predicates.iter().find(|it| it.name == *position.predicate)?;
     let args = if position.key == 0 { [robot, place] } else { [place, robot] };

@@ -1,4 +1,8 @@
-//! A fact that stands for a resource is required, taken, and given back.
+//! A check of a world: a fact that stands for a resource must be required, taken, and given back.
+//!
+//! It covers *capacities*, such as `(free ?p)`, and the *locks* of durative actions, such as `(idle ?machine)`. A
+//! capacity is filled by a *position*, a fact that says where a robot or a load is. A `Schema` is an action's
+//! conditions and effects.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +21,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
     for capacity in &all {
         let rule = Rule { site, positions, capacity };
         if !capacity.is_given_back && !rule.is_never_renewed() {
-            // Such as `(dirty ?p)`, which another action than leaving resets.
+            // This is no capacity, but a fact such as `(dirty ?p)`, which an action other than leaving resets.
             continue;
         }
         let unavailable = capacity.unavailable(site, &all);
@@ -45,8 +49,8 @@ struct Rule<'a> {
 }
 
 impl<'a> Rule<'a> {
-    /// The positions that an action fills, or leaves, each with the capacity's fact. Where one occupant replaces another, the
-    /// place is neither.
+    /// The positions that an action fills, or leaves, each with the capacity's fact. Where one occupant replaces
+    /// another, the place counts as neither filled nor left.
     fn changed(&self, schema: &'a Schema<'a>, is_filled: bool) -> Vec<(Placed<'a>, Atom)> {
         let with_fact = |holds: bool| {
             let placed = self.positions.changed(schema, holds);

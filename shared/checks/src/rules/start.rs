@@ -1,4 +1,8 @@
-//! The initial state gives each robot and load one position.
+//! A check of a world: the initial state must give each robot and load exactly one *position*, a fact that says where
+//! it is.
+//!
+//! An `Invariant` is a set of predicates of which at most one fact holds for each object, such as lying and being
+//! carried.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -75,7 +79,7 @@ fn check_at_least_one(
     placed.extend(invariants.iter().flat_map(|invariant| facts(site, invariant)).map(|(object, _)| object));
     placed.extend(site.world.timing.literals.iter().flat_map(|literal| &literal.atom.args));
     if invariants.is_empty() {
-        // It is unknown which facts stand for a position then, so any that may change does.
+        // Without an invariant it is unknown which facts are positions, so any fact that can change counts as one.
         let changing = site.facts.iter().filter(|(predicate, _)| site.changing.contains(**predicate));
         placed.extend(changing.flat_map(|(_, facts)| facts).flat_map(|fact| &fact.args));
     }

@@ -1,4 +1,7 @@
-//! What the problem states is read by something. A fact that is not points to a condition that an action lacks.
+//! A check of a world: warns of facts, numbers and effects that nothing reads, since they point to a condition that an
+//! action lacks. Examples are lanes that a move ignores, and doors on which no move depends.
+//!
+//! A *position* is a fact that says where a robot or a load is. A `Schema` is an action's conditions and effects.
 
 use std::collections::BTreeSet;
 
@@ -33,7 +36,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
     check_doors(site, positions, found);
 }
 
-/// A move that leads to any place, although the same robots follow lanes to those places in another action.
+/// Warns of a move that leads to any place, although the same robots follow lanes to those places in another action.
 fn check_shortcuts(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warnings<'_>) {
     let targets = |schema| {
         let own = positions
@@ -72,14 +75,14 @@ fn check_shortcuts(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warni
             shortcuts.push((schema.name, schema.at(&placed.atom.predicate), problem, remedy));
         }
     }
-    // Several such actions are meant, as where cars drive anywhere and only walks follow a trail.
+    // Several such actions are taken to be intended, as where cars drive anywhere and only walks follow a trail.
     shortcuts.dedup_by_key(|(name, ..)| *name);
     if let [(_, at, problem, remedy)] = &shortcuts[..] {
         found.add(Check::UnusedFact, *at, problem.clone(), remedy.clone());
     }
 }
 
-/// A limit of a robot that nothing reads, such as the greatest weight that it lifts.
+/// Warns of a robot's number that nothing reads, such as the greatest weight that it lifts.
 fn check_numbers(
     site: &Site<'_>,
     positions: &Positions<'_>,
@@ -100,7 +103,7 @@ fn check_numbers(
     }
 }
 
-/// An action that changes only the way ahead, as `unlock` does, where no move depends on that.
+/// Warns of an action that changes only the way ahead, as `unlock` does, if no move depends on that change.
 fn check_doors(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warnings<'_>) {
     let Some(mover) = site.schemas.iter().find(|schema| positions.is_move(schema)) else { return };
     // A problem without a goal is for instructions, which may ask for any effect.
@@ -162,7 +165,8 @@ fn symbols_read<'a>(site: &'a Site<'_>) -> BTreeSet<&'a Name> {
     names.chain(&site.wanted).chain(&world.agent_types).collect()
 }
 
-/// Where the fact may be missing. `None` for a mere label, such as a load's colour, which instructions can use.
+/// Advice on which action should require this unread fact. `None` for a mere label, such as a load's colour, which
+/// instructions can use.
 fn remedy(site: &Site<'_>, positions: &Positions<'_>, fact: &GroundAtom) -> Option<String> {
     let is_place = |object: &Name| site.kinds.contains(&positions.places, object);
     let suspect = match &fact.args[..] {

@@ -1,4 +1,5 @@
-//! Each number that an action reads has a value for the objects that the action is meant for.
+//! A check of a world: warns if `:init` lacks a value for a number that an action (`Schema`) reads, for objects that
+//! the action is meant for. The action is impossible wherever it needs such a number.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,7 +39,8 @@ pub(super) fn check(site: &Site<'_>, most_facts: usize, found: &mut Warnings<'_>
     }
 }
 
-/// Whether the action may give the function its first value. One that does nothing else refills a number that was there.
+/// Whether the action may give the function its first value. An action that changes no fact only refills an existing
+/// number.
 fn creates(schema: &Schema<'_>, function: &Name) -> bool {
     let assigns =
         schema.updates.iter().any(|it| it.op == AssignOp::Assign && it.target.function == *function);

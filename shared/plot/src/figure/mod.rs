@@ -1,4 +1,5 @@
-//! A figure for a paper: panels that share their vertical axis and a legend.
+//! A figure for a paper, drawn as SVG: panels that share their vertical axis and a legend. Studies use it for their
+//! results. Lengths are in pixels.
 
 mod scale;
 mod style;
@@ -11,7 +12,7 @@ use self::style::Style;
 /// The size of a panel's frame.
 const WIDTH: f64 = 260.0;
 const HEIGHT: f64 = 190.0;
-/// Beside a frame, for the numbers; before the first also for the axis's name.
+/// The room left of the first panel, for the numbers and the name of the vertical axis.
 const LEFT: f64 = 74.0;
 const GAP: f64 = 36.0;
 const LINE: f64 = 15.0;
@@ -20,7 +21,7 @@ const CHARACTER: f64 = 6.9;
 /// Series at one tick stand so far apart, to keep their intervals from hiding each other.
 const DODGE: f64 = 9.0;
 
-/// See the module.
+/// Panels with a common vertical axis and legend.
 pub struct Figure {
     /// With the unit.
     pub y_label: String,
@@ -32,7 +33,7 @@ pub struct Figure {
 
 /// One pair of axes.
 pub struct Panel {
-    /// Above it.
+    /// The title above the panel.
     pub title: String,
     /// With the unit.
     pub x_label: String,
@@ -78,7 +79,7 @@ pub struct Span {
     pub end: Option<f64>,
 }
 
-/// Text as SVG and HTML show it.
+/// Escapes text for SVG and HTML.
 pub fn escaped(text: &str) -> String {
     let printable = text.replace(|c: char| c.is_control() && c != '\n', " ");
     printable.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")

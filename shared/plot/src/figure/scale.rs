@@ -1,4 +1,4 @@
-//! Where values lie along an axis.
+//! The axes of a figure: their ticks, whether they are linear or logarithmic, and where a value lies along them.
 
 /// Values that span a greater factor get a logarithmic axis, on which the small ones can still be told apart.
 const WIDEST_LINEAR: f64 = 25.0;
@@ -12,7 +12,7 @@ pub struct Scale {
     is_logarithmic: bool,
 }
 
-/// Without the noise of binary fractions, so that it prints well.
+/// Rounds away floating-point noise, so that the value prints well.
 fn rounded(value: f64) -> f64 {
     format!("{value:.9e}").parse().unwrap_or(value)
 }

@@ -1,4 +1,5 @@
-//! How a series is told from the others, also in grey print and by colour-blind readers.
+//! The colour, dashes and marker of each series in a figure, as SVG. They differ also in grey print and for
+//! colour-blind readers.
 
 use super::escaped;
 

@@ -1,4 +1,8 @@
-"""One task on a grid in many encodings of a robot's own state. An encoding is `MOTION+WORK`, and any pair is one."""
+"""The worlds of the benchmark `turning`: one task on a grid, in many encodings of a robot's own state.
+
+An encoding is named `MOTION+WORK`: how robots move, such as with a heading, and what they have to do. Any motion goes
+with any work.
+"""
 
 from world import World
 

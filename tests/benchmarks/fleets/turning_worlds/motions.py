@@ -1,4 +1,7 @@
-"""Ways to write how a robot moves, with a state of its own beside its place."""
+"""Ways to write in PDDL how a robot moves, with a state of its own beside its place, for the benchmark `turning`.
+
+Each function in `MOTIONS` gives the predicates, actions and initial facts of one way, for a drawn grid (`Site`).
+"""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -37,7 +40,7 @@ def plain(site: Site) -> Motion:
 
 
 def plain_durative(site: Site) -> Motion:
-    """The same with durations."""
+    """No state beside the place, and moves have durations."""
     return replace(plain(site), is_durative=True)
 
 

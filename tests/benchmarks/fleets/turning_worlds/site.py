@@ -1,4 +1,4 @@
-"""A grid with its robots and their errands, and the pieces from which an encoding of it is put together."""
+"""A grid with its robots and their errands, and the pieces of its PDDL encodings, for the benchmark `turning`."""
 
 import random
 from dataclasses import dataclass, field

@@ -1,4 +1,8 @@
-"""Ways to write what the robots have to do, some with a state that only work changes."""
+"""Ways to write in PDDL what the robots have to do, for the benchmark `turning`.
+
+Each function in `WORKS` gives one such part of a world, for a drawn grid (`Site`) and a way to move (`Motion`). Some
+have a state of the robot that only work changes, such as its tool.
+"""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -52,7 +56,7 @@ def next_errand(site: Site, motion: Motion) -> Part:
 
 
 def last_next(site: Site, motion: Motion) -> Part:
-    """The same without `done`: the goal is the last of these facts."""
+    """As `next_errand`, without `done`: the goal is each robot's last `next` fact."""
     work = next_errand(site, motion)
     work.predicates.remove("(done ?e - errand)")
     work.actions = [replace(work.actions[0], gives=("(next ?r ?f)",))]

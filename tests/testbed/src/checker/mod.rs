@@ -1,7 +1,9 @@
-//! What must hold in every run, whatever goes wrong: checked as it happens, against a second account of the world.
+//! The invariants of a single run in the deterministic testbed. The testbed reports each message and journal write to
+//! the `Checker`, which compares them with its own copy of the world state.
 //!
-//! The checker sees what processes keep and say, never what they only think: what a process had in mind when it died has
-//! not happened. Names are those of a violation's text.
+//! The checker sees only what processes *keep* (write to their journals) and publish: what a process had only in memory
+//! when it died has not happened. A *frame* is a published world state. Each violation's text begins with one of these
+//! names.
 //!
 //! | name | what |
 //! |---|---|
@@ -43,18 +45,18 @@ use crate::faults::FaultPlan;
 use crate::scenario::Scenario;
 use world::World;
 
-/// What the simulator was given when it kept something.
+/// The input that the simulator was handling when it wrote to its journal.
 #[derive(Clone, Debug)]
 pub enum Given {
     /// A robot's request.
     Request(AgentId, Request),
-    /// The wish for a new epoch, in which these are lost.
+    /// A request for a new epoch, with the robots that are lost in it.
     Grant(Epoch, Vec<AgentId>),
     /// Anything else.
     Other,
 }
 
-/// Sees a run, and keeps the first thing that must not be.
+/// Watches a run, and remembers the first violation.
 pub struct Checker<'a> {
     scenario: &'a Scenario,
     world: World<'a>,
@@ -73,7 +75,7 @@ pub struct Checker<'a> {
 }
 
 impl<'a> Checker<'a> {
-    /// Of a run that is about to begin.
+    /// A checker for a run that is about to begin.
     pub fn new(scenario: &'a Scenario) -> Self {
         Checker {
             scenario,
@@ -89,7 +91,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// The first thing that must not be, if there was one.
+    /// The first violation, if there was one.
     pub fn violation(&self) -> Option<&str> {
         self.violation.as_deref()
     }
@@ -129,7 +131,7 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// The simulator has kept what came of what it was given.
+    /// The simulator has journalled the result of this input.
     pub fn kept(&mut self, given: &Given, arbiter: &Arbiter) {
         let happened = match given {
             Given::Request(agent, request) => self.judged(*agent, request, arbiter),
@@ -178,7 +180,7 @@ impl<'a> Checker<'a> {
         self.world.act(agent, &request.act)
     }
 
-    /// The simulator was given something and has kept nothing: nothing has changed.
+    /// The simulator has handled an input and journalled nothing, so its world must be unchanged.
     pub fn still(&mut self, arbiter: &Arbiter) {
         if let Err((name, what)) = self.world.is_that_of(arbiter, "KEPT-FIRST") {
             self.violated(name, what);
@@ -279,9 +281,10 @@ impl<'a> Checker<'a> {
             }
         }
         let told = result.recoveries.iter().filter(|r| !r.text.starts_with("the coordinator")).count();
-        // The first one needs no reason. Cutting the work more coarsely is told as a note, at most twice.
+        // The first epoch needs no reason. Up to two more may come from decomposing the work more coarsely, which is
+        // only a note.
         let opened = self.opened as usize;
-        // Nor is a discovery told as a recovery.
+        // A discovery of a hidden fact also opens an epoch without being listed as a recovery.
         let frame = Frame::new(&self.frame.1).ok();
         let discoveries = frame.map_or(0, |frame| frame.status().discoveries) as usize;
         self.must(opened <= 1 + told + 2 + discoveries, "CAUSED-EPOCH", || {

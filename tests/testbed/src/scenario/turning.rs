@@ -1,4 +1,5 @@
-//! The world with exclusive cells, for robots that have to turn.
+//! A scenario of the testbed: the grid with one robot to a cell, for robots that drive only the way they face and have
+//! to turn.
 
 use lamma_pddl::ast::{Init, TypedName};
 use lamma_pddl::parse_ground_atom;

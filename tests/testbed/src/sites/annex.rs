@@ -1,4 +1,5 @@
-//! An edit of a site's files while its team is down.
+//! A test of editing a world's files while its standing team is down. The `Annex` adds one place to a randomly drawn
+//! `Site`, and has the edited world with which the testbed restarts the team.
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
@@ -12,7 +13,8 @@ pub(crate) struct Annex {
     place: Name,
     /// The world with that place.
     vacant: Scenario,
-    /// The same, whose file also has the first robot start there, as a second import of a layout may.
+    /// The world with that place, in whose file the first robot also starts there, as after a second import of a
+    /// layout.
     with_start: Scenario,
     old_start: GroundAtom,
 }
@@ -34,7 +36,8 @@ impl Site {
 }
 
 impl Annex {
-    /// The edited world. While a robot stands at its start, another start in the file would say that staff have moved it.
+    /// The edited world. The first robot's start is changed only if the robot has left it, since otherwise the edit
+    /// would mean that staff have moved the robot.
     pub fn scenario(&self, truth: &WorldState) -> &Scenario {
         if truth.facts.contains(&self.old_start) { &self.vacant } else { &self.with_start }
     }

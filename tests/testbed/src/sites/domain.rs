@@ -1,4 +1,5 @@
-//! The domain of a drawn site, with the actions for the equipment that it has.
+//! Writes the PDDL domain of a `Site`, a random delivery world for the testbed's standing teams. It has actions only
+//! for the doors, lifts and other features that the site has. The site's `Encoding` decides how each fact is spelled.
 
 use super::encoding::Encoding;
 use super::{Arm, Site};

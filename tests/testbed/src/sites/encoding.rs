@@ -1,5 +1,6 @@
-//! How a site is written: the names of its predicates, the order of their arguments, and whether a fact or its opposite
-//! is stated.
+//! How the PDDL of a testbed's random site is written: the names of its predicates, the order of their arguments, and
+//! whether a fact or its opposite is stated. A seed draws these, to test that lamma does not depend on one way of
+//! writing a world.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +35,7 @@ const OF_HEADINGS: [(&str, &[&str]); 3] = [
     ("beside", &["heading", "heading"]),
     ("bearing", &["place", "place", "heading"]),
 ];
-/// Those whose opposite is as natural to state.
+/// The predicates whose opposite is as natural to state.
 const NEGATABLE: [&str; 4] = ["empty", "free", "open", "clear"];
 
 #[derive(Debug)]

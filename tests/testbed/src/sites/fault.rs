@@ -1,4 +1,5 @@
-//! What can break for good on a site, and the orders that come afterwards.
+//! Draws what breaks for good on a testbed's random site once its standing team has served the first orders, and gives
+//! the goals of the orders that come afterwards.
 
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::{GroundAct, Literal};

@@ -1,4 +1,4 @@
-//! Robots that move only the way that they face, and turn on the spot.
+//! Adds headings to a testbed's random site: its robots then move only the way that they face, and turn on the spot.
 
 use super::Site;
 use super::map::Passage;
@@ -11,7 +11,7 @@ pub(super) const HEADINGS: usize = 4;
 pub(super) struct Headings {
     /// For each place: the heading of the ways to it from places with a lower number.
     arrivals: Vec<usize>,
-    /// Of each robot, at the start.
+    /// The heading of each robot at the start.
     initial: Vec<usize>,
     /// How long a quarter turn takes.
     pub turn_time: u64,
@@ -32,7 +32,8 @@ fn heading(number: usize) -> String {
 }
 
 impl Site {
-    /// Makes its robots turn. With a generator of its own, the rest of the site is as it would be without.
+    /// Makes the site's robots turn. Given a separate `rng`, the rest of the site is drawn as it would be without
+    /// headings.
     pub fn draw_headings(&mut self, rng: &mut Rng) {
         let draw = |rng: &mut Rng| rng.range(0, HEADINGS as u64) as usize;
         let mut arrivals = vec![draw(rng)];

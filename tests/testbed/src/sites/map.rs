@@ -1,4 +1,5 @@
-//! Floors that are trees, have loops or run one way round, with doors, lifts and zones.
+//! Draws the map of a testbed's random site: floors that are trees, have loops or run one way round, with doors, lifts
+//! and zones. Places are numbered from 0.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -25,7 +26,7 @@ pub(super) struct Way {
     pub passage: Passage,
 }
 
-/// Each place can be reached from each other one.
+/// A map on which each place can be reached from every other.
 #[derive(Debug, Default)]
 pub(super) struct Map {
     pub places: usize,

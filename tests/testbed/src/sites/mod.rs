@@ -1,4 +1,5 @@
-//! Sites that a seed draws: the map with its equipment, the robots, a rule, the orders, and the PDDL that says all that.
+//! Random delivery worlds (*sites*) on which the testbed runs a standing team. A seed draws the map with its equipment,
+//! the robots, a standing rule, the orders (one tote each), and the way in which the PDDL is written.
 
 mod annex;
 mod domain;
@@ -57,7 +58,7 @@ pub(crate) struct Site {
     map: Map,
     features: Features,
     encoding: Encoding,
-    /// If its robots have to turn.
+    /// Set if its robots have to turn.
     headings: Option<Headings>,
     /// The place of each robot.
     starts: Vec<usize>,
@@ -72,7 +73,7 @@ pub(crate) struct Site {
     orders: Vec<Order>,
     /// Places that may hold one robot in all.
     ward: Vec<usize>,
-    /// The rule about them reads which places are taken, and not where robots are.
+    /// Whether the rule about the `ward` reads which places are taken, and not where robots are.
     counts_places: bool,
 }
 
@@ -136,7 +137,7 @@ impl Site {
         [("domain.pddl", self.domain()), ("problem.pddl", self.problem()), ("world.toml", settings)]
     }
 
-    /// It is read from files, as a user's world is.
+    /// The site as a world. It is written to files and loaded, as a user's world is.
     pub fn world(&self) -> Result<World, String> {
         load_world(self.files())
     }

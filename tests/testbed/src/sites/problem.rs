@@ -1,4 +1,6 @@
-//! The problem of a drawn site: its objects, and all that holds at the start.
+//! Writes the PDDL problem of a `Site`, a random delivery world for the testbed's standing teams: its objects, and all
+//! that holds at the start. The goal is empty, since orders come as missions. `Encoding::initially` gives `None` for a
+//! fact that need not be stated.
 
 use super::Site;
 use super::headings::HEADINGS;

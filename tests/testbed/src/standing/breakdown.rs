@@ -1,7 +1,9 @@
-//! The second part of a shift on a drawn site: something breaks for good, and further orders come.
+//! The second part of a simulated standing team's run on a random site: after the first orders are served, something
+//! breaks for good, and further orders come. `schedule` drives it, and asks for the verdict at the end.
 //!
-//! Once the team has come to rest, each order must be done if `lamma solve` can do it without the broken thing and without what
-//! hung steps hold. Any other order must name the broken thing, unless it has no plan even with it.
+//! Once the team has come to rest, each order must be done if `lamma solve` can do it without the broken thing and
+//! without what hung steps hold. Any other order must name the broken thing as its reason, unless it would have no plan
+//! even after a repair.
 
 use lamma_coordinator::standing::internal::OpenMissions;
 use lamma_coordinator::standing::{
@@ -22,7 +24,7 @@ const REST_US: u64 = 35_000_000;
 pub(super) struct Breakdown {
     pub fault: Fault,
     goals: Vec<String>,
-    /// A team that takes more steps than these goes round in circles.
+    /// A team that takes more steps than this after the fault is taken to go round in circles.
     most_steps: usize,
     begun: Option<Begun>,
 }

@@ -1,4 +1,6 @@
-//! What every schedule must satisfy, and bugs that show that the checks work.
+//! The invariants that the testbed checks in every *schedule*, which is one simulated run of a standing team under the
+//! faults that a seed draws. Also the seeded bugs that show that the checks work, and counts of what the schedules have
+//! exercised.
 
 /// A property of every schedule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,7 +82,7 @@ pub struct Totals {
     /// Steps that were started behind an open one.
     #[doc(hidden)]
     pub steps_ahead: usize,
-    /// Those of them that were given up because one before them failed.
+    /// Steps ahead that were given up because an earlier step failed.
     #[doc(hidden)]
     pub void_steps: usize,
     /// Missions of a higher priority than the one before.
@@ -95,7 +97,7 @@ pub struct Totals {
     /// Schedules on a drawn site.
     #[doc(hidden)]
     pub sites: usize,
-    /// Those of them on which something then broke for good.
+    /// Schedules on a drawn site on which something then broke for good.
     #[doc(hidden)]
     pub lasting_faults: usize,
     /// Orders that such a fault made impossible.

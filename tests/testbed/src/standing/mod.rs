@@ -1,4 +1,5 @@
-//! A standing team with executors, in a true world apart from the arbiter's belief.
+//! Deterministic simulation of a standing team with executors, which `lamma fault sim --standing` runs. The testbed
+//! keeps the true world apart from the arbiter's belief, and compares the two. One seed's run is a *schedule*.
 //!
 //! The seed draws the world and its team, whether actions are durative, the missions with their priorities, which items and
 //! robots are added and removed, standing rules, a pause with observations, the executors' abilities, look-ahead, failures

@@ -1,4 +1,5 @@
-//! The language model of a schedule: how long it takes, and what it fails to read.
+//! A fake language model for a *schedule*, one simulated run of a standing team. It answers the coordinator's
+//! *readings* of instructions and rules after drawn delays, and sometimes fails.
 
 use std::collections::BTreeMap;
 
@@ -18,10 +19,10 @@ const LONGEST_READING_US: u64 = 8_000_000;
 const LONGEST_RULE_READING_US: u64 = 1_000_000;
 const FAILURE_RATE: f64 = 0.25;
 const FAILURE: &str = "the service has failed";
-/// Fewer than a schedule may have instructions.
+/// Readings at once. A schedule may have more instructions, so that some have to queue.
 const PARALLEL_READINGS: usize = 2;
 
-/// What becomes of one of the team's jobs.
+/// What becomes of a piece of work that the coordinator has given to its workers.
 pub(super) enum Reply {
     /// It is done after so many microseconds.
     After(u64, Box<StandingDone>),
@@ -42,7 +43,8 @@ pub(super) struct Model {
 }
 
 impl Model {
-    /// Also gives the operator instructions. They are about the one item that is never removed.
+    /// Draws the model, and adds instructions to the operator's missions. They are about the one item that is never
+    /// removed.
     pub fn draw(mut rng: Rng, operator: &mut Operator) -> Model {
         let mut meanings = BTreeMap::new();
         for _ in 0..rng.range(1, 5) {
@@ -90,7 +92,7 @@ impl Model {
         }
     }
 
-    /// Short delays meet the faults, and long ones let later readings pass.
+    /// Draws a delay. Short ones end while the faults last, and long ones let later readings overtake.
     fn delay_us(&mut self, longest: u64) -> u64 {
         let longest = if self.rng.chance(0.5) { longest / 20 } else { longest };
         self.rng.range(1_000, longest)

@@ -1,4 +1,6 @@
-//! The person who submits missions, and holds the team to its answers.
+//! The simulated operator of a standing team in the testbed. It submits drawn missions until they are accepted, and
+//! checks the team's answers against the true world: no accepted mission is lost, and none is called done before its
+//! goal has held.
 
 use lamma_coordinator::standing::{Notice, Objective, Request, Standing, State, Submission, Ticket};
 use lamma_pddl::ast::GroundAtom;
@@ -39,7 +41,7 @@ pub(super) struct Operator {
 }
 
 impl Operator {
-    /// Missions may coincide or contradict each other.
+    /// Draws one to three missions that put an item somewhere. They may coincide or contradict each other.
     pub fn draw(rng: &mut Rng, is_declared: impl Fn(&str) -> bool) -> Operator {
         let (mut wanted, mut items) = (Vec::new(), Vec::new());
         for number in 0..rng.range(1, 4) {
@@ -62,7 +64,8 @@ impl Operator {
         Operator { wanted, changes: Changes::default() }
     }
 
-    /// Conjunctions of facts. Every other one comes only once the faults are over.
+    /// A mission for each of the `goals`, which are conjunctions of facts. Every second one is due at `calm`, when the
+    /// faults are over.
     pub fn draw_orders(rng: &mut Rng, goals: Vec<String>, calm: Tick) -> Operator {
         let wanted = |(number, goal): (usize, String)| {
             let condition = parse_condition(&goal).expect("the goal parses");

@@ -1,4 +1,6 @@
-//! A series, work that is done again, robots that stay, and a hold. Each `done` is judged by the steps that executors have taken.
+//! A *routine*: a simulated run of a standing team that tests a series, work that is done again, robots that stay at
+//! their goal, and a hold. Robots inspect meters on a ring. Each mission that is reported done is checked against the
+//! steps that the executors have really taken.
 
 use std::collections::BTreeSet;
 
@@ -18,9 +20,9 @@ use crate::sites::load_world;
 
 const DOMAIN: &str = include_str!("../../domains/watch.pddl");
 pub(super) const ROBOTS: u16 = 3;
-/// The places are a ring, of which each has a bay.
+/// The number of places on the ring. Each has a bay beside it.
 const RING: u64 = 5;
-/// One for each kind of order that inspects.
+/// A meter for each kind of order that inspects one.
 const METERS: [&str; 3] = ["series", "again", "stay"];
 /// When the last order and the hold are due at the latest, and the longest stay or hold, in microseconds.
 const LATEST_US: u64 = 1_000_000;
@@ -97,7 +99,8 @@ pub(super) fn draw_world(rng: &mut Rng) -> Result<World, String> {
     load_world([("domain.pddl", DOMAIN.into()), ("problem.pddl", problem), ("world.toml", settings.into())])
 }
 
-/// Whether the team may rightly believe otherwise of this object than the truth has it: it withdraws inspections.
+/// Whether the object is a meter. The team's facts about meters may rightly differ from the truth, since it withdraws
+/// an inspection in order to repeat it.
 pub(super) fn is_meter(object: &str) -> bool {
     METERS.contains(&object)
 }
@@ -149,7 +152,8 @@ impl Routine {
     /// A request is repeated until it is answered.
     pub fn requests(&mut self, now: Tick) -> Vec<(Ticket, Request)> {
         let mut requests = Vec::new();
-        // The second order of the same work counts on the first.
+        // The second order of the same work expects the first one's inspection, so it is submitted only after the first
+        // is accepted.
         let has_first = self.orders.iter().any(|it| it.submission.id == "first" && it.is_accepted);
         for order in self.orders.iter().filter(|order| order.due <= now && !order.is_accepted) {
             if has_first || order.submission.id != "second" {

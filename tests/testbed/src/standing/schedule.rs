@@ -1,4 +1,10 @@
-//! One schedule: the event loop over processes, network, executors and operator, in virtual time.
+//! Runs a *schedule*: one seed's simulated run of a standing team, as an event loop over its processes, the network,
+//! the executors and the operator, in virtual time. The real state machines run under drawn faults, and each
+//! `Invariant` is checked.
+//!
+//! Some seeds add a part: `Handling` is a pause with changes by hand, a `Routine` is a series, a stay and a hold, and a
+//! `Shift` judges the progress on a random site. An `Annex` then edits that site, and a `Breakdown` is a lasting fault
+//! on it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -62,9 +68,11 @@ const LONGEST_ABSENCE_US: u64 = 2_000_000;
 const UNIT_US: f64 = 15_000.0;
 /// When every mission must be done.
 const DEADLINE: Tick = Tick(120_000_000);
-/// The same on a drawn site, where steps are counted, and one step may take 30 s.
+/// When every mission must be done on a drawn site. It is later, since progress is judged by steps there, and one may
+/// take 30 s.
 const DEADLINE_ON_SITE: Tick = Tick(600_000_000);
-/// After a lasting fault, so many times the least steps of the site's orders show that a team does not come to rest.
+/// After a lasting fault, a team counts as never coming to rest once it has taken this many times the steps that the
+/// site's orders need at least.
 const RESTLESS: usize = 30;
 /// The share of the sites whose files are edited before the lasting fault.
 const EDITED_SHARE: f64 = 0.3;
@@ -72,14 +80,14 @@ const EDITED_SHARE: f64 = 0.3;
 /// Runs schedules, and remembers plans between them.
 pub struct Schedules {
     worlds: [(Scenario, PlanCache); 2],
-    /// With all robots and items.
+    /// The world with all the robots and items that the operator may add.
     whole: Scenario,
     /// Without and with durative actions.
     timings: [Timing; 2],
-    /// The same for the world with exclusive cells.
+    /// The world with exclusive cells. `grid_timings` is for it what `timings` is for `worlds`.
     grid: (Scenario, PlanCache),
     grid_timings: [Timing; 2],
-    /// What they have exercised so far.
+    /// What the schedules have exercised so far.
     pub totals: Totals,
     /// Print every record entry.
     pub verbose: bool,
@@ -206,10 +214,10 @@ impl Schedules {
 /// What a schedule is about.
 struct Setting<'a> {
     scenario: &'a Scenario,
-    /// With all that the operator may add.
+    /// The scenario with all that the operator may add.
     whole: &'a Scenario,
     timing: &'a Timing,
-    /// The most that the team can have.
+    /// The most robots that the team can have.
     robots: u16,
     rules: Rules,
     handling: Handling,
@@ -218,7 +226,7 @@ struct Setting<'a> {
     shift: Option<Shift>,
 }
 
-/// What outlives a process.
+/// The testbed's data about one process, which outlives the process's restarts.
 #[derive(Default)]
 struct Host {
     revision: Revision,
@@ -260,7 +268,7 @@ struct Run<'a> {
     operator: Operator,
     rules: Rules,
     handling: Handling,
-    /// On a drawn site.
+    /// Set on a drawn site.
     shift: Option<Shift>,
     breakdown: Option<Breakdown>,
     annex: Option<&'a Annex>,
@@ -422,7 +430,8 @@ impl<'a> Run<'a> {
         self.ahead.len() as u16
     }
 
-    /// Describes the missions, unless all are done in time.
+    /// Starts the team and runs it until all missions are done. If the deadline comes first, describes the unfinished
+    /// ones.
     fn until_served(&mut self) -> Result<Option<String>, Violation> {
         self.nodes().into_iter().for_each(|node| self.after(0, Event::Start(node)));
         for kill in self.faults.kills.clone() {
@@ -436,7 +445,7 @@ impl<'a> Run<'a> {
         Ok(Some(format!("{:?}", Vec::from_iter(missions.map(|m| (&m.submission.id, m.state, &m.reason))))))
     }
 
-    /// Whether the operator is satisfied before the deadline.
+    /// Handles the events in the order of their times. True if the operator is satisfied before the deadline.
     fn follow_agenda(&mut self, deadline: Tick) -> Result<bool, Violation> {
         while let Some(((now, _), event)) = self.agenda.pop_first().filter(|((at, _), _)| *at < deadline) {
             self.now = now;
@@ -539,7 +548,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// The caller drops the machine.
+    /// Notes a process's death and schedules its restart. The caller drops the state machine.
     fn kill(&mut self, node: Node, back: Back) {
         if (node, self.bug) == (Node::Coordinator, Some(SeededBug::JournalNotSynced)) {
             self.host(node).journal.pop();
@@ -596,7 +605,7 @@ impl<'a> Run<'a> {
             feed(&mut robot, self.now, Stimulus::Bus(Content::Frame(words)));
         }
         let Some(jobs) = self.drain(Node::Robot(agent), &mut robot) else { return Ok(()) };
-        // Robots with as many skills have the same ones.
+        // Robots with equally many skills have the same skills, so they can share cached plans.
         let kind = self.roster.get(&agent).map_or(0, |member| member.domain.actions.len());
         for (id, job) in jobs {
             let done = LinkedDone::Planned(self.plans.package(kind, &job));
@@ -788,7 +797,7 @@ impl<'a> Run<'a> {
         self.link(agent, LinkEvent::Message(message));
     }
 
-    /// No step of the robot is open before this one.
+    /// Begins a step once the robot has no open step before it, or gives it up if the step before has failed.
     fn take_turn(&mut self, agent: AgentId, step: Assignment) -> Result<(), Violation> {
         let is_void = step.after.as_ref().is_some_and(|before| !self.executors.has_succeeded(before));
         if is_void && self.bug != Some(SeededBug::GoesOnAfterFailure) {
@@ -821,7 +830,7 @@ impl<'a> Run<'a> {
             routine.frozen.push((agent, id));
             return Ok(());
         }
-        // A site has ten times as many steps while they last.
+        // A site has ten times as many steps while the faults last, so each step fails a tenth as often.
         let share = if self.shift.is_some() { 0.1 } else { 1.0 };
         let [fails, crashes, forgets] =
             [0.15 * share, 0.1 * share, 0.5].map(|p| self.now.0 < self.faults.quiet_us && self.rng.chance(p));

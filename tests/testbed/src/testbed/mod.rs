@@ -1,7 +1,9 @@
-//! One run: coordinator, robots and simulator in one thread, under virtual time, over a bad network, with processes that
-//! die, pause and come back, and a supervisor that starts them again.
+//! The deterministic simulation of one run, for `lamma fault sim` and the tests: coordinator, robots and simulator in
+//! one thread, under virtual time, over a bad network, with processes that die, pause and come back, and a supervisor
+//! that starts them again.
 //!
-//! The machines are the very ones that run as processes. The same seed gives the same run, to the trace hash.
+//! The state machines are the ones that run as real processes, and the `Checker` tests the invariants after each input.
+//! The same seed gives the same run, with the same trace hash.
 
 mod life;
 mod speech;
@@ -61,7 +63,7 @@ pub struct Run {
 
 enum Delivery {
     Content(Content),
-    /// To the process that had asked for it, which may have died since: which start of it that was.
+    /// A finished job, with the incarnation of the process that asked for it, which may have died since.
     RobotDone(u32, JobId, RobotDone),
     CoordinatorDone(u32, JobId, Box<WorkDone>),
     Timer,
@@ -107,9 +109,9 @@ struct Testbed<'a> {
     arbiter: Process<Arbiter>,
     arbiter_disk: Disk,
     robots: Vec<Process<Robot>>,
-    /// Processes that die when they say something next, and whether they come back.
+    /// Processes that die at their next output, and whether they come back.
     doomed: BTreeMap<Node, Back>,
-    /// The newest on each topic: who is started finds it.
+    /// The newest message on each topic, which a restarted process receives.
     newest: BTreeMap<Topic, Content>,
     /// What the simulator was given last.
     given: Given,
@@ -136,7 +138,7 @@ pub fn run_seed(scenario: &Scenario, seed: u64, plans: &mut PlanCache) -> Run {
     run_with_bug(scenario, seed, None, plans)
 }
 
-/// As [`run_seed`], with a mistake in it.
+/// As [`run_seed`], with a bug put in on purpose, to show that the checker finds it.
 pub fn run_with_bug(scenario: &Scenario, seed: u64, bug: Option<Bug>, plans: &mut PlanCache) -> Run {
     let mut rng = Rng::new(seed);
     let faults = FaultPlan::draw(&mut rng, scenario.team.members.len());
@@ -246,7 +248,7 @@ impl<'a> Testbed<'a> {
 
     fn deliver(&mut self, to: Node, what: Delivery) {
         match what {
-            // These happen to a process, whether it stands still or not.
+            // Kills, starts and notices of a death take effect also while the process is paused.
             Delivery::Kill(back) => drop(self.doomed.insert(to, back)),
             Delivery::Start => self.start_again(to),
             Delivery::Noticed(agent) => self.notice(agent),
@@ -305,7 +307,8 @@ impl<'a> Testbed<'a> {
             return arbiter.handle_typed(self.now, Input::Timeout);
         };
         let mut packet = (*packet).clone();
-        // As the sequencer of a run does. The robot repeats its request.
+        // A request is dropped while the arbiter pauses for a discovery, where a real run's sequencer holds it back.
+        // The robot repeats it.
         if let Payload::Request(agent, request) = &packet.payload
             && self.scenario.has_hidden_state()
             && (request.epoch, request.step) == (arbiter.epoch(), arbiter.progress()[agent.index()])
@@ -349,7 +352,7 @@ impl<'a> Testbed<'a> {
                 self.understood |= done.understood().is_some();
                 coordinator.handle_typed(now, Input::Done(job, *done));
             }
-            // The question of a process that is dead.
+            // The result of a job of an earlier incarnation is dropped.
             Delivery::CoordinatorDone(..) => {}
             _ => coordinator.handle_typed(now, Input::Timeout),
         }

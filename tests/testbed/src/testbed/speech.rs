@@ -1,5 +1,6 @@
-//! What the machines of the testbed want done: records are kept first, then what is to be said is said. A process may die
-//! at any point of it.
+//! Carries out the outputs (`Wishes`) of the state machines in the testbed: first their journal records are written
+//! (*kept*), then their messages are published (*said*) and their jobs started. A doomed process dies at a drawn point
+//! in between. Many seeded `Bug`s take effect here.
 
 use std::rc::Rc;
 
@@ -42,7 +43,7 @@ impl Testbed<'_> {
         let Wishes { records, others } = wishes;
         let count = others.len() as u64 + u64::from(!records.is_empty());
         let doom = if count > 0 { self.doomed.remove(&node) } else { None };
-        // How much of it is done before it dies.
+        // How many of the outputs are carried out before the process dies.
         let mut left = doom.map_or(u64::MAX, |_| self.rng.range(0, count + 1));
         if records.is_empty() && node == Node::Simulator {
             self.keep(node, Vec::new());
@@ -106,7 +107,8 @@ impl Testbed<'_> {
                 Output::Publish(topic, message) => self.say(node, topic, message),
                 Output::PublishFrame(words) => self.show(words),
                 Output::Spawn(id, job) => spawn(self, id, job),
-                // Kept apart. A cancelled job answers into the void; the machines know.
+                // Journal records are handled by `fulfil`. Cancellations are ignored, since the machines discard a
+                // cancelled job's result.
                 _ => {}
             }
         }
@@ -172,7 +174,7 @@ impl Testbed<'_> {
         self.publish(node, self.now, topic, revision, message);
     }
 
-    /// The coordinator believes that its epoch is open.
+    /// Sends the coordinator a forged world state, so that it believes that this epoch is open.
     fn forge_frame(&mut self, epoch: lamma_protocol::Epoch) {
         if let Some(Content::Frame(words)) = self.newest.get(&Topic::Frame) {
             let mut words = words.to_vec();

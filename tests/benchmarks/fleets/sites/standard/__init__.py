@@ -1,4 +1,8 @@
-"""One durative delivery world with twists that can be switched on."""
+"""A durative delivery world for the benchmark `twists`, with a reference plan.
+
+A twist is an optional feature of the world, such as batteries or a lift. Each of `ROWS` names the twists of one
+benchmark row, joined by `+`.
+"""
 
 from pathlib import Path
 

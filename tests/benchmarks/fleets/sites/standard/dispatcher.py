@@ -1,4 +1,8 @@
-"""A weak greedy dispatcher: a simulation with a process for each robot and the lift."""
+"""A weak greedy dispatcher, which writes the reference plan for the delivery world of the benchmark `twists`.
+
+It is a discrete-event simulation with a process for each robot and the lift. A process is a generator that yields its
+next step, or None to wait. `site.has` tests for a twist: an optional feature of the world, such as batteries.
+"""
 
 import heapq
 from enum import IntEnum, auto

@@ -1,4 +1,8 @@
-"""What each twist adds to the actions."""
+"""The actions of the delivery world of the benchmark `twists`, in parts that each twist adds.
+
+A twist is an optional feature of the world, such as batteries or a lift. An action's parameters are single letters,
+whose types are in `TYPES`. Facts are separated by commas, and a leading `-` negates one.
+"""
 
 from sites.actions import Action
 
@@ -13,7 +17,7 @@ TYPES = {
     "sku": "k",
     "tray": "c",
 }
-# The twists that have a part, the action's name, and the part. The parts of an action add up.
+# Each entry: the twists that use it, an action's name, and a part of that action. The parts of an action add up.
 PARTS = [
     ("any", "move", Action("rab", "2", needs="at ?r ?a, road ?a ?b", start="-at ?r ?a", end="at ?r ?b")),
     ("speed", "move", Action(duration="(drag ?b)")),

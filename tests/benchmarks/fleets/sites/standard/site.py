@@ -1,4 +1,7 @@
-"""The map, the robots and the jobs that a seed draws."""
+"""The map, the robots and the jobs that a seed draws for the delivery world of the benchmark `twists`.
+
+A twist is an optional feature of the world, such as batteries or a lift.
+"""
 
 import random
 from dataclasses import dataclass, replace

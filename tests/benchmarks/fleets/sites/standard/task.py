@@ -1,4 +1,7 @@
-"""A site's PDDL files."""
+"""Writes the PDDL files and world.toml of a drawn delivery site, for the benchmark `twists`.
+
+A twist is an optional feature of the world, such as batteries or a lift.
+"""
 
 import json
 import re
