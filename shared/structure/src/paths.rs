@@ -1,6 +1,10 @@
-//! Best ways on a map, by Dijkstra's algorithm from each target that is asked for.
+//! Best ways on a map: their time, cost and energy, and their edges.
+//!
+//! Each target that is asked for gets one search backwards over the whole graph, whose result is kept as long as the
+//! [`Paths`] are. The search is Dijkstra's algorithm. Where all moves are alike, as on a grid, the totals of a way follow from
+//! its number of moves, and a breadth-first search finds them sooner and in a quarter of the memory.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_roadmap::Dijkstra;
 
@@ -16,6 +20,7 @@ const PREFERENCE: f64 = 1e-3;
 /// The chance that a doubtful edge is open. Any value from 0.25 to 0.7 gives about the same makespans.
 const OPEN: f64 = 0.5;
 const NO_EDGE: u32 = u32::MAX;
+const UNREACHED: u32 = u32::MAX;
 
 /// The sums along a way. It is small, since there is one for each place and target.
 #[derive(Clone, Copy, Debug)]
@@ -69,10 +74,9 @@ struct Criteria {
 pub struct Paths<'a> {
     map: &'a Map,
     criteria: Criteria,
-    /// By graph and place: the edges that end there.
-    incoming: BTreeMap<usize, Vec<Vec<Arc>>>,
-    /// By graph and target: the way from each place.
-    trees: BTreeMap<(usize, Place), Vec<PathTotals>>,
+    trees: Trees,
+    /// By graph; `None` if the number of moves does not decide which way is best.
+    uniform: BTreeMap<usize, Option<UniformGraph>>,
 }
 
 impl<'a> Paths<'a> {
@@ -83,7 +87,7 @@ impl<'a> Paths<'a> {
             preferences: Vec::new(),
             doubtful: BTreeSet::new(),
         };
-        Paths { map, criteria, incoming: BTreeMap::new(), trees: BTreeMap::new() }
+        Paths { map, criteria, trees: Trees::default(), uniform: BTreeMap::new() }
     }
 
     /// Of equally good ways, those are taken whose places have most of these values, which count up to 1 each.
@@ -106,8 +110,13 @@ impl<'a> Paths<'a> {
 
     /// For each place: the way to the target, if there is one.
     pub fn to(&mut self, graph: usize, target: Place) -> impl Fn(Place) -> Option<PathTotals> + '_ {
-        let tree = self.tree(graph, target);
-        move |from| Some(tree[from]).filter(|way| way.time < u32::MAX)
+        let (map, criteria) = (self.map, &self.criteria);
+        let uniform = self.uniform.entry(graph).or_insert_with(|| UniformGraph::of(map, criteria, graph));
+        let table = match uniform {
+            Some(uniform) => uniform.table(target),
+            None => Table::Tree(self.trees.tree(map, criteria, graph, target)),
+        };
+        move |from: Place| table.way(from)
     }
 
     /// The edges of a way, with their numbers; none if there is no way.
@@ -118,16 +127,111 @@ impl<'a> Paths<'a> {
         target: Place,
     ) -> impl Iterator<Item = (usize, &'a Edge)> {
         let edges = &self.map.graphs[graph].edges;
-        let tree = self.tree(graph, target);
+        let tree = self.trees.tree(self.map, &self.criteria, graph, target);
         let leaving =
             move |place: Place| Some((tree[place].first as usize, edges.get(tree[place].first as usize)?));
         std::iter::successors(leaving(from), move |(_, edge)| leaving(edge.to))
     }
+}
 
-    fn tree(&mut self, graph: usize, target: Place) -> &[PathTotals] {
-        self.trees.entry((graph, target)).or_insert_with(|| {
-            let incoming = self.incoming.entry(graph).or_insert_with(|| arcs(&self.map.graphs[graph]));
-            Search::new(self.map, &self.criteria, graph, target).run(incoming)
+/// The ways from all places to one target.
+enum Table<'t> {
+    /// By place.
+    Tree(&'t [PathTotals]),
+    /// The number of moves by place, and the totals by number of moves.
+    Counted { moves: &'t [u32], totals: &'t [PathTotals] },
+}
+
+impl Table<'_> {
+    fn way(&self, from: Place) -> Option<PathTotals> {
+        match self {
+            Table::Tree(tree) => Some(tree[from.0]).filter(|way| way.time < u32::MAX),
+            Table::Counted { moves, totals } => totals.get(moves[from.0] as usize).copied(),
+        }
+    }
+}
+
+/// A graph whose edges all have the same time, cost and energy, so that the best way is the one with the fewest moves.
+struct UniformGraph {
+    /// The origins of all edges, by target: those of place `p` are `origins[starts[p]..starts[p + 1]]`.
+    origins: Vec<u32>,
+    starts: Vec<usize>,
+    /// By number of moves: the totals of a way, without its first edge's number.
+    totals: Vec<PathTotals>,
+    /// By target and place: the fewest moves to the target, or `UNREACHED`.
+    moves: BTreeMap<Place, Vec<u32>>,
+}
+
+impl UniformGraph {
+    fn of(map: &Map, criteria: &Criteria, graph: usize) -> Option<UniformGraph> {
+        let Graph { edges, incoming, .. } = &map.graphs[graph];
+        let measure = |edge: &Edge| (edge.time + edge.preparation, edge.cost, edge.energy as f32);
+        let (time, cost, energy) = measure(edges.first()?);
+        let are_alike = edges.iter().all(|edge| measure(edge) == (time, cost, energy));
+        // If moves were free or preferred places added up, a way with more moves could be as good.
+        let is_longer_worse = time > 0 && cost >= 0.0 && cost.is_finite() && criteria.preferences.is_empty();
+        if !are_alike || !is_longer_worse {
+            return None;
+        }
+
+        let (mut origins, mut starts) = (Vec::with_capacity(edges.len()), vec![0]);
+        for numbers in incoming {
+            origins.extend(numbers.iter().map(|&number| edges[number].from.0 as u32));
+            starts.push(origins.len());
+        }
+        // Summed move by move like `Search::relax`, so that both round alike.
+        let one_more = |rest: &PathTotals| {
+            Some(PathTotals {
+                time: u32::try_from(time + Time::from(rest.time)).ok().filter(|sum| *sum < u32::MAX)?,
+                cost: (cost + f64::from(rest.cost)) as f32,
+                energy: energy + rest.energy,
+                first: NO_EDGE,
+            })
+        };
+        let no_move = PathTotals { time: 0, cost: 0.0, energy: 0.0, first: NO_EDGE };
+        let totals = std::iter::successors(Some(no_move), one_more).take(map.places.len()).collect();
+        Some(UniformGraph { origins, starts, totals, moves: BTreeMap::new() })
+    }
+
+    fn table(&mut self, target: Place) -> Table<'_> {
+        let moves =
+            self.moves.entry(target).or_insert_with(|| fewest_moves(&self.origins, &self.starts, target));
+        Table::Counted { moves: moves.as_slice(), totals: &self.totals }
+    }
+}
+
+/// Breadth-first search, backwards from a target, over the lists of a `UniformGraph`.
+fn fewest_moves(origins: &[u32], starts: &[usize], target: Place) -> Vec<u32> {
+    let mut moves = vec![UNREACHED; starts.len() - 1];
+    moves[target.0] = 0;
+    let mut queue = VecDeque::from([target.0]);
+    while let Some(place) = queue.pop_front() {
+        let count = moves[place] + 1;
+        for &origin in &origins[starts[place]..starts[place + 1]] {
+            let origin = origin as usize;
+            if moves[origin] == UNREACHED {
+                moves[origin] = count;
+                queue.push_back(origin);
+            }
+        }
+    }
+    moves
+}
+
+/// The results of Dijkstra's algorithm so far.
+#[derive(Default)]
+struct Trees {
+    /// By graph and place: the edges that end there.
+    incoming: BTreeMap<usize, Vec<Vec<Arc>>>,
+    /// By graph and target: the way from each place.
+    known: BTreeMap<(usize, Place), Vec<PathTotals>>,
+}
+
+impl Trees {
+    fn tree(&mut self, map: &Map, criteria: &Criteria, graph: usize, target: Place) -> &[PathTotals] {
+        self.known.entry((graph, target)).or_insert_with(|| {
+            let incoming = self.incoming.entry(graph).or_insert_with(|| arcs(&map.graphs[graph]));
+            Search::new(map, criteria, graph, target).run(incoming)
         })
     }
 }
@@ -234,15 +338,16 @@ fn arcs(graph: &Graph) -> Vec<Vec<Arc>> {
 mod tests {
     use lamma_pddl::ast::GroundAtom;
     use lamma_planner::GroundAct;
+    use lamma_roadmap::Random;
 
     use super::*;
 
     /// Three ways of three moves lead from place 0 to place 5: one by place 1, and two by place 2.
     const LANES: [(usize, usize); 7] = [(0, 1), (0, 2), (1, 3), (2, 3), (2, 4), (3, 5), (4, 5)];
 
-    fn way(doubtful: impl IntoIterator<Item = usize>) -> Vec<usize> {
-        let mut graph = Graph { incoming: vec![Vec::new(); 6], ..Graph::default() };
-        for (from, to) in LANES {
+    fn map_of(places: usize, lanes: &[(usize, usize)]) -> Map {
+        let mut graph = Graph { incoming: vec![Vec::new(); places], ..Graph::default() };
+        for &(from, to) in lanes {
             graph.incoming[to].push(graph.edges.len());
             graph.edges.push(Edge {
                 from: Place(from),
@@ -261,8 +366,11 @@ mod tests {
                 turns: [].into(),
             });
         }
-        let map =
-            Map { places: vec![GroundAtom::new("at", ["p"]); 6], graphs: vec![graph], ..Map::default() };
+        Map { places: vec![GroundAtom::new("at", ["p"]); places], graphs: vec![graph], ..Map::default() }
+    }
+
+    fn way(doubtful: impl IntoIterator<Item = usize>) -> Vec<usize> {
+        let map = map_of(6, &LANES);
         let doubtful = doubtful.into_iter().map(|edge| (0, edge)).collect();
         let mut paths = Paths::new(&map, &Objective::default()).doubting(doubtful);
         paths.edges(0, Place(0), Place(5)).map(|(_, edge)| edge.to.0).collect()
@@ -274,5 +382,40 @@ mod tests {
         assert_eq!(way(0..7), [2, 3, 5]);
         assert_eq!(way([5]), [2, 4, 5]);
         assert_eq!(way([1, 3, 4, 6]), [1, 3, 5]);
+    }
+
+    #[test]
+    fn counting_moves_gives_the_totals_of_dijkstras_algorithm() {
+        const PLACES: usize = 30;
+        let sums = |way: PathTotals| (way.time, way.cost.to_bits(), way.energy.to_bits());
+        for seed in 0..20 {
+            let mut random = Random::new(seed);
+            let lanes = Vec::from_iter((0..50).map(|_| (random.below(PLACES), random.below(PLACES))));
+            let mut map = map_of(PLACES, &lanes);
+            for edge in &mut map.graphs[0].edges {
+                edge.preparation = 2;
+                edge.cost = 0.1;
+                edge.energy = 0.7;
+            }
+            let mut paths = Paths::new(&map, &Objective::default()).doubting([(0, 0), (0, 1)].into());
+            let mut trees = Trees::default();
+            for target in (0..PLACES).map(Place) {
+                let tree = Table::Tree(trees.tree(&map, &paths.criteria, 0, target));
+                let way_from = paths.to(0, target);
+                for from in (0..PLACES).map(Place) {
+                    assert_eq!(way_from(from).map(sums), tree.way(from).map(sums), "seed {seed}");
+                }
+            }
+            assert!(paths.trees.known.is_empty());
+        }
+    }
+
+    #[test]
+    fn a_slow_edge_makes_a_way_with_more_moves_the_best() {
+        let mut map = map_of(3, &[(0, 1), (1, 2), (0, 2)]);
+        map.graphs[0].edges[2].preparation = 5;
+        let mut paths = Paths::new(&map, &Objective::default());
+        let time = paths.to(0, Place(2))(Place(0)).map(|way| way.time);
+        assert_eq!(time, Some(2));
     }
 }
