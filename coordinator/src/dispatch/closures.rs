@@ -1,4 +1,6 @@
-//! The places and moves of the roadmap that outages close.
+//! The places and moves of the roadmap that outages close, so that the dispatcher routes round them.
+//!
+//! An `Outage` here is something that cannot be used now, such as a step that hangs or a door that keeps failing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,12 +17,12 @@ use crate::mission::bans::Ban;
 #[derive(Debug, Default)]
 pub(super) struct ClosedWays {
     places: BTreeMap<dispatch::Place, Outage>,
-    /// Each with its first step.
+    /// For each closed move: the outage that closes it, and the move's first step.
     links: BTreeMap<LinkId, (Outage, GroundAct)>,
 }
 
 impl ClosedWays {
-    /// In the projected state: a door that stands open needs no equipment.
+    /// Finds what is closed in the state after all committed steps. A door that stands open there needs no equipment.
     pub fn find(
         semantics: Semantics<'_>,
         site: &Site,

@@ -1,4 +1,9 @@
-//! The dispatcher's moves and visits as steps in the projection.
+//! Turns the moves and visits that the dispatcher asks for into PDDL steps, and commits or refuses them.
+//!
+//! The dispatcher knows no PDDL, and calls its view of the world the `Floor`. Here that is the *projection*, the state after all
+//! committed steps. Steps are first applied in a `Trial`, which is then committed or taken back. To *suppose* a step is to try
+//! it as if its robot were already there. A job's `Offer` comes from bids: alternative *recipes*, each a list of *stages*, which
+//! are work at a place. A *visit* is an item of a robot's agenda: a stage, a recharge, or setting a load down.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -79,7 +84,7 @@ pub(super) struct ProjectedFloor<'a> {
     pub site: &'a Site,
     pub projection: &'a mut Projection,
     pub jobs: &'a mut BTreeMap<JobId, Job>,
-    /// Those of them that forbid something, which each step has to be checked against.
+    /// The jobs whose missions forbid something, which each step has to be checked against.
     pub banning: Vec<JobId>,
     /// The members that cannot be given steps at this moment.
     pub busy: &'a BTreeSet<usize>,
@@ -90,7 +95,7 @@ pub(super) struct ProjectedFloor<'a> {
     pub outcome: Outcome,
 }
 
-/// How a member stands.
+/// Whether a member can be given steps, how fast it is, and what its loads restrict.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Availability {
     pub duty: Duty,
@@ -450,7 +455,7 @@ impl ProjectedFloor<'_> {
         }
     }
 
-    /// Whether a robot has yet to be seen where its steps leave it.
+    /// Whether a robot has steps that have not ended, of this epoch or an earlier one.
     fn is_in_motion(&self, robot: RobotId) -> bool {
         let Progress { done, committed } = self.progress(robot);
         done < committed
@@ -466,7 +471,7 @@ impl ProjectedFloor<'_> {
             .any(|step| step.mission == Some(job.mission) && step.kind != Kind::MakingWay)
     }
 
-    /// Those of the visits that finish jobs which have begun.
+    /// The visits of an agenda that finish jobs which have begun.
     pub fn begun_visits(&self, agenda: &[Visit]) -> Vec<Visit> {
         let has_begun = |visit: &&Visit| self.jobs.get(&visit.job).is_some_and(|job| job.begun.is_some());
         agenda

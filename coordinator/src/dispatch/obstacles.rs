@@ -1,4 +1,7 @@
 //! Which steps the outages stand in the way of.
+//!
+//! An `Outage` here is something that cannot be used now, such as a step that hangs. A step's *footprint* is the facts and
+//! numbers that it reads and writes. A hung or long step blocks the steps whose footprints clash with its own.
 
 use lamma_planner::GroundAct;
 use lamma_planner::internal::clash;
@@ -17,7 +20,7 @@ pub(super) struct Obstacles {
 }
 
 impl Obstacles {
-    /// Says whether they are others than before.
+    /// Replaces the outages, and says whether they have changed.
     pub fn set(&mut self, semantics: Semantics<'_>, projection: &Projection, outages: Vec<Outage>) -> bool {
         if self.outages().eq(&outages) {
             return false;
@@ -77,8 +80,8 @@ impl Obstacles {
         entry.map(|(outage, _)| outage)
     }
 
-    /// The same for travel, where a step that has failed for one robot counts as failing for all. A planner may still send
-    /// another robot that way.
+    /// The outage that keeps a step of travel from being taken now. A step that has failed for one robot counts as failing for
+    /// all here. A planner may still send another robot that way.
     pub fn in_way_of_travel(
         &self,
         semantics: Semantics<'_>,

@@ -1,4 +1,7 @@
 //! The things that can be unavailable. A standing team keeps one table of them, which the rolling plan reads.
+//!
+//! The *rolling plan* is the plan that the dispatcher extends a few steps at a time. A robot *makes way* when it is moved
+//! aside for another.
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, Literal};
@@ -13,7 +16,7 @@ pub(crate) enum Outage {
     Hung(GroundAct),
     /// The outcome of a step is unknown, and it holds all that it uses.
     InDoubt(GroundAct),
-    /// The operator has a step hold, and it keeps all that it uses.
+    /// The operator has stopped a running step with a hold. The step keeps all that it uses.
     Held(GroundAct),
     /// The equipment is at a long step, such as a machine's cycle, or will be soon.
     Busy(GroundAct),

@@ -1,4 +1,9 @@
-//! The committed steps of one epoch, and the state that they lead to.
+//! The *projection*: the committed steps of one epoch, and the state that they lead to.
+//!
+//! New steps are applied in a `Trial`, judged by the interpreter and the rules' monitors, and then committed or taken back. A
+//! committed step gets gates (precedence constraints) on the earlier steps that it clashes with, by their *footprints*: the facts
+//! and numbers that a step reads and writes. A *time bound* is a constraint's running deadline. A *whole plan* is a planner's
+//! plan for one mission, travel included.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -25,7 +30,8 @@ use crate::plan::team_plan::ground_act;
 use crate::team::Team;
 use crate::team::equipment::Channels;
 
-/// From so many combinations of steps in doubt on, a further step no longer doubles them.
+/// From so many combinations of steps in doubt on, a further step no longer doubles them. Each costs a copy of the state, and
+/// one that is left out could hide a breach of a rule.
 const MOST_COMBINATIONS: usize = 16;
 
 /// What the actions of a team mean, among its present objects.
@@ -92,7 +98,7 @@ pub(crate) enum Kind {
 pub(super) struct Trial {
     pub steps: Vec<(GroundAct, Footprint, f64)>,
     undo: UndoLog,
-    /// As they were before, once a step has changed what they read.
+    /// The monitors as they were before the trial; `None` until a step changes what they read.
     monitors: Option<Monitors>,
     /// What the missions forbid that the next step is for.
     pub bans: Vec<Ban>,
@@ -155,7 +161,7 @@ impl Projection {
         Projection { state, ..Projection::default() }
     }
 
-    /// Without any step.
+    /// The projection at the start of an epoch, without any step.
     pub fn new(semantics: Semantics<'_>, state: WorldState, restraints: Restraints) -> Projection {
         let domain = &semantics.team.domain;
         let mut changing = fluents(&domain.actions);
@@ -204,7 +210,7 @@ impl Projection {
     }
 
     /// Applies the steps that have not `begun` to an observed state, and goes on from there. Gives the state as it was
-    /// before; `None`, without any change, if a step fails or the rules are others.
+    /// before; `None`, without any change, if a step fails or the rules have changed.
     pub fn replay(
         &mut self,
         semantics: Semantics<'_>,
@@ -508,7 +514,7 @@ impl Projection {
         channels.choose(0, pending).map(|channel| AgentId(channel as u16))
     }
 
-    /// The steps that a step depends on, which opens the gate `own`.
+    /// Notes a new step, whose end opens the gate `own`, and gives the gates of the steps that it depends on.
     fn gates(&mut self, own: Gate, footprint: &Footprint, partners: &[AgentId]) -> Vec<Gate> {
         let mut gates = self.order.append(footprint, own);
         let occurrences = self.rules.occurrences(written(footprint), &self.state);
@@ -583,7 +589,8 @@ impl Projection {
         latest(late.map(|step| Gate { agent: step.agent, done: step.index.next() }))
     }
 
-    /// Takes the state after such a plan. The timed literals on its way have not happened for the other steps.
+    /// Takes the state after a plan that relies on its times. The timed literals up to its `end` are undone, since they have
+    /// not happened yet for the other steps.
     pub fn go_on_from(&mut self, mut state: WorldState, end: f64, monitors: Monitors) {
         for (fact, _) in self.expiries.iter().filter(|(_, time)| **time <= end) {
             if self.state.facts.contains(fact) {

@@ -1,4 +1,9 @@
 //! The rolling plan: the jobs of all missions, the committed steps, and what happens to both when the world changes.
+//!
+//! A standing team extends this plan a few steps at a time. The dispatcher chooses robots and routes, and the *projection*,
+//! the state after all committed steps, judges each step. A mission enters as jobs, which come from bids as `Offer`s, or as a
+//! *whole plan*: a planner's steps with their travel. The *survey* is the map as recognised from the PDDL. A robot's *agenda*
+//! is the work that it will do next. An `Outage` is something that cannot be used now, such as a step that hangs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -60,7 +65,7 @@ pub(crate) enum Outlook {
 }
 
 impl Outlook {
-    /// That of two jobs together.
+    /// The outlook of two jobs together: the worse one, or the later end if both have robots.
     fn and(self, other: Outlook) -> Outlook {
         match (self, other) {
             (
@@ -106,7 +111,7 @@ pub(crate) struct RollingPlan {
     dispatcher: Dispatcher,
     projection: Projection,
     jobs: BTreeMap<JobId, Job>,
-    /// Of the missions that have been given jobs, even if those are all committed.
+    /// The urgency of each mission that has been given jobs or a whole plan, even if all its steps are committed.
     urgencies: BTreeMap<MissionKey, Urgency>,
     next_job: u64,
     /// The missions whose plans are committed whole.
@@ -195,7 +200,7 @@ impl RollingPlan {
         self.urgencies.contains_key(&mission)
     }
 
-    /// Says whether the map has the places and robots of its jobs.
+    /// Adds a mission's jobs. Says whether the map has their places and robots; if not, the mission is withdrawn.
     pub fn add(
         &mut self,
         team: &Team,
@@ -395,7 +400,7 @@ impl RollingPlan {
         on_way.or_else(|| self.obstacle_of(semantics, job)).cloned().map(Outlook::CutOff)
     }
 
-    /// Of the missions that have jobs, or steps that have not ended.
+    /// The outlook of each mission that has jobs, or steps that have not ended.
     pub fn outlooks(&self, semantics: Semantics<'_>) -> BTreeMap<MissionKey, Outlook> {
         let mut pending: BTreeMap<usize, f64> = BTreeMap::new();
         self.pending().for_each(|step| *pending.entry(step.agent.index()).or_default() += step.duration);
@@ -466,7 +471,7 @@ impl RollingPlan {
         self.owners_of_steps().collect()
     }
 
-    /// The same with repetitions.
+    /// The mission of each pending step, except where a robot only makes way for a job.
     fn owners_of_steps(&self) -> impl Iterator<Item = MissionKey> {
         let is_own = move |step: &&Committed| {
             step.kind != Kind::MakingWay || step.mission.is_some_and(|it| self.whole.contains_key(&it))
@@ -508,7 +513,7 @@ impl RollingPlan {
 
 /// Steps.
 impl RollingPlan {
-    /// Those that have not ended.
+    /// The committed steps that have not ended.
     fn pending(&self) -> impl Iterator<Item = &Committed> {
         self.projection.pending.iter()
     }
@@ -533,7 +538,7 @@ impl RollingPlan {
         self.projection.rules.obligations().count > 0
     }
 
-    /// The same, by some time.
+    /// Whether a constraint asks for something by a deadline that no committed step does.
     pub fn has_timed_obligations(&self) -> bool {
         self.projection.rules.obligations().is_timed
     }
@@ -717,7 +722,7 @@ impl RollingPlan {
 
 /// Plans that are committed whole, with their travel.
 impl RollingPlan {
-    /// Whether robots or places are kept from the dispatcher for one, so that other jobs may have to wait.
+    /// Whether robots are kept from the dispatcher for a whole plan, so that other jobs may have to wait.
     pub fn has_reservations(&self) -> bool {
         !self.reserved.is_empty() || self.whole.values().any(|plan| !plan.staying.is_empty())
     }
@@ -774,8 +779,8 @@ impl RollingPlan {
         self.stays.members_of(mission)
     }
 
-    /// Commits all its steps behind the others. Gives them, and the objects that they change. Missions with jobs about those
-    /// are withdrawn.
+    /// Commits all steps of a whole plan behind the others. Gives them, and the objects that they change. Missions with jobs
+    /// about these objects are withdrawn.
     pub fn append(
         &mut self,
         semantics: Semantics<'_>,
@@ -827,8 +832,8 @@ impl RollingPlan {
 
 /// Changes from outside.
 impl RollingPlan {
-    /// Begins a new epoch in this state. The steps that have `begun` count as done in it. Gives the objects of what has changed, and
-    /// withdraws the missions that name them or whose work may not have been done.
+    /// Begins a new epoch in this state. The steps that have `begun` count as done in it. Gives the objects of what has
+    /// changed, and withdraws the missions that name them or whose work may not have been done.
     pub fn restart(
         &mut self,
         semantics: Semantics<'_>,
@@ -881,6 +886,7 @@ impl RollingPlan {
         Some(self.take_note(semantics, changed))
     }
 
+    /// Gives the objects of changed facts, other than places and members, and withdraws the missions whose jobs name them.
     fn take_note(&mut self, semantics: Semantics<'_>, changed: Vec<GroundAtom>) -> BTreeSet<Name> {
         let survey = self.site.survey.clone();
         self.is_outdated |= changed.iter().any(|atom| survey.watched.contains(&atom.predicate));

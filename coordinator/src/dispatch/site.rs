@@ -1,4 +1,7 @@
-//! A survey's map as the dispatcher's roadmap, and the way back from the dispatcher's numbers.
+//! Translates the map that was recognised from the PDDL (the *survey*) into the dispatcher's roadmap, and its numbers back.
+//!
+//! The dispatcher's places are called *cells* here. Several places of the map share a cell if they differ only in a heading. An
+//! *anonymous* fact is one with its robot's name left out.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -68,7 +71,7 @@ impl Site {
         self.cells[place]
     }
 
-    /// For a message.
+    /// The names of a cell's objects, for a message.
     pub fn name_of(&self, cell: dispatch::Place) -> String {
         Vec::from_iter(self.map().objects(Place(cell)).map(Name::as_str)).join(" ")
     }
@@ -140,7 +143,7 @@ impl Site {
         if ticks > 1 { self.map().clock.units(ticks) } else { 1.0 }
     }
 
-    /// `None` if its place is not on this map.
+    /// A stage of a job as the dispatcher's stop; `None` if its place is not on this map.
     pub fn stop(&self, stage: &Stage) -> Option<Stop> {
         let place = stage.place.as_ref().map_or(Some(None), |fact| self.cell(fact).map(Some))?;
         let batteries = self.map().graphs.iter().filter_map(|graph| graph.battery.as_ref());
@@ -155,7 +158,7 @@ impl Site {
         self.map().locate(&Vec::from_iter(self.survey.robots.iter().map(|(_, name)| name)), state)
     }
 
-    /// The same as the dispatcher's places.
+    /// The cell of each robot in a state.
     pub fn places(&self, state: &WorldState) -> Vec<Option<dispatch::Place>> {
         self.positions(state).into_iter().map(|place| Some(self.cell_of(place?))).collect()
     }

@@ -1,7 +1,7 @@
 //! The robots that are to stay at a mission's goal.
 //!
-//! Steps are committed ahead, so a robot has to be kept from its last step for the mission on. By the time that this step has
-//! ended, it would have been sent elsewhere.
+//! Steps are committed ahead of their execution. So such a robot is *kept*, which means given no further steps, as soon as its
+//! last step for the mission is committed. By the time that this step ends, it would otherwise have been sent elsewhere.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct Stays {
     /// The missions whose robots stay.
     pub missions: BTreeSet<u64>,
-    /// The members that have been given their last step for one of them, perhaps by an earlier process.
+    /// The members that have been given their last step for a mission whose robots stay, perhaps by an earlier process.
     pub arriving: BTreeSet<usize>,
     /// By member: the mission for which it has been given its last step.
     kept: BTreeMap<usize, u64>,

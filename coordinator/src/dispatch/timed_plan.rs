@@ -3,6 +3,9 @@
 //!
 //! It is placed so late that no committed step holds it up in logical time, and keeps its own schedule. Later steps of
 //! other robots wait only for those of its steps that they clash with.
+//!
+//! A *whole plan* is a planner's plan for one mission, travel included. The *projection* is the state after all committed steps.
+//! A step's *slot* is its start and duration; a *flexible* one binds only the order of steps, any other also their times.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,8 +29,8 @@ use crate::plan::constraints::without_goal;
 use crate::plan::team_plan::ground_act;
 use crate::team::equipment::Channels;
 
-/// A plan is early if it stands still for more than this share of the time that it works. It is then due when half of
-/// that is left.
+/// A plan is early if it stands still for more than this share of the time that it works. It is then made again when half of
+/// the allowed wait is left. A smaller share holds up other robots less, and leaves less margin for a late start.
 const MOST_IDLE: f64 = 0.5;
 
 /// A step of the plan, with the member that takes it and its slot on the team's clock.

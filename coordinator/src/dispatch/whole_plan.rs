@@ -1,4 +1,7 @@
 //! A planner's steps, travel included, as a part of the rolling plan. This serves the missions that jobs cannot express.
+//!
+//! Such a *whole plan* is appended to the steps that a standing team has committed so far (the *rolling plan*). It is first tried
+//! in the *projection*, the state after those steps.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +20,7 @@ pub(crate) struct WholePlan {
     pub mission: u64,
     /// In the order of their starts.
     pub acts: Vec<GroundAct>,
-    /// The same as the planner has scheduled them, each with its member.
+    /// The steps as the planner has scheduled them, each with its member.
     pub steps: Vec<(usize, Step)>,
     /// It only has robots look for what is hidden.
     pub is_search: bool,
@@ -62,7 +65,7 @@ impl WholePlan {
         self.acts.iter().flat_map(|act| members_in(team, act)).collect()
     }
 
-    /// Its robots and places, among other things.
+    /// The arguments of all its steps, which include its robots and places.
     pub fn objects(&self) -> impl Iterator<Item = &Name> {
         self.acts.iter().flat_map(|act| &act.args)
     }

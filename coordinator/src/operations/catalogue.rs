@@ -1,4 +1,9 @@
 //! The jobs of one auction, with the recipes that bids and kept steps have given so far.
+//!
+//! A *chain* is the work steps of one bid, without travel. A *recipe* is a chain split into *subjobs*, each for one robot, with
+//! the *modes* in which other robots or stations could do them. *Kept* steps are those of the last plan that a repair retains.
+//! Steps are tried in the *sandbox*, a state whose changes can be undone. Robots of one *group* can do the same work in the same
+//! way. The catalogue also makes the *excerpts*, the small problems that robots are sent to bid on.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,9 +22,9 @@ use crate::plan::lots::Lot;
 use crate::plan::request::KeptStep;
 use crate::plan::team_plan::ground_act;
 
-/// Stations that a job with hand-overs is planned for, one after the other.
+/// How many stationary robots are tried in turn as the partner in a job with hand-overs. Each costs one central search.
 const STATIONS: usize = 7;
-/// The most robots in one central search.
+/// The most moving robots in one central search, and the most stationary ones. More find more plans, and take longer to ground.
 const COALITION: usize = 16;
 /// How much a place says about the job that a kept step belongs to, where any other object counts 1.
 const PLACE_WEIGHT: f64 = 0.1;
@@ -131,6 +136,7 @@ impl<'a> Catalogue<'a> {
         !self.analysis.map.is_mobile(robot) || places.into_iter().all(|place| self.can_go(robot, place))
     }
 
+    /// Whether the map has a way from a robot's start to a place.
     pub fn can_go(&mut self, robot: RobotId, place: Place) -> bool {
         let map = &self.analysis.map;
         map.starts[robot].and_then(self.paths.to(map.graph_of[robot], place)).is_some()

@@ -1,5 +1,9 @@
 //! The part of the world that a call for bids shows: the job's objects, the places that matter, and the ways between them.
 //!
+//! This part is an *excerpt*: a small PDDL problem that a robot can plan quickly. Its *outline* replaces the map's moves by
+//! *ways*, each one action for a whole journey between two shown places. The *anchors* are the places of the job's objects,
+//! and a *landmark* is a fact about one place, such as a dock; the landmarks nearest to each anchor are shown too.
+//!
 //! What matters is a guess. A job without a bid is offered again with a wider excerpt, and at last with the whole world.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -15,13 +19,14 @@ use super::loads::{effect_of_way, with_loads_put_down};
 use super::sandbox::Sandbox;
 use crate::mission::parts::condition_of;
 
-/// In the narrow excerpt: the most facts of one predicate that are followed from an object, the nearest places of each
-/// sort, and the most objects without a place. The wide one has so many times more.
+/// In the narrow excerpt: the most facts of one predicate that are followed from an object, the nearest landmarks of each
+/// predicate, and the most objects without a place. The wide excerpt multiplies each by `WIDER`. Larger limits leave fewer
+/// jobs without a bid, and make every bid slower.
 const FOLLOWED: usize = 6;
 const NEAREST: usize = 2;
 const UNPLACED: usize = 24;
 const WIDER: usize = 5;
-/// The most places between which ways are given.
+/// The most places between which ways are given. The number of ways grows with its square.
 const MOST_PLACES: usize = 40;
 /// The least price of a unit of time, so that the quicker of two equally cheap ways wins.
 const LEAST_TIME_PRICE: f64 = 1e-3;
@@ -53,7 +58,7 @@ pub(super) struct Index<'a> {
     analysis: &'a Analysis<'a>,
     declared: BTreeMap<&'a Name, &'a TypedName>,
     about: BTreeMap<&'a Name, Vec<&'a GroundAtom>>,
-    /// Those without arguments.
+    /// The facts and numbers without arguments.
     global: Vec<&'a GroundAtom>,
     /// The places by their first object.
     places: BTreeMap<&'a Name, Vec<Place>>,
@@ -285,7 +290,7 @@ impl<'v> View<'v> {
         }
     }
 
-    /// What is wanted and holds of an object, unless it concerns a robot that is not shown.
+    /// The present facts and numbers about an object that pass `is_wanted`, except those of robots that are not shown.
     fn atoms(&self, object: &Name, is_wanted: impl Fn(&GroundAtom) -> bool) -> BTreeSet<&'v GroundAtom> {
         let analysis = self.index.analysis;
         let state = &self.sandbox.state;
@@ -324,7 +329,7 @@ impl<'v> View<'v> {
             .collect()
     }
 
-    /// The places that ways are given for. If there are too many, those stay that the fewest facts link to these objects.
+    /// The places that ways are given for. If there are too many, those stay that the shortest chains of facts link to `objects`.
     fn places_for(&self, objects: impl Iterator<Item = &'v Name>) -> Vec<Place> {
         let analysis = self.index.analysis;
         let mut places = self.places();

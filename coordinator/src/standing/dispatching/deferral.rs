@@ -19,7 +19,7 @@ pub(super) fn has_company(cx: &Context, key: Key) -> bool {
     cx.missions.submitted().any(|it| it.key != key && is_under_way(it))
 }
 
-/// Holds the missions that are not due while others have work, and lets them go on otherwise. A logical clock advances
+/// Defers the missions that are not due while others have work, and releases them otherwise. A logical clock advances
 /// only by steps, so there the plan itself has to bring the time about.
 pub(super) fn defer_early_missions(cx: &mut Context) {
     let now = cx.core.logical_time();

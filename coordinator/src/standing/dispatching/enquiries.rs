@@ -1,4 +1,6 @@
-//! Calls for bids on the missions that have no jobs yet. One enquiry runs at a time, beside the robots' work.
+//! An *enquiry* calls for bids on the missions that have no jobs yet, and turns the bids into jobs for the dispatcher.
+//!
+//! One runs at a time, beside the robots' work. It alternates between computing on a worker and waiting for the robots' bids.
 
 use std::collections::BTreeSet;
 
@@ -19,11 +21,11 @@ type Bidding = Auction<'static, Result<Offers, Undispatchable>>;
 #[derive(Default)]
 pub(super) struct Enquiries {
     running: Option<Running>,
-    /// Why the world has turned out to be none for the dispatcher.
+    /// Why the dispatcher cannot work in this world, and the robots and rules with which that was found.
     refusal: Option<(Setting, String)>,
-    /// How many jobs and rounds of calls there have been.
+    /// How often an enquiry has been given to a worker. It numbers the worker's jobs and the rounds of calls.
     count: u32,
-    /// The objects of what has been observed since the running one began.
+    /// The objects of what has been observed since the running enquiry began.
     changed: BTreeSet<Name>,
 }
 
@@ -40,7 +42,7 @@ impl Setting {
 /// What an enquiry has brought.
 pub(super) struct Answered {
     pub missions: Vec<Key>,
-    /// `None` if the world is none for the dispatcher.
+    /// `None` if the dispatcher cannot work in this world.
     pub offers: Option<Offers>,
     /// The objects of what has been observed meanwhile, for which the bids may be out of date.
     pub changed: BTreeSet<Name>,
@@ -77,7 +79,7 @@ impl Enquiries {
         }
     }
 
-    /// Why the world is none for the dispatcher, if an enquiry with these robots and rules has found that.
+    /// Why the dispatcher cannot work in this world, if an enquiry with these robots and rules has found that.
     pub fn refusal(&self, cx: &Context) -> Option<&str> {
         let (setting, why) = self.refusal.as_ref()?;
         (*setting == Setting::of(cx)).then_some(why)
@@ -135,7 +137,7 @@ impl Enquiries {
         matches!(&self.running, Some(Running { awaited: Awaited::Bids { ids, .. }, .. }) if ids.is_empty())
     }
 
-    /// Sends the calls that are open, which an epoch does not outlast.
+    /// Sends the calls that are open. A new epoch voids calls, so they are then sent again.
     pub fn call(&mut self, cx: &mut Context) {
         if let Some(Running { awaited: Awaited::Bids { calls, ids, .. }, .. }) = &mut self.running {
             *ids = cx.core.call(calls, self.count);

@@ -1,4 +1,7 @@
-//! The planners that a dispatched mission goes through while it does not get on.
+//! Chooses where a dispatched mission's steps come from, and *escalates* to a stronger `Approach` while it does not get on.
+//!
+//! First the robots' bids become jobs. Next a planner's work steps become jobs. Last comes a *whole plan*, which is committed
+//! with its travel. A *chore* is a mission that the team gives itself, such as parking or setting a load down.
 
 use lamma_protocol::Epoch;
 use lamma_protocol::internal::{Cause as RefusalCause, Refusal};
@@ -13,9 +16,10 @@ use crate::standing::lifecycle::verdicts::{give_up, no_plan, request_plan, verdi
 use crate::standing::missions::escalation::Approach;
 use crate::standing::missions::{Event, Key, Mission, Phase};
 
-/// A mission whose jobs have come to nothing so often goes to the next stronger planner.
+/// A mission whose jobs have come to nothing so often goes to the next stronger planner. Bidding again is cheap and outlasts a
+/// passing hindrance, but delays a mission that needs a planner.
 const MOST_FAILURES: u32 = 2;
-/// The strongest planner begins anew at most so often.
+/// The strongest planner begins anew at most so often. More restarts save more missions, and report a hopeless one later.
 const MOST_RESTARTS: u32 = 3;
 /// A mission goes to the next stronger planner once so many of its plans have been outdated.
 const MOST_OUTDATED: u32 = 5;
@@ -140,7 +144,7 @@ impl Dispatching {
         }
     }
 
-    /// False if that has ended the epoch.
+    /// Picks the approach of each mission without jobs, and requests the plans that they need. False if the epoch has ended.
     pub(super) fn choose_approaches(&mut self, cx: &mut Context) -> bool {
         if !self.has_news {
             return true;

@@ -1,4 +1,4 @@
-//! The record says which goals are pursued. Each entry lists them all, so a large team writes fewer.
+//! Writes to the event log (the record) which goals are pursued. Each entry lists them all, so with many goals entries are rarer.
 
 use lamma_pddl::ast::Condition;
 use lamma_protocol::Tick;
@@ -8,14 +8,16 @@ use crate::dispatch::RollingPlan;
 use crate::standing::context::Context;
 use crate::standing::missions::Mission;
 
-/// For each goal beyond a few, the next list of them in the record comes this much later.
+/// For each goal beyond a few, the next list of them in the record comes this much later. A longer pause keeps the record
+/// smaller, and less up to date.
 const FEW_GOALS: usize = 16;
 const PAUSE_PER_GOAL_MS: u64 = 50;
 
 #[derive(Default)]
 pub(super) struct GoalRecord {
-    /// The record lacks some missions' goals, and may get them from this time on.
+    /// The record lacks some missions' goals.
     pub has_news: bool,
+    /// The earliest time for the next entry.
     due_at: Tick,
 }
 

@@ -1,4 +1,6 @@
 //! A mission's own invariants bind the whole team like rules, for as long as it is under way.
+//!
+//! An invariant is an `always` constraint. `Restraints` are the prohibitions and monitors that each dispatched step is judged by.
 
 use lamma_pddl::internal::Formula;
 use lamma_planner::WorldState;
@@ -28,7 +30,7 @@ pub(super) fn guarding(missions: &Missions) -> impl Iterator<Item = &Mission> {
 pub(super) struct Invariants(Vec<Formula>);
 
 impl Invariants {
-    /// Takes note of those in force. Says whether they are others, which needs a new epoch.
+    /// Takes note of the invariants in force. Says whether they have changed, which needs a new epoch.
     pub fn renew(&mut self, missions: &Missions) -> bool {
         let invariants = Vec::from_iter(guarding(missions).flat_map(invariants_of));
         std::mem::replace(&mut self.0, invariants) != self.0

@@ -1,4 +1,8 @@
 //! Missions get their jobs from an enquiry, and enter the rolling plan with them.
+//!
+//! An *enquiry* is one call for bids on several missions. The *rolling plan* is the plan that the dispatcher extends a few steps
+//! at a time. The *survey* is the map as recognised from the PDDL; an enquiry makes a new one if it is out of date. A mission's
+//! *stage* is the sub-goals that are next in its order. A *chore* is a mission that the team gives itself.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,14 +27,16 @@ use crate::standing::missions::{Event, Key, Mission, Phase};
 
 /// The most missions in one enquiry. The first robots set out while the others are bid for.
 const MOST_MISSIONS: usize = 64;
-/// An enquiry reads the whole world. While jobs wait for robots anyway, plain missions are collected until there is one for so
-/// many of those, or for so many usual steps. The wait is short in any case, since the new ones may be for robots that are idle.
+/// An enquiry reads the whole world. So while jobs wait for robots anyway, missions that are not urgent are collected: until
+/// there is one for every `WAITING_PER_NEW` waiting jobs, or for the time of `COLLECTING_STEPS` usual steps. The wait is short
+/// in any case, since the new missions may be for robots that are idle.
 const WAITING_PER_NEW: usize = 16;
 const COLLECTING_STEPS: f64 = 8.0;
 const LONGEST_COLLECTING_US: u64 = 5_000_000;
 /// The limit of one search for a bid. What takes more goes to a planner.
 const EXPANSIONS: u64 = 5_000;
-/// A deadline is tight if it leaves time for at most so many steps.
+/// A deadline is tight if it leaves time for at most so many steps. Its mission may then take back committed steps, which costs
+/// the whole team a new epoch.
 const TIGHT_STEPS: f64 = 64.0;
 
 /// The present stages of missions as one task, and for each of its sub-goals the position of its mission.

@@ -2,6 +2,11 @@
 //!
 //! A mission's steps come from bids, or else from a plan that is made beside the others. Steps are only ever added within an
 //! epoch: taking one back needs a new epoch, which the jobs and their assignment outlast.
+//!
+//! `Dispatching::dispatch` is one pass of the main loop. It extends the *rolling plan*, which holds the jobs and committed
+//! steps. An *enquiry* is one call for bids, the *survey* is the map as recognised from the PDDL, and a *whole plan* is a
+//! planner's plan for one mission, travel included. A *disturbance* is a change of the world outside the plan, such as an
+//! observation.
 
 mod deferral;
 mod endings;
@@ -35,15 +40,17 @@ use goal_record::GoalRecord;
 use invariants::Invariants;
 use situation::{horizon, situation};
 
-/// The steps of an epoch are kept until it ends. When a robot has this many, the next one is opened.
+/// The steps of an epoch are kept until it ends. When a robot has this many, the next epoch is opened. More steps cost
+/// memory and longer messages; fewer interrupt the team more often.
 const STEPS_PER_EPOCH: usize = 128;
-/// The same while a whole plan runs, which would have to be made again.
+/// The most steps of a robot in an epoch while a whole plan runs, which a new epoch would have to make again.
 const STEPS_BESIDE_WHOLE_PLAN: usize = 1024;
 /// Dispatching reads the whole state after each observation. So with executors it collects the inputs of so many
 /// microseconds for each fact, but of no more than this share of a step.
 const INTERVAL_PER_FACT_US: u64 = 15;
 const INTERVAL_PER_STEP: f64 = 1.0 / 3.0;
-/// From so many robots on, it is about once for each step. Robots have steps enough, and only new jobs begin a little later.
+/// From so many robots on, dispatching runs about once for each step. Robots have steps enough, and only new jobs begin a
+/// little later.
 const LARGE_TEAM: usize = 256;
 const LARGE_INTERVAL_PER_STEP: f64 = 0.75;
 const INTERVAL_PER_ROBOT_US: u64 = 1_000;
@@ -77,7 +84,7 @@ struct Seen {
     missions: Option<u64>,
     /// The version of the world state and the revision of the table of unavailable things when steps were last committed.
     world: Option<(u64, u64)>,
-    /// Counted by the arbiter; `None` before the plan has begun an epoch.
+    /// The arbiter's count of changes outside the plan; `None` before the plan has begun an epoch.
     disturbances: Option<u64>,
     /// How many ways had opened when the last whole plan was committed.
     openings: u64,
@@ -85,7 +92,7 @@ struct Seen {
     stuck: BTreeSet<GroundAct>,
 }
 
-/// What the other parts ask.
+/// Queries for the other parts of the standing team.
 impl Dispatching {
     pub fn plan(&self) -> Option<&RollingPlan> {
         self.plan.as_ref()

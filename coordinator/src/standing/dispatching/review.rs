@@ -1,4 +1,7 @@
 //! How the dispatched missions stand: how urgent each is, what it waits for, and whether it gets on.
+//!
+//! The review runs periodically. It reads each mission's `Outlook` from the dispatched plan, and then starts the mission, notes
+//! why it waits, or has it bid for again. A *pressed* mission gets the first choice of robots among those of its priority.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +15,7 @@ use crate::standing::lifecycle::verdicts::obstruct;
 use crate::standing::missions::admission::{is_starved, rank};
 use crate::standing::missions::{Event, Key, Mission, Reason};
 
-/// How often urgencies and reasons are renewed.
+/// How often urgencies and reasons are renewed. Each review goes through all jobs; a longer interval notices trouble later.
 const REVIEW_MS: u64 = 200;
 /// A mission is pressed once later ones have passed it so often for each open mission, and so many times more. It then
 /// waits less than three times as long as it would in the order of submission.
@@ -25,7 +28,7 @@ const NOTABLE: f64 = 0.05;
 const PATIENT_STEPS: f64 = 10.0;
 const PATIENCE_US: f64 = 1e6;
 
-/// Of a mission among so many open ones.
+/// The urgency of a mission, when `open` missions are open.
 pub(super) fn urgency(cx: &Context, mission: &Mission, open: usize) -> Urgency {
     let unit = cx.time_unit_ms().filter(|unit| *unit > 0.0);
     let ms_left = mission.due().map(|due| (due.0 as f64 - cx.now().0 as f64) / 1e3);
@@ -77,7 +80,7 @@ impl Dispatching {
                 (Outlook::CutOff(outage) | Outlook::Hung(outage), _) => {
                     wait(cx, key, Reason::Unavailable(cx.unavailable.describe(&[outage])));
                 }
-                // No planner can help that.
+                // Every robot is in a step that hangs, so no planner can help.
                 (Outlook::Waiting, _) if !holding_up_all.is_empty() && !is_under_way => {
                     wait(cx, key, Reason::Unavailable(cx.unavailable.describe(&holding_up_all)));
                 }
@@ -140,7 +143,8 @@ fn wait(cx: &mut Context, key: Key, why: Reason) {
     cx.missions.apply(key, Event::Waits(Some(why)));
 }
 
-/// Why a mission that has begun waits, if its robot serves a more urgent one first. A load that rides along with others does not.
+/// Why a mission that has begun waits, if its robot serves a more urgent one first. A load that only rides along with
+/// others is not counted as waiting.
 fn displaced_by(cx: &Context, key: Key, member: usize, first: Key) -> Option<Reason> {
     let own = cx.missions.get(key)?;
     let other = cx.missions.get(first).filter(|other| !other.is_chore())?;

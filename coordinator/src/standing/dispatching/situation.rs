@@ -1,4 +1,5 @@
-//! What the rolling plan has to know of the robots and of what is unavailable.
+//! Collects what the dispatcher's plan has to know before it commits steps: each member's duty and pace, what is unavailable,
+//! and the *horizon*, which is how many steps a robot is given ahead.
 
 use lamma_protocol::AgentId;
 
@@ -7,12 +8,12 @@ use crate::standing::context::Context;
 use crate::standing::missions::Mission;
 use crate::standing::unavailable::Sources;
 
-/// A robot has steps for about this long, in microseconds, so that it does not wait for the coordinator. These are the
-/// least and the most steps for that.
+/// A robot has steps for about this long, in microseconds, so that it does not wait for the coordinator. `HORIZON` has the
+/// least and the most steps. A longer horizon makes robots slower to react, since committed steps cannot change.
 const HORIZON_US: f64 = 250_000.0;
 const HORIZON: (usize, usize) = (4, 8);
 
-/// How many steps a robot has pending.
+/// How many committed steps a robot may have that have not ended.
 pub(super) fn horizon(cx: &Context) -> usize {
     let step_us = match cx.core.view().status().has_executors {
         true => cx.core.tempo().usual().map_or(HORIZON_US, |usual| usual.step_us),
@@ -35,7 +36,7 @@ pub(super) fn situation(cx: &Context, plan: &RollingPlan) -> Situation {
     }
 }
 
-/// By member.
+/// The availability of each member.
 fn availability(cx: &Context, plan: &RollingPlan) -> Vec<Availability> {
     let (tempo, now) = (cx.core.tempo(), cx.now());
     let mut all = vec![Availability { pace: 1.0, ..Availability::default() }; cx.core.team().members.len()];

@@ -1,7 +1,8 @@
 //! Missions whose plan is committed whole while the other robots drive on.
 //!
-//! Those robots may have spoiled the plan by the time it is ready. Its robots and places are then reserved, and it is made
-//! again for them. So the part of the team that waits is only as large as the mission needs.
+//! A *whole plan* is a planner's plan for one mission, travel included. The other robots may have spoiled it by the time it is
+//! ready. Its robots and places are then reserved, and it is made again for them. So the part of the team that waits is only as
+//! large as the mission needs.
 
 use std::collections::BTreeSet;
 
@@ -54,7 +55,7 @@ impl Dispatching {
     pub(super) fn commit_whole_plans(&mut self, cx: &mut Context) {
         let ready = self.without_jobs(cx).filter(|it| it.escalation.approach.is_whole());
         for whole in Vec::from_iter(ready.filter_map(|mission| whole_plan(cx, mission))) {
-            // Further envelopes would keep the epoch from ending.
+            // A new epoch is due, and waits for the enclosing steps to end. A further plan could add more of them.
             if [Cause::Full, Cause::TimedLiteral].into_iter().any(|cause| cx.epochs.owes(&cx.core, cause)) {
                 return;
             }
