@@ -1,8 +1,12 @@
 //! Which robot does which job next.
 //!
 //! Every job that has not begun is assigned anew, tier by tier, by a cheapest matching. A robot gets one job in this way:
-//! later ones would be decided long before they are needed. In between, a large team keeps its pairs, and matches only the
-//! robots and jobs that have none.
+//! later ones would be decided long before they are needed. Between such full assignments, a large team keeps its pairs, and
+//! matches only the robots and jobs that have none.
+//!
+//! A *tier* is the jobs of one urgency; a *pressed* job comes first among those of its priority. A job has alternative
+//! *recipes*, each a list of stops. A robot's *agenda* is the stops that it will visit. The *floor* is the caller, which says
+//! whether a robot can do an agenda. A *typical move* is the median duration of a move, the unit of the constants below.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,19 +21,23 @@ use crate::robot::{Duty, Position};
 
 /// The weight of a job's own length, beside the time until it begins. Short jobs first make the mean wait shorter.
 const LENGTH_WEIGHT: Time = 0.3;
-/// In typical moves: how soon a robot must be free to be given its next job; what another robot must gain to take
-/// a job over; and what must be gained by interrupting a job.
+/// In typical moves: how soon a robot must be free to be given its next job. With more, jobs wait for busy robots nearby; with
+/// fewer, they go to idle ones far away.
 const SOON: Time = 12.0;
+/// In typical moves: what another robot must gain to take a job over. Less follows changes better, and wastes more travel.
 const INERTIA: Time = 2.0;
+/// In typical moves: what must be gained by interrupting a job. Less serves urgent jobs sooner, and sets more loads down.
 const INTERRUPTION: Time = 8.0;
-/// What each move for an earlier robot's sake adds to that gain. So a job cannot go back and forth for ever.
+/// What each move that earlier robots have made for a job adds to `INERTIA`. So a job cannot go back and forth for ever.
 const INERTIA_PER_WASTED_MOVE: Time = 0.5;
 /// How long a step that hangs is expected to go on, in typical moves.
 const STUCK: Time = 1e4;
-/// A job is late if it would be so in taking this multiple of its time, and at risk with that one.
+/// A job is late if it would miss its deadline in taking `LATE` times its estimate, and at risk with `AT_RISK` times. Larger
+/// margins save more deadlines, and disturb the other jobs more often.
 const LATE: Time = 1.25;
 const AT_RISK: Time = 2.0;
-/// Matchings for one tier, each of which may find robots unable to do their jobs.
+/// The most matchings for one tier. Each may find robots unable to do their jobs; jobs that are left wait for the next
+/// assignment.
 const MATCHINGS: usize = 4;
 
 /// When and where a robot has done the jobs that it has begun.
@@ -115,7 +123,7 @@ impl Dispatcher {
         before
     }
 
-    /// Those of the robots that can take jobs.
+    /// When and where each robot that can take jobs is free.
     fn releases(&self) -> Vec<Release> {
         let working = self.all_robots().filter(|id| self.robots[id.0].duty.takes_jobs());
         let release = |id: RobotId| {
@@ -339,7 +347,7 @@ impl Dispatcher {
         self.offer_at(release, job, is_late, None)
     }
 
-    /// The same where the distance from the robot's release to some place may be `known`, which spares a table.
+    /// The best way for a robot to do a job. The distance from its release to one place may be `known`, which spares a table.
     fn offer_at(&self, release: &Release, job: JobId, is_late: bool, known: Option<Way>) -> Option<Offer> {
         let robot = &self.robots[release.robot.0];
         let entry = self.jobs.get(&job).filter(|entry| entry.allows(release.robot))?;

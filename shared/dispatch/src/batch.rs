@@ -1,4 +1,7 @@
 //! Further jobs for robots that are under way and have room, by cheapest insertion.
+//!
+//! A robot's *agenda* is the stops that it will visit, and its *trip* is the agenda up to the end of the jobs that it has begun.
+//! Capacity is not modelled here: the *floor*, which is the caller, says whether a robot can do an agenda.
 
 use std::collections::BTreeSet;
 
@@ -10,11 +13,12 @@ use crate::nearby::{JobsByPlace, Way};
 use crate::roadmap::Time;
 use crate::robot::{Duty, Robot};
 
-/// A job is taken along if that adds at most this share of the time that it would add at the end of the trip.
+/// A job is taken along if that adds at most this share of the time that it would add at the end of the trip. A larger share
+/// saves more travel, and delays the loads aboard more.
 const WORTH: Time = 0.6;
-/// After so many refusals a robot counts as full until its next work.
+/// After so many refusals a robot counts as full until its next work. Each trial costs the floor some steps.
 const MOST_REFUSALS: usize = 3;
-/// Longer agendas get no further job.
+/// Longer agendas get no further job, since the work of an insertion grows with the square of their length.
 const MOST_VISITS: usize = 24;
 /// Jobs are looked for among so many places around the robot and each of its stops. One that lies farther along its way is
 /// found as it gets nearer.

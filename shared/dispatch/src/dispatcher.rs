@@ -1,4 +1,8 @@
 //! The dispatcher's state, and what its caller can change and ask.
+//!
+//! `Dispatcher::advance` assigns jobs, finds routes and commits steps to the *floor*, the caller's model of the world. A job has
+//! alternative *recipes*, each a list of stops. A robot's *agenda* is the stops that it will visit. A *tier* is the jobs of one
+//! urgency. A *setback* is a refused step for a job, or a search that finds no route for it.
 
 use std::collections::BTreeMap;
 
@@ -11,13 +15,15 @@ use crate::roadmap::{Closures, LinkId, Roadmap, Time};
 use crate::robot::{Duty, Position, Robot};
 use crate::traffic::Traffic;
 
-/// Jobs are assigned again after so many steps for each robot, even if nothing else has changed.
+/// Jobs are assigned again after so many steps for each robot, even if nothing else has changed. Fewer steps follow the traffic
+/// more closely, and cost more matchings.
 const REASSIGN_STEPS: u64 = 4;
-/// After changes they are assigned at most so often while each robot takes one step.
+/// After changes, jobs are assigned at most so often while each robot takes one step.
 const ASSIGNMENTS_PER_STEP: u64 = 4;
-/// From so many robots on, the matching is only repaired between those times, and routes are looked at once for each call.
+/// From so many robots on, the matching is only repaired between full assignments, and routes are looked at once for each
+/// call. That gives up a little throughput for much less computing.
 pub(crate) const LARGE_TEAM: usize = 128;
-/// A job with so many setbacks is stalled.
+/// A job with so many setbacks is stalled. Fewer would call a planner for passing jams; more would let a real one last longer.
 const MOST_SETBACKS: usize = 6;
 /// Rounds without a step before robots that all stand count as stalled. In each, a job may go to another robot.
 const IDLE_ROUNDS: usize = 4;
@@ -39,7 +45,7 @@ pub enum Prospect {
     OutOfRange,
 }
 
-/// The jobs that are assigned, of those that have not begun.
+/// Which of the jobs that have not begun an assignment covers: all, or only those without a robot.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Scope {
     All,
@@ -68,9 +74,9 @@ pub struct Dispatcher {
     /// Whether robots are pushed aside for one that has no route. Benchmarks switch it off.
     pub uses_pebble_motion: bool,
     pub(crate) random: Random,
-    /// All steps so far.
+    /// How many steps have been committed so far.
     pub(crate) steps: u64,
-    /// That count when jobs were last assigned, and when all of them were.
+    /// The value of `steps` when jobs were last assigned, and when all of them were.
     assigned_at: u64,
     reassigned_at: u64,
     changes: Changes,

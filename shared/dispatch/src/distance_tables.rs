@@ -1,4 +1,5 @@
-//! What a roadmap keeps for its distances: the moves in the form for a search, and the results.
+//! The data behind a roadmap's distances: its moves in a compact form for searches backwards from a target, and the cached
+//! results. A *leg* is the way between two stops of a job, and *closures* are the places and moves that are barred for now.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,7 +27,7 @@ pub(crate) struct Incoming {
 }
 
 impl Incoming {
-    /// Of some moves, each with its target.
+    /// Groups moves, each given with its target, by that target.
     pub fn new(places: usize, all: impl Iterator<Item = (Place, Entrance)>) -> Incoming {
         let mut moves = vec![Vec::new(); places];
         all.for_each(|(to, entrance)| moves[to].push(entrance));
@@ -41,6 +42,7 @@ pub(crate) struct Ways {
     pub times: Table,
     /// Empty without a battery.
     pub energies: Vec<f64>,
+    /// The value of `Distances::uses` when it was last read. The tables that were read longest ago are dropped first.
     pub used_at: u64,
 }
 

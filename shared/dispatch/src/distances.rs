@@ -40,7 +40,7 @@ impl Roadmap {
         }
     }
 
-    /// The same between two stops of a job, which is asked for as long as the job waits.
+    /// The time between two stops of a job. It is asked for as long as the job waits, so it is kept apart from the tables.
     pub(crate) fn leg(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> Time {
         let Some(key) = to.zip(from).map(|(to, from)| (graph, to, from)) else {
             return self.distance(graph, from, to);
@@ -84,7 +84,7 @@ impl Roadmap {
         self.with_ways((graph, to, true), |ways| ways.times.clone())
     }
 
-    /// The same once all closures are lifted.
+    /// By place: the time to a target once all closures are lifted.
     pub(crate) fn distances_when_open(&self, graph: usize, to: Place) -> Table {
         self.with_ways((graph, to, false), |ways| ways.times.clone())
     }
@@ -96,7 +96,7 @@ impl Roadmap {
         cache.legs.retain(|(_, to, from), _| targets.contains(to) && targets.contains(from));
     }
 
-    /// Backwards from the target.
+    /// The quickest ways from all places, by a search backwards from the target.
     fn search(&self, graph: usize, to: Place, closed: Option<&Closures>) -> Ways {
         let own = &self.graphs[graph];
         let closed = closed.filter(|closed| **closed != Closures::default());

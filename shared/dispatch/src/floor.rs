@@ -1,4 +1,5 @@
-//! What the dispatcher asks of its caller.
+//! What the dispatcher asks of its caller. The caller is the *floor*: it knows the real actions and rules, and commits or refuses
+//! each step that the dispatcher proposes.
 
 use std::collections::BTreeSet;
 
@@ -9,9 +10,9 @@ use crate::roadmap::{Link, Time, Zone};
 /// How many steps a robot has been given, and how many of them have ended.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Progress {
-    /// Those that have ended.
+    /// The steps that have ended.
     pub done: usize,
-    /// All.
+    /// All steps that it has been given, ended or not.
     pub committed: usize,
 }
 
@@ -33,7 +34,7 @@ pub struct Cause {
 /// Why a step is not committed.
 #[derive(Clone, Debug)]
 pub enum Refusal {
-    /// It can be, once the robot's other steps have ended.
+    /// The step can be committed once the robot's other steps have ended.
     NotYet,
     /// A rule lets only so many robots be in these places.
     Crowded(Zone),

@@ -46,7 +46,8 @@ struct Offer {
     is_final: bool,
 }
 
-/// A cheapest matching of the rows so far. Each has the column that costs it least, less that column's price.
+/// A cheapest matching of the rows so far. Each row has the column for which its cost minus the column's price is least. The
+/// prices are the dual variables; they keep the lengths in the search from being negative.
 struct Matching<'a> {
     /// By row: its columns, with their costs.
     options: &'a [Vec<(usize, f64)>],

@@ -9,7 +9,8 @@ use crate::dispatcher::Dispatcher;
 use crate::ids::{JobId, Place, RobotId};
 use crate::roadmap::Time;
 
-/// How many jobs a robot is offered, or how many robots a job. With more, a matching is hardly cheaper.
+/// How many jobs a robot is offered, or how many robots a job. With more, a matching takes longer and its pairs are
+/// hardly better.
 pub(crate) const NEAREST: usize = 32;
 
 /// Jobs by where they begin.

@@ -1,4 +1,7 @@
-//! Places, and the moves between them.
+//! The dispatcher's map: places, the moves between them, and what is closed for now.
+//!
+//! Robots that move alike share a *graph*. A *resource* is a place, lane or zone that holds only so many robots; a move takes
+//! resources at its start and gives others back at its end.
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;
@@ -83,7 +86,7 @@ impl Graph {
         Graph { incoming: Incoming::new(places, links.iter().map(entrance)), moves, battery, typical_energy }
     }
 
-    /// The same for robots that have to turn before these moves, which are given by their ids.
+    /// Adds the turns that robots have to make before the moves. `turns` is indexed by the moves' ids.
     #[must_use]
     pub fn with_turns(mut self, turns: Vec<Turns<Time>>) -> Graph {
         self.moves.turns = turns;
@@ -131,7 +134,7 @@ pub struct Roadmap {
     capacity: Vec<u32>,
     /// By place: the resources that a robot there takes room in.
     resources: Vec<Vec<Resource>>,
-    /// By place: those that a move of any robot leads to or comes from.
+    /// By place: the places that a move of any robot leads to or comes from.
     neighbours: Vec<Vec<Place>>,
     pub(crate) graphs: Vec<Graph>,
     /// The median duration of a move. A mean would follow a few very slow lanes.
@@ -216,7 +219,7 @@ impl Roadmap {
         &self.neighbours[place]
     }
 
-    /// Those that a robot at a place takes room in.
+    /// The resources that a robot at a place takes room in.
     pub(crate) fn resources(&self, place: Place) -> &[Resource] {
         &self.resources[place]
     }
@@ -242,7 +245,7 @@ impl Roadmap {
             .filter(move |resource| !self.resources[other].contains(resource))
     }
 
-    /// Says whether that is a change.
+    /// Replaces the closures, and says whether they have changed.
     pub(crate) fn close(&mut self, closures: Closures) -> bool {
         if closures == self.closed {
             return false;

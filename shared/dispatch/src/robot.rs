@@ -1,4 +1,7 @@
-//! A robot's place and agenda.
+//! What the dispatcher knows of one robot.
+//!
+//! Its *agenda* is the work that it will do, as *visits* to places. Its *route* is the steps planned for the first visits, which
+//! may still change. A robot *makes way* when it is moved aside for another.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -44,9 +47,9 @@ pub(crate) struct Robot {
     /// After its committed steps; `None` if it is not on the map.
     pub place: Option<Place>,
     pub pose: Pose,
-    /// All its moves, for estimates.
+    /// The number of the graph of all its moves, for estimates.
     pub graph: usize,
-    /// The graph of those that it may make now.
+    /// The number of the graph of the moves that it may make with its present load.
     pub open_graph: usize,
     pub duty: Duty,
     /// The multiple of the usual times that it takes.
@@ -76,9 +79,9 @@ pub(crate) struct Robot {
     pub unable: BTreeSet<(JobId, usize, Position)>,
     /// How often it has had no room for a further job since its last work.
     pub refusals: usize,
-    /// What it has left after its committed steps.
+    /// The energy that it has left after its committed steps.
     pub charge: f64,
-    /// It has too little left to make way for another robot.
+    /// It has too little energy to make way for another robot.
     pub must_recharge: bool,
     /// The level that each charger has given it since its last job ended. That may be less than a full battery.
     pub recharged_to: BTreeMap<Option<Place>, f64>,

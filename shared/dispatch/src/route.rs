@@ -1,4 +1,5 @@
-//! The steps that one robot is going to take.
+//! A route: the moves and work that are planned for one robot and not committed yet, with their times. A *visit* is work at a
+//! place.
 
 use crate::job::Visit;
 use crate::roadmap::{Link, Time};
@@ -10,7 +11,7 @@ pub(crate) enum Action {
 }
 
 impl Action {
-    /// At the usual pace.
+    /// How long it takes at the usual pace.
     pub fn duration(&self) -> Time {
         match self {
             Action::Move(link) => link.duration,
@@ -78,8 +79,8 @@ impl Route {
         }
     }
 
-    /// Drops its work from the first visit on that is not the next of these. The moves stay, since other routes rely
-    /// on them.
+    /// Keeps its visits as far as they agree with the start of `goals`, and drops the later ones. The moves stay, since other
+    /// routes rely on them.
     pub fn keep_visits(&mut self, goals: &[Visit]) {
         let mut kept = self.visits().zip(goals).take_while(|(own, goal)| own == goal).count();
         self.steps.retain(|step| {

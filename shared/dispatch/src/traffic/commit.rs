@@ -1,4 +1,7 @@
 //! Hands the steps that are due to the floor, in their planned order, and learns from those that it refuses.
+//!
+//! The *floor* is the dispatcher's caller, which judges and commits each step. The *horizon* is the most steps that a robot
+//! may have pending. A *typical move* is the median duration of a move.
 
 use super::Pending;
 use super::routing::RETRY;
@@ -14,7 +17,7 @@ use crate::route::{Action, Step};
 const WHILE_DRIVING: Time = 3.0;
 
 impl Dispatcher {
-    /// Says whether the routes have to be looked at again.
+    /// Commits the steps that are due. Says whether the routes have to be looked at again.
     pub(crate) fn commit(&mut self, floor: &mut dyn Floor, horizon: usize) -> bool {
         let now = self.traffic.now;
         let window = horizon as Time * self.roadmap.step;
@@ -97,14 +100,14 @@ impl Dispatcher {
         Ok(())
     }
 
-    /// The routes that have relied on it are cut before any further step is committed.
+    /// Clears a robot's route. The routes that have relied on it are cut before any further step is committed.
     fn drop_route(&mut self, id: RobotId) {
         self.robots[id.0].route.steps.clear();
         self.robots[id.0].review_at = 0.0;
         self.traffic.routed_at = None;
     }
 
-    /// Ends a robot's route before a refused step, and keeps the next route from repeating that.
+    /// Drops a robot's route at a refused step, and keeps the next route from repeating the step.
     fn learn(&mut self, floor: &mut dyn Floor, id: RobotId, step: Step, refusal: Refusal) {
         // Routes can only be found from a state that keeps every limit.
         let is_kept = matches!(&refusal, Refusal::Crowded(zone) if self.robots_in(zone) <= zone.capacity);

@@ -35,7 +35,7 @@ const EFFORT_PER_CALL: usize = 200_000;
 struct Pending {
     robot: RobotId,
     step: Step,
-    /// As the floor has given it, which knows whether a door is open or how empty a battery is.
+    /// The duration as the floor (the caller) has given it, which knows whether a door is open or how empty a battery is.
     duration: Time,
     /// How many of the floor's steps the robot has done once it has ended.
     count: usize,
@@ -45,14 +45,14 @@ struct Pending {
 pub(crate) struct Traffic {
     /// The latest planned end of a step that has ended. It stands in for a clock.
     pub now: Time,
-    /// That time when the routes were last looked at; `None` if they may no longer fit the agendas or the map.
+    /// The value of `now` when the routes were last looked at; `None` if they may no longer fit the agendas or the map.
     pub routed_at: Option<Time>,
     /// The states that searches may still expand to improve routes, and the time up to which that has been granted.
     credit: f64,
     credited_at: Time,
     /// The states that searches have expanded since [`Traffic::renew_effort`].
     effort: usize,
-    /// In the order of their commitment.
+    /// The committed steps that have not ended, in the order of their commitment.
     pending: Vec<Pending>,
     reservations: Reservations,
     /// By place: how often robots with work have entered it, and the greatest of these counts.

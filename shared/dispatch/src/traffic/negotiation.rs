@@ -1,6 +1,8 @@
 //! New routes for a few robots, by prioritised planning. Resting robots that are in their way join them.
 //!
 //! A robot that cannot get out of the way in time goes first instead, and the one that has displaced it is planned again.
+//! A robot *rests* where its route ends, and is *displaced* if another's route needs that place. All new routes are kept, or
+//! none. A *typical move* is the median duration of a move.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -11,9 +13,11 @@ use crate::ids::RobotId;
 use crate::roadmap::{Resource, Time};
 use crate::route::Route;
 
-/// The searches for one change, beyond one for each robot that it begins with.
+/// The searches for one change, beyond one for each robot that it begins with. More untangle denser crowds, and make each
+/// failure dearer.
 const FURTHER_SEARCHES: usize = 16;
-/// In typical moves: the price of displacing a robot, and what each search that it has had already adds to that.
+/// In typical moves: the price of displacing a robot, and what each search that it has had already adds to the price. Higher
+/// prices mean longer detours, and fewer robots to plan again.
 const DISPLACEMENT: Time = 2.0;
 const PER_SEARCH: Time = 6.0;
 /// A robot's delay counts once more for so many typical moves since its last work. So none is put off for ever.
@@ -33,7 +37,7 @@ struct Member {
 #[derive(Default)]
 struct Negotiation {
     members: BTreeMap<RobotId, Member>,
-    /// Those that have no route at the moment, in the order of planning.
+    /// The members that have no route at the moment, in the order of planning.
     queue: VecDeque<RobotId>,
     keep_clear: BTreeSet<Resource>,
     effort: Cell<usize>,
@@ -61,7 +65,7 @@ impl Dispatcher {
         self.conclude(negotiation, robots[0], is_better);
     }
 
-    /// Gives the old route.
+    /// Replaces a robot's route and its reservations. Gives the old route.
     fn set_route(&mut self, id: RobotId, route: Route) -> Route {
         let robot = &mut self.robots[id.0];
         self.traffic.reservations.withdraw(&self.roadmap, id, robot);

@@ -1,11 +1,11 @@
 //! A way for one robot while the others are pushed aside, one move at a time: pebble motion with one marked pebble
 //! (Papadimitriou, Raghavan, Sudan and Tamaki, FOCS 1994).
 //!
-//! The robot's place cuts the map into parts. Within a part the others can be arranged at will, so only their number in each
-//! matters. The search therefore has one state for each place and each such count, and reaches them all: before each of
-//! its moves, the robot has the others shifted between the parts around the next place, by one more robot at a time.
-//! That is exact if lanes go both ways, all robots may use them all, and there are no zones. Otherwise it is a heuristic.
-//! Every move is checked in any case.
+//! The robot that needs the way is the *marked* one. Its place cuts the map into parts. Within a part the others can be
+//! arranged at will, so only their number in each matters. The search therefore has one state for each place and each such
+//! count, and reaches them all: before each of its moves, the robot has the others shifted between the parts around the next
+//! place, by one more robot at a time. That is exact if lanes go both ways, all robots may use them all, and there are no
+//! zones. Otherwise it is a heuristic. Every move is checked in any case.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
@@ -14,9 +14,10 @@ use crate::dispatcher::Dispatcher;
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Link, Resource, Time};
 
-/// The places that one search may look at, counted with repetitions.
+/// The places that one search may look at, counted with repetitions. More solves tighter jams, and blocks the caller for
+/// longer where there is no way.
 const EFFORT: usize = 4_000_000;
-/// How much more the way that is left counts than the moves so far.
+/// How much more the way that is left counts than the moves so far. More finds a way sooner, with more moves.
 const GREED: f64 = 4.0;
 
 /// Where the robots are, and the moves that have led there.
@@ -55,7 +56,7 @@ impl Dispatcher {
         Search { dispatcher: self, marked, effort: 0 }.run(self.final_configuration(marked), target)
     }
 
-    /// The same if batteries never ran out.
+    /// Moves that would take a robot to a target if batteries never ran out. `None` also if no robot has a battery.
     pub(super) fn pebble_motion_without_batteries(
         &self,
         marked: RobotId,

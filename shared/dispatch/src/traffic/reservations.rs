@@ -1,10 +1,12 @@
-//! Who takes room in each place, lane and zone, and when.
+//! The reservation table: who takes room in each *resource* (a place, lane or zone), and when.
+//!
+//! A robot *rests* where its route ends. It stays there for good, unless another robot's route *displaces* it.
 
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Resource, Roadmap, Time};
 use crate::robot::Robot;
 
-/// From the first time, and before the second.
+/// A span of time that includes its start and excludes its end.
 pub(super) type Interval = (Time, Time);
 
 #[derive(Clone, Copy, Debug)]
@@ -46,7 +48,7 @@ fn reservations_of(roadmap: &Roadmap, id: RobotId, robot: &Robot) -> Vec<(Resour
     all
 }
 
-/// Infinite if the robot cannot leave.
+/// The least time in which a robot gets off a place; infinite if it cannot leave.
 fn time_to_leave(roadmap: &Roadmap, robot: &Robot, place: Place) -> Time {
     let exits = roadmap.moves(robot.graph, place).filter(|_| robot.duty.moves());
     exits.map(|link| (roadmap.longest_turn + link.duration) * robot.pace).fold(Time::INFINITY, Time::min)

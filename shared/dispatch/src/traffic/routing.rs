@@ -3,6 +3,9 @@
 //! A robot without a route stays where it is and is displaced like an idle one, so a narrow part lets in only those that
 //! get through. A delayed robot is planned again together with some that delay it, which is a large neighbourhood search
 //! (Li, Chen, Harabor, Stuckey and Koenig, IJCAI 2021).
+//!
+//! A robot's *goals* are the first visits of its agenda, which its route has to reach. Its *rivals* are the robots that delay
+//! it. A *typical move* is the median duration of a move.
 
 use std::cmp::Reverse;
 
@@ -14,18 +17,19 @@ use crate::roadmap::{Resource, Time};
 use crate::robot::Robot;
 use crate::route::{Action, Route, Step};
 
-/// The most visits in a route.
+/// The most visits in a route. More foresee traffic further ahead, and make each search longer.
 const MOST_GOALS: usize = 3;
-/// In typical moves: how often the times of all routes are renewed.
+/// In typical moves: how often the times of all routes are renewed. That goes through every step; in between, times are stale.
 const INTERVAL: Time = 0.5;
-/// In typical moves: how often a route is looked at again, and how soon a robot without one tries again.
+/// In typical moves: how often a route is looked at again, and how soon a robot without one tries again. Shorter intervals
+/// use gaps sooner, and cost more searches.
 const REVIEW: Time = 4.0;
 pub(super) const RETRY: Time = 3.0;
-/// In typical moves: for how long a robot waits for a gap before the others are moved for it.
+/// In typical moves: for how long a robot waits for a gap before the others are moved for it, which holds them all up.
 const PATIENCE: Time = 12.0;
 /// A smaller delay, in typical moves, is not worth a search.
 const NOTABLE: Time = 1.5;
-/// How many groups are tried for a delayed robot, and the most other robots in one.
+/// How many groups are tried for a delayed robot, and the most other robots in one. More remove more delay, for more searches.
 const GROUPS: usize = 4;
 const MOST_RIVALS: usize = 4;
 /// The states that searches may expand in the time of a typical move, and how many of them can be saved up. Beyond that, routes

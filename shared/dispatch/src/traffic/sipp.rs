@@ -1,8 +1,9 @@
 //! One robot's route through its goals to a place of rest, by safe interval path planning (Phillips and Likhachev, ICRA
 //! 2011).
 //!
-//! A robot needs both places for the whole of a move, and turns at its origin before it. Other robots' moves are obstacles. Where they rest, the route may
-//! pass at a price, and the caller has to find them another place.
+//! A robot needs both places for the whole of a move, and turns at its origin before it. Other robots' moves are obstacles. A
+//! robot *rests* where its route ends. The route may pass a resting robot at a price, and the caller has to find that robot
+//! another place. A node's *stage* is the number of goals done, and a *typical move* is the median duration of a move.
 
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -22,15 +23,17 @@ use crate::route::{Action, Route, Step};
 
 /// What a unit of driving costs beside its time. A robot then rather waits than takes room from others on a detour.
 pub(super) const DRIVING: f64 = 0.75;
-/// What a unit of time costs once the work is done.
+/// What a unit of time costs once the work is done. It is low, so that a robot rather waits than drives far to its rest.
 const AFTERWARDS: f64 = 0.125;
 /// In typical moves: the price of resting in the busiest place, in any that is no dead end, and in one to be left clear.
 const BUSIEST: Time = 4.0;
 const THROUGH: Time = 1.0;
 const NOT_CLEAR: Time = 50.0;
-/// Of equally good ways, this makes the search follow one to its end.
+/// The weight of the estimate. Just above 1, it makes the search follow one of many equally good ways to its end, and a route
+/// may cost that much more than the best.
 const GREED: f64 = 1.0 + 1.0 / 64.0;
-/// The states that one search may expand: for each pose at each place, and at least and at most.
+/// The states that one search may expand: for each pose at each place, and at least and at most. More find routes through
+/// denser traffic, and make each failure dearer.
 const EXPANSIONS_PER_PLACE: usize = 8;
 const EXPANSIONS: (usize, usize) = (4_000, 100_000);
 /// A search begins with memory for so many nodes, which spares short ones the copying.

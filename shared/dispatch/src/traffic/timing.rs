@@ -1,6 +1,7 @@
 //! Gives each step the earliest time that the order of the steps allows, from what has ended so far.
 //!
-//! The same pass cuts the routes that have become impossible, and then those that relied on them.
+//! The same pass cuts the routes that have become impossible, and then those that relied on them. A *resource* is a place,
+//! lane or zone that holds only so many robots. The *floor* is the dispatcher's caller, which knows which steps have ended.
 
 use crate::dispatcher::Dispatcher;
 use crate::floor::Floor;
@@ -104,6 +105,7 @@ impl Dispatcher {
         steps.into_iter().map(|(_, id, index)| (id, index)).collect()
     }
 
+    /// Renews the times of all pending and planned steps, and rebuilds the reservations from them.
     pub(crate) fn retime(&mut self, floor: &dyn Floor) {
         let order = self.steps_in_order(Time::INFINITY);
         let Dispatcher { roadmap, robots, traffic, .. } = self;
