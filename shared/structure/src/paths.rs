@@ -13,7 +13,7 @@ use crate::ids::Place;
 use crate::map::{Edge, Graph, Map};
 use crate::objective::Objective;
 
-/// What a tick counts for where the objective does not care about time.
+/// What a tick counts for where the objective does not care about time, so that the quicker of two equally cheap ways wins.
 const TIE_BREAK: f64 = 1e-9;
 /// What passing a preferred place saves at most, in ticks. It only decides between ways that are equally good.
 const PREFERENCE: f64 = 1e-3;
@@ -90,7 +90,7 @@ impl<'a> Paths<'a> {
         Paths { map, criteria, trees: Trees::default(), uniform: BTreeMap::new() }
     }
 
-    /// Of equally good ways, those are taken whose places have most of these values, which count up to 1 each.
+    /// Breaks ties between equally good ways for the one whose places have the greatest sum of `values`, each at most 1.
     #[must_use]
     pub fn preferring(mut self, values: &BTreeMap<Place, f64>) -> Self {
         for (place, value) in values {
