@@ -238,6 +238,7 @@ impl Dispatcher {
         before: &BTreeMap<JobId, RobotId>,
         cost: impl Fn(&Release, JobId, Option<Way>) -> Option<Time>,
     ) -> Vec<(usize, usize, Time)> {
+        debug_assert!(jobs.is_sorted(), "a job's row is found by binary search");
         let mut pairs = BTreeMap::new();
         let priced =
             |row: usize, column: usize| Some(((row, column), cost(&releases[column], jobs[row], None)?));

@@ -22,6 +22,7 @@ pub(crate) fn cheapest_matching(rows: usize, columns: usize, pairs: &[Pair]) -> 
     // Each row has a further column of its own, which stands for none.
     let mut options = Vec::from_iter((0..rows).map(|row| vec![(columns + row, UNMATCHED)]));
     for &(row, column, cost) in pairs {
+        debug_assert!(column < columns, "the further columns stand for no match");
         options[row].push((column, cost));
     }
     let mut matching = Matching {

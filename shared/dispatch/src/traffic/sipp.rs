@@ -228,6 +228,7 @@ impl Search<'_> {
         let estimate = node.cost + GREED * (way * self.robot.pace * (1.0 + DRIVING) + rest);
         if estimate.is_finite() && node.time < self.expanded[self.key(&node)] {
             // The bits of numbers that are not negative are ordered as the numbers are.
+            debug_assert!(estimate >= 0.0, "the heap cannot order {estimate}");
             self.open.push((Reverse(estimate.to_bits()), self.nodes.len(), false));
             self.nodes.push(node);
         }
