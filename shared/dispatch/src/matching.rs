@@ -22,6 +22,7 @@ pub(crate) fn cheapest_matching(rows: usize, columns: usize, pairs: &[Pair]) -> 
     // Each row has a further column of its own, which stands for none.
     let mut options = Vec::from_iter((0..rows).map(|row| vec![(columns + row, UNMATCHED)]));
     for &(row, column, cost) in pairs {
+        debug_assert!(column < columns, "the further columns stand for no match");
         options[row].push((column, cost));
     }
     let mut matching = Matching {
@@ -46,7 +47,8 @@ struct Offer {
     is_final: bool,
 }
 
-/// A cheapest matching of the rows so far. Each has the column that costs it least, less that column's price.
+/// A cheapest matching of the rows so far. Each row has the column for which its cost minus the column's price is least. The
+/// prices are the dual variables; they keep the lengths in the search from being negative.
 struct Matching<'a> {
     /// By row: its columns, with their costs.
     options: &'a [Vec<(usize, f64)>],
