@@ -53,7 +53,7 @@ pub(crate) struct Losses {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Loss {
     reason: String,
-    /// Its process had ended. If false, it only failed to answer, and `take_returned` requires a new process.
+    /// Its process had ended. A member that only failed to answer is readmitted only with a new process.
     dead: bool,
     /// Which start of its process was heard last.
     heard: Option<u32>,

@@ -13,12 +13,12 @@ use lamma_protocol::{AgentId, Status, Tick};
 use crate::plan::request::Overdue;
 use crate::plan::team_plan::ground_act;
 
-/// How many recent steps a median is taken over. More resist outliers, but follow a change of speed later.
+/// How many recent steps a median is taken over. A larger sample resists outliers, but follows a change of speed later.
 const SAMPLES: usize = 31;
 /// What a unit of logical time is taken to last before any step has ended, in microseconds.
 const FIRST_GUESS_US: f64 = 1e6;
-/// A robot is slow once this many steps in a row took too long. More ignore short delays, but notice a slow robot
-/// later.
+/// A robot is slow once this many steps in a row took too long. A higher count ignores passing delays, but notices a
+/// slow robot later.
 const IN_A_ROW: usize = 3;
 /// A delay up to this many microseconds counts as jitter.
 const NOISE_US: f64 = 250_000.0;

@@ -198,8 +198,8 @@ struct Lifter<'a> {
 }
 
 impl Lifter<'_> {
-    /// If `items` has an item for each of the `members` that the instruction does not name, removes the items of all
-    /// members and returns the members that had none. Otherwise changes nothing.
+    /// If the instruction leaves some of the `members` unnamed, and `items` has an item for each of those, removes the
+    /// items of all members and returns the members that had none. Otherwise changes nothing.
     fn take_all<T: Ord>(
         &self,
         items: &mut BTreeSet<T>,

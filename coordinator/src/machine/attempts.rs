@@ -18,8 +18,8 @@ use crate::mission::result::OutcomeKind;
 use crate::plan::team_plan::ground_act;
 use crate::team::equipment::Channels;
 
-/// After this many failures in a row, plans avoid a ground action. Fewer take a detour sooner, also after a passing
-/// fault.
+/// After this many failures in a row, plans avoid a ground action. A lower limit leads to a detour sooner, even if the
+/// fault would have passed.
 const FAILURES_TO_AVOID: u32 = 3;
 /// If no plan avoids a failing action, it is tried this many times in all before the coordinator gives up.
 const FAILURES_TO_GIVE_UP: u32 = 8;

@@ -67,7 +67,7 @@ pub struct CoordinatorConfig {
     pub mission: Mission,
     /// What the outcome is judged by, when it is not what was understood (a benchmark's own goal).
     pub score: Option<ScoreGoal>,
-    /// The best makespan known for the task and the robot-steps it needs, for the scores efficiency (Eff) and robot
+    /// The best makespan known for the task and the robot-steps it needs, for the scores of efficiency (Eff) and robot
     /// utilisation (RU). Without it the first plan is the reference.
     pub reference: Option<(f64, f64)>,
     /// The way from the instruction to a plan.

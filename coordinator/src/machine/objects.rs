@@ -1,7 +1,8 @@
 //! Updates the coordinator's team, roster and interpreters when the arbiter has added or removed objects or robots.
 //!
-//! `follow_objects` is called when a fact table or the world state shows such a change. Changes among added objects are
-//! applied in place; any other change rebuilds the team. A *slot* is a member's index, which a later robot may reuse.
+//! `follow_objects` is called when a fact table or the world state shows such a change. A change that concerns a robot
+//! or a declared object rebuilds the team; any other is applied in place. A *slot* is a member's index, which a later
+//! robot may reuse.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

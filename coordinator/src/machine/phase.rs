@@ -1,7 +1,7 @@
 //! The phases of the coordinator. Each owns its data; nothing of a phase outlives it.
 //!
-//! `Coordinator` is in one `Phase` at a time, and the files in `phases` make the transitions. A *frame* is one
-//! published version of the world state, and a *directive* is a message that tells a robot to plan or to execute.
+//! The files in `phases` make the transitions. A *frame* is one published version of the world state, and a *directive*
+//! is a message that tells a robot to plan or to execute.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

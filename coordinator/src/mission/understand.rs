@@ -145,7 +145,8 @@ impl MissionSpec {
             && self.bans.iter().filter(is_lasting).eq(other.bans.iter().filter(is_lasting))
     }
 
-    /// Copies the model's choice of robots from the first of `others` that has equal goals, order and prohibitions.
+    /// Copies the model's choice of robots from the first of `others` that has equal goals, order, named robots and
+    /// bans, deadlines aside.
     pub(crate) fn take_allocation(&mut self, others: impl IntoIterator<Item = MissionSpec>) {
         let mut forms = others.into_iter().flat_map(|other| [other.clone(), other.undivided()]);
         let Some(same) = forms.find(|other| self.asks_the_same(other)) else { return };

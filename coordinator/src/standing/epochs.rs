@@ -164,7 +164,7 @@ impl Epochs {
         self.used = core.epoch();
     }
 
-    /// Keeps *applicants*, the missions that wait to join a round, from ending a new plan before this time.
+    /// Keeps the missions that wait to join a round from ending a new plan before this time.
     pub fn protect(&mut self, until: Tick) {
         self.protected_until = until;
     }

@@ -15,8 +15,7 @@ use crate::mission::released::Understood;
 /// Seeks another reading of an impossible mission.
 pub(super) const RECONSIDERING: JobId = JobId(1 << 61);
 pub(super) const RULE_READING: JobId = JobId(RECONSIDERING.0 + 1);
-/// The ids of instruction readings count up from here. Enquiries (the dispatcher's calls for bids) count up from
-/// `FIRST_ENQUIRY`, and searches from `FIRST_SEARCH`.
+/// Ids count up from each `FIRST_` constant. An *enquiry* is the dispatcher's call for bids.
 pub(super) const FIRST_READING: JobId = JobId(RECONSIDERING.0 + 2);
 pub(super) const FIRST_ENQUIRY: JobId = JobId(1 << 62);
 pub(super) const CHECK: JobId = JobId(1 << 63);

@@ -17,7 +17,8 @@ use super::missions::{Changes, Missions};
 use super::unavailable::StoredClosures;
 use crate::machine::service::Activity;
 
-/// Bytes of changes after which a snapshot is written. Fewer shorten a replay, but write all missions more often.
+/// Bytes of changes after which a snapshot is written. A lower limit shortens a replay, but writes all missions more
+/// often.
 const SNAPSHOT_AFTER: usize = 1 << 20;
 
 #[derive(Serialize, Deserialize)]
@@ -47,7 +48,8 @@ struct Contents {
     events: Vec<Event>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     conversation: conversation::Changes,
-    /// All closures (fixed facts that observations have changed, such as a closed lane), if any has changed.
+    /// All closures (static facts that observations have changed, such as a closed lane), in a snapshot or if any has
+    /// changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     closures: Option<StoredClosures>,
     /// When it was written.

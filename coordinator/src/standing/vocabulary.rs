@@ -25,8 +25,8 @@ pub(super) struct Vocabulary {
     pub structure: DomainStructure,
     /// The predicates that say where a robot is.
     positions: BTreeSet<Name>,
-    /// The predicates that some action requires and does not change for its actor. This tells a robot's place, which
-    /// work requires, from a level of charge, which moves change too but which is read only to be changed.
+    /// The predicates that some action requires and does not change for its actor. Moves change both a robot's place
+    /// and its charge. Only the place is in this set: work requires it, whereas the charge is read only to be changed.
     pub required: BTreeSet<Name>,
     /// The types of the objects that robots move between.
     pub place_types: BTreeSet<Name>,

@@ -121,7 +121,7 @@ enum Part {
     Held,
 }
 
-/// The owner id, in the table of parts, of the part with everything that belongs to no single robot.
+/// In the table of parts, the owner of all that belongs to no single robot.
 const TEAM: u64 = u32::MAX as u64;
 
 impl Status {

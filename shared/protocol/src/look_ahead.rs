@@ -1,7 +1,7 @@
 //! Steps that are granted while the robot's earlier ones are open, and what an executor is ready to take.
 //!
-//! An executor may ask for steps ahead, so that its robot need not stop between them. The arbiter publishes each open
-//! step's `Stage` and each executor's `Readiness` with the world state.
+//! An executor may ask for steps ahead, so that its robot need not stop between them. The arbiter publishes an open
+//! step's `Stage` and an executor's `Readiness` with the world state, unless they are the defaults.
 
 use serde::{Deserialize, Serialize};
 

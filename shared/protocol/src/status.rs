@@ -82,7 +82,7 @@ pub struct Status {
     /// By id, the attempts that have not begun.
     #[doc(hidden)]
     pub stages: BTreeMap<String, Stage>,
-    /// What each robot's executor takes, where that differs from the default of one step at a time.
+    /// What each robot's executor has said of itself, where that differs from `Readiness::default()`.
     #[doc(hidden)]
     pub readiness: BTreeMap<AgentId, Readiness>,
     /// How often the team has learned something of hidden state.

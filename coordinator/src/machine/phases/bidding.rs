@@ -17,7 +17,8 @@ use crate::machine::{Coordinator, Objective};
 
 /// How long a robot may plan for one round, at least.
 const PLAN_MS: u64 = 60_000;
-/// The robots' searches end at two thirds of the time limit. A bid may arrive this much later before its robot is lost.
+/// The robots' searches end at two thirds of the time limit. A robot that still reports has at least this much longer
+/// to bid.
 const ANSWER_MS: u64 = 10_000;
 /// A robot repeats its report at least so often, also while it plans.
 const REPORT_MS: u64 = 2_000;

@@ -162,9 +162,9 @@ impl Coordinator {
         }
     }
 
-    /// The reference for the scores `eff` and `ru`: a makespan and the sum of the steps' durations. The run's own first
-    /// plan serves only if it is proved shortest or the team has replanned, since the run would otherwise be compared
-    /// with itself.
+    /// The reference for the scores of efficiency and robot utilisation: a makespan and the sum of the steps'
+    /// durations. The run's own first plan serves only if it is proved shortest or the team has replanned, since the
+    /// run would otherwise be compared with itself.
     fn reference(&self) -> Option<(Reference, (f64, f64))> {
         let known = self.config.reference.map(|known| (Reference::BestKnown, known));
         // Where nothing had to be done there is nothing to measure.

@@ -20,7 +20,8 @@ use crate::mission::method::Steps;
 use crate::mission::result::OutcomeKind;
 use crate::plan::team_plan::{TeamPlan, TimedStep};
 
-/// How often a run may replan, plus once for each lost robot. More outlast more faults, but end a hopeless run later.
+/// How often a run may replan, plus once for each lost robot. A higher limit survives more faults, but ends a hopeless
+/// run later.
 const MAX_REPLANS: u32 = 24;
 
 impl Coordinator {

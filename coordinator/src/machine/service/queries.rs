@@ -1,5 +1,5 @@
-//! The read-only methods of `Service`, through which a standing team sees its coordinator: time, roster, world state
-//! and the running plan. A *frame* is one published version of the world state.
+//! The queries of `Service`, through which a standing team sees its coordinator: time, roster, world state and the
+//! running plan. A *frame* is one published version of the world state.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -293,7 +293,8 @@ impl Service {
         self.core.steps_left(plan, &vec![StepIndex(0); plan.steps.len()])
     }
 
-    /// Weakens a search's verdict to "gave up" where it is no proof, as when a failing action or a robot was left out.
+    /// Weakens a search's verdict to "gave up" where it is no proof, as when a step is in doubt, a failing action was
+    /// left out, or an executor takes no steps.
     pub fn qualify(&self, kind: OutcomeKind, why: String) -> (OutcomeKind, String) {
         let (kind, why) = self.core.qualify(kind, Some(why));
         (kind, why.unwrap_or_default())

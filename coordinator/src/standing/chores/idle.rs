@@ -1,6 +1,6 @@
 //! A standing team's robots without work. The *idle rule* of `world.toml` is a condition and a goal, such as "if low on
-//! charge, recharge". A robot whose condition holds gets the goal as a *chore*: an internal mission that any other
-//! preempts.
+//! charge, recharge". A robot whose condition holds gets the goal as a *chore*: an internal mission that any submitted
+//! mission preempts.
 //!
 //! `Standing` calls `IdleRobots::look` in each turn. It also notes the robots whose *range* has to be checked: whether
 //! they can still reach a place to refill.
@@ -125,8 +125,8 @@ fn robots_between_turns(cx: &Context) -> BTreeSet<String> {
     robots
 }
 
-/// Stops the idle job's running recharge early if the robot reports its own level, which keeps the charge gained so
-/// far.
+/// Stops the idle job's running recharge early. Only a robot that reports its own facts is stopped, since any other
+/// would lose the charge gained so far.
 fn stop_recharge(cx: &mut Context, agent: AgentId) {
     let Some(job) = cx.missions.get(Chore::Idle(agent).key()) else { return };
     let readiness = cx.core.view().status().readiness.get(&agent);

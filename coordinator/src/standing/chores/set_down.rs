@@ -1,8 +1,8 @@
 //! A load whose mission cannot go on is set down, so that its robot can do other work. It goes to the nearest place where it
 //! can be taken up again.
 //!
-//! The work is a *chore*, an internal mission. `look` finds such loads in each turn of a standing team, and the
-//! dispatcher calls `hand_out`. A mission is *halted* if it is blocked or waits for something unavailable.
+//! The work is a *chore*, an internal mission. A standing team calls `look` to find such loads, and the dispatcher
+//! calls `hand_out`. A mission is *halted* if it is blocked or waits for something unavailable.
 
 use std::collections::{BTreeMap, BTreeSet};
 

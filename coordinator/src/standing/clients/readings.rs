@@ -22,7 +22,8 @@ struct Running {
     key: Key,
     /// The job began before the previous submission had been read.
     is_early: bool,
-    /// The robots that were off duty, paused or bound to a series when the job began. A new series avoids them.
+    /// The robots that were off duty, paused, staying or bound to a series when the job began. They are taken last
+    /// where an instruction leaves a choice.
     unfree: BTreeSet<Name>,
 }
 

@@ -1,7 +1,7 @@
 //! How a standing team's mission ends: done when its goal holds, failed, cancelled, or out of time.
 //!
-//! A mission that is cancelled or aborted is first *withdrawn*, and ends once its steps have. A *chore* is a mission
-//! that the team gives itself, and a *stay* keeps robots at a goal that they have reached.
+//! A mission that is cancelled or aborted is first *withdrawn*, and ends once its open steps have ended. A *chore* is a
+//! mission that the team gives itself, and a *stay* keeps robots at a goal that they have reached.
 
 use std::collections::BTreeSet;
 
@@ -78,8 +78,8 @@ fn complete(cx: &mut Context, key: Key) {
     cx.missions.end(key, State::Done, OutcomeKind::Success, late.or(idle));
 }
 
-/// Has the waiting `again` missions about the same facts as `done` withdraw these facts once more. If `done` was
-/// blocked for a while, they may have done so too early, and would now take its work for their own.
+/// Repeats the renewal of the waiting `again` missions that share facts with `done`. If `done` was blocked for a while,
+/// they may have withdrawn these facts too early, and would now take its work for their own.
 fn renew_again_after(cx: &mut Context, done: Key) {
     let Some(subjects) = cx.missions.get(done).map(|mission| mission.subjects.clone()) else { return };
     let is_too_early = |it: &Mission| {

@@ -1,8 +1,8 @@
 //! The load of a mission that has failed or is cancelled goes back to where it came from.
 //!
 //! A standing team notes the *origins* of a mission's objects when it begins. A *return* is the mission `ID/return`
-//! that restores them. The ended mission's goal facts about the load are *revoked*: they must not come true. A return
-//! that is impossible is *diverted* to any other place.
+//! that restores them. The ended mission's goal facts about the load are *revoked*. A return that is impossible is
+//! *diverted* to any place but the revoked destination.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! Missions that start later, and series: missions that recur as the turns `ID/1`, `ID/2`, ….
 //!
-//! A standing team calls `start_due_missions` after its inputs. A series takes no steps itself: it submits each turn as
-//! a mission of its own, either with a period or when the last turn has ended.
+//! A series takes no steps itself: it submits each turn as a mission of its own, either with a period or when the last
+//! turn has ended.
 
 use lamma_protocol::Tick;
 

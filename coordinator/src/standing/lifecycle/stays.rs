@@ -1,6 +1,6 @@
 //! Robots that stay where they have reached a mission's goal, and are given no steps meanwhile.
 //!
-//! This is a standing team's option `stay_ms`. `endings` calls `begin_stay` when the goal holds. `Stays::follow` then
+//! This is a submission's option `stay_ms`. `endings` calls `begin_stay` when the goal holds. `Stays::follow` then
 //! reports the stays that are over, and fails a mission whose robot is observed elsewhere.
 
 use std::collections::BTreeSet;

@@ -1,8 +1,8 @@
 //! Follows a standing team's steps as they begin, end and fail, and books them to their missions and robots.
 //!
-//! `Standing` calls `follow` for each new *frame*, a published version of the world state. A step's *owners* are the
-//! missions that it serves. A robot whose steps keep failing *rests* for a while. A step is *carried over* if it keeps
-//! running into a new epoch.
+//! `Standing` calls `follow` when its turn finds a new *frame*, a published version of the world state. A step's
+//! *owners* are the missions that it serves. A robot whose steps keep failing *rests* for a while. A step is *carried
+//! over* if it keeps running into a new epoch.
 
 use std::collections::BTreeSet;
 
@@ -27,8 +27,8 @@ use crate::standing::epochs::Cause;
 use crate::standing::missions::{Event, Key, Mission, Phase};
 use crate::standing::progress::PlannedStep;
 
-/// Failed or refused steps after which a mission is given up. More outlast longer faults, but keep robots on a hopeless
-/// mission.
+/// Failed or refused steps after which a mission is given up. A higher limit survives longer faults, but keeps robots
+/// on a hopeless mission for longer.
 const MAX_FAILURES: u32 = 24;
 
 /// Takes note of what a new frame shows.

@@ -2,7 +2,7 @@
 //! missions both end here.
 //!
 //! A `Verdict` is the search's result. The mission is *obstructed* if it waits for something that is unavailable for
-//! now, its *culprits*. A *closure* is a fixed fact that an observation has changed, such as a closed lane.
+//! now, its *culprits*. A *closure* is a static fact that an observation has changed, such as a closed lane.
 //!
 //! ```text
 //! no plan ─┬▶ the language model allocates again

@@ -1,8 +1,8 @@
 //! Admission: which of a standing team's waiting missions may be given robots next, and why the others wait.
 //!
-//! The dispatcher calls `independent`, and a round calls `admit`. Two missions conflict if they share a *subject*, a
-//! state variable that both goals prescribe. A mission *competes* while it has a place in the order of missions. Its
-//! *rank* is its priority, raised if a deadline presses or it has been overtaken too often.
+//! Two missions conflict if they share a *subject*, a state variable that both goals prescribe. A mission *competes*
+//! while later missions that conflict with it have to wait for it. Its *rank* is its priority, raised if a deadline
+//! presses or it has been overtaken too often.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,11 +17,11 @@ use super::store::Missions;
 use super::unread::Unread;
 use crate::standing::api::State;
 
-/// After this many more urgent missions have finished, the oldest mission behind them outranks all priorities. Fewer
-/// prevent starvation sooner, but weaken priorities.
+/// After this many more urgent missions have finished, the oldest mission behind them outranks all priorities. A lower
+/// limit shortens its wait, but weakens priorities.
 const MAX_OVERTAKEN: u32 = 16;
-/// A mission that did not fit into a plan this often holds back those behind it, so that it gets the team to itself.
-/// Fewer serve it sooner, but leave robots idle more often.
+/// A mission that did not fit into a plan this often holds back those behind it, so that it gets the team to itself. A
+/// lower limit serves it sooner, but leaves robots idle more often.
 const MAX_FAILED_ROUNDS: u32 = 3;
 
 /// The decision for a round.
@@ -228,7 +228,8 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
     admission
 }
 
-/// Ageing: counts that `finished` has overtaken the oldest mission that it passed by its rank or by its due time.
+/// Ageing: of the missions that `finished` has passed by its rank or its due time, the oldest counts as overtaken once
+/// more.
 pub(crate) fn age(missions: &mut Missions, finished: Key) {
     let Some(ahead) = missions.get(finished).filter(|it| !is_starved(it) && !it.is_chore()) else { return };
     let passed_in_queue = |mission: &Mission| {

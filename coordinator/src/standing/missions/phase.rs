@@ -16,7 +16,7 @@ use crate::standing::api::{State, Stay};
 /// Where an open mission is. One that has ended has no phase: only its status is kept.
 #[derive(Clone, Debug)]
 pub(crate) enum Phase {
-    /// It waits for its start time. A series with a period stays in this phase between its turns.
+    /// It waits for its start time. A series with a period stays in this phase, also while its turns run.
     Dormant(Reason),
     /// A series whose turns follow each other. It has the outcome of its open turn, while that is blocked.
     Recurring { why: Reason, outcome: Option<OutcomeKind> },

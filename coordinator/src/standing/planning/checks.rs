@@ -1,8 +1,9 @@
 //! Short searches, one at a time: whether a mission is possible and what is in its way, and whether a robot is stranded.
 //!
-//! A standing team starts them on a worker thread in its turns. The *suspects* are the things that are unavailable when
-//! a check begins, each with a `Hindrance` that says what the search must do without. The *culprits* are the suspects
-//! that the mission turns out to need. A robot is *stranded* if it cannot reach a place to refill.
+//! A standing team starts them on a worker thread in its turns. The *suspects* are the faults, absent robots and
+//! closures in force when a check begins, each with a `Hindrance` that says what the search must do without. The
+//! *culprits* are the suspects that the mission turns out to need. A robot is *stranded* if it cannot reach a place to
+//! refill.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +26,7 @@ use crate::standing::lifecycle::verdicts::{block, hindered, request_plan, settle
 use crate::standing::missions::{Event, Key, Mission, Phase, Verdict};
 use crate::standing::robots::range::RangeCheck;
 
-/// The states that a check may expand. More decide more checks, but keep the next check waiting.
+/// The states that a check may expand. A higher limit leaves fewer checks undecided, but keeps the next one waiting.
 const EXPANSIONS: u64 = 5_000;
 
 #[derive(Debug)]

@@ -1,5 +1,5 @@
-//! Translates an `Outage`, something that a standing team cannot use now, into a `Hindrance` for a search: the actions
-//! that are forbidden, the facts that are lacking and the robot that is absent. `searches` and `checks` use it.
+//! Translates an `Outage`, something that a standing team cannot use now, into a `Hindrance` for a search: what the
+//! search must do without. `searches` and `checks` use it.
 
 use lamma_planner::{GroundAct, Literal, WorldState};
 

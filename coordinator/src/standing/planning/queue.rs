@@ -9,7 +9,7 @@ use crate::standing::jobs::FIRST_SEARCH;
 use crate::standing::missions::{Key, Mission, Missions};
 
 /// How long planning may hold up other missions at first. A smaller budget serves them sooner, but restarts hard
-/// searches more often. Each overrun doubles it, at most `MOST_DOUBLINGS` times.
+/// searches more often.
 const BUDGET_US: u64 = 2_000_000;
 const MOST_DOUBLINGS: u32 = 16;
 

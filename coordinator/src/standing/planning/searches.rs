@@ -90,8 +90,8 @@ impl Planning {
         cx.outbox.spawn(job, WorkKind::Alone(Box::new(request)));
     }
 
-    /// Takes a search's result. A plan is stored for the dispatcher or the next round. A failure with only some robots
-    /// leads to another try, and a failure with all to `verdicts`.
+    /// Takes a search's result. A plan is stored for the dispatcher or the next round. A failure leads to another try
+    /// if robots were left out or other missions may have been in the way, and otherwise to `verdicts`.
     pub fn searched(
         &mut self,
         cx: &mut Context,

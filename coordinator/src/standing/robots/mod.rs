@@ -13,12 +13,12 @@ use failures::Failures;
 pub(super) use failures::backoff_ms;
 use ranges::Ranges;
 
-/// The pause before a chore (a mission that the team gives itself) is tried again after it had no plan. It doubles with
-/// each try, up to the longest. Shorter pauses notice a change sooner, but plan in vain more often.
+/// The pause before a chore (a mission that the team gives itself) is tried again. It doubles with each try, up to the
+/// longest. Shorter pauses notice a change sooner, but plan in vain more often.
 const FIRST_PAUSE_MS: u64 = 5_000;
 const LONGEST_PAUSE_MS: u64 = 300_000;
 
-/// The back-off of a chore that has no plan.
+/// When a chore may be tried again.
 #[derive(Debug)]
 pub(super) struct Setback {
     pub why: String,

@@ -1,8 +1,7 @@
 //! Which of a standing team's robots are *stranded*, with too little charge or fuel to reach a place to refill, and
 //! whose range has to be checked for that.
 //!
-//! `chores::idle` notes the robots without work. A robot that has stayed in a new situation for two looks is queued for
-//! `planning::checks`, which stores the result here.
+//! `chores::idle` notes the robots without work. `planning::checks` checks them, and stores the result here.
 
 use std::collections::{BTreeMap, BTreeSet};
 

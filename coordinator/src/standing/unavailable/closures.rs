@@ -1,5 +1,5 @@
-//! *Closures*: facts that no action changes, but that an observation has changed against what steps need, such as a
-//! lane that is no longer connected.
+//! *Closures*: facts that no action changes, but that an observation has changed so that steps become impossible, such
+//! as a lane that is no longer connected.
 //!
 //! A standing team feeds in the world state. It lists the closures as unavailable, to explain why a mission has no
 //! plan, and counts the *openings* of ways, after which a plan may be a detour.

@@ -1,7 +1,7 @@
 //! The table of a standing team's *outages*, the things that cannot be used now, each with its description and its age.
 //!
 //! `Context::list_outages` fills it from `Sources`, and planning and dispatching avoid what is *in force*. A failing
-//! step is lifted during a *trial*, in which one mission tries it again.
+//! step is not in force during a *trial*, in which one mission tries it again.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -152,8 +152,8 @@ impl<B: Bus> FaultyBus<B> {
         self.plan.cuts(self.inner.node(), self.opened.elapsed())
     }
 
-    /// True with the probability `share`. It always takes one number, so that different plans see the same random
-    /// sequence.
+    /// True with the probability `share`. It draws a number even if `share` is 0, so that different plans see the same
+    /// random sequence.
     fn hit(&mut self, share: f64) -> bool {
         self.random.share() < share
     }

@@ -11,7 +11,8 @@ use rustix::process::{Resource, getrlimit};
 use super::layout::{Layout, Line, Party};
 use super::services::samples;
 
-/// Address space left for a process's code, heap and threads when a team's size is chosen. More allows fewer robots.
+/// Address space left for a process's code, heap and threads when a team's size is chosen. A larger reserve leaves room
+/// for fewer robots.
 const HEADROOM: u64 = 2 << 30;
 
 /// The address space that a process may map, in bytes, if it is limited.

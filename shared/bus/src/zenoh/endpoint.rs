@@ -29,7 +29,8 @@ use crate::{Bus, Inbox, PublishError, Received, Stats, WaitError};
 const FIRST_REPEAT: Duration = Duration::from_millis(100);
 const LAST_REPEAT: Duration = Duration::from_secs(2);
 
-/// How long the router may take to answer: when joining, and when leaving or between the parts of a message.
+/// How long the router may take to answer when a session joins. `LAST_PATIENCE` applies when it leaves, and between the
+/// parts of a message.
 const PATIENCE: Duration = Duration::from_secs(10);
 const LAST_PATIENCE: Duration = Duration::from_secs(1);
 

@@ -8,8 +8,8 @@ use crate::standing::context::Context;
 use crate::standing::missions::admission::{Admission, Room, admit, rank};
 use crate::standing::missions::{Chore, Event, Key, Mission, Reason};
 
-/// Missions that a round plans at once: for each robot, and at least. More give the planner more to combine, but make
-/// each round larger.
+/// Missions that a round plans at once: for each robot, and at least. Higher limits give the planner more to combine,
+/// but make planning slower.
 const RUNNING_PER_ROBOT: usize = 2;
 const MIN_RUNNING: usize = 4;
 

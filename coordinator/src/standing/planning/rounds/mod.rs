@@ -1,9 +1,9 @@
 //! Planning in rounds: the running missions are one task, which the coordinator plans and follows as in a run. That set changes
 //! only between epochs.
 //!
-//! `Standing` calls `open` in an idle epoch and `close` after it. *Newcomers* are the missions admitted since the last
-//! plan, the *lineup* maps the task's sub-goals to their missions, and a *chore* is a mission that the team gives
-//! itself. A mission is planned *beside the others* if a search of its own runs while the rest go on.
+//! When an epoch has no plan yet, `Standing` calls `close` for the last round, and then `open` unless it can dispatch.
+//! The *lineup* maps the task's sub-goals to their missions, and a *chore* is a mission that the team gives itself. A
+//! mission is planned *beside the others* if a search of its own runs while the rest go on.
 
 mod applicants;
 mod lookahead;
@@ -36,8 +36,8 @@ use steps::{judge_deadlines, steps_of};
 
 /// How long several missions may be planned for together. One alone has the team's time limit.
 const SHARED_PLANNING_MS: u64 = 10_000;
-/// A round's budget is at least this multiple of the last successful round's time. More ends fewer rounds early, but
-/// lets a hopeless round hold up the team for longer.
+/// A round's budget is at least this multiple of the last successful round's time. A larger factor cuts fewer rounds
+/// short, but lets a hopeless round hold up the team for longer.
 const BUDGET_FACTOR: u64 = 4;
 /// New missions cannot end a new plan for as long as its round took, within these bounds. Longer protection lets robots
 /// work more between rounds, but makes new missions wait.
@@ -88,8 +88,8 @@ fn is_past_intermediates(mission: &Mission) -> bool {
     mission.subgoals().enumerate().all(is_past)
 }
 
-/// Has ordered missions stay in rounds: in a round's plan, robots may begin with later parts early, which the
-/// dispatcher could not take over.
+/// An ordered mission that is planned in a round stays in rounds. Its robots may begin later parts early, and the
+/// dispatcher could not go on from there.
 fn keep_ordered_in_rounds(cx: &mut Context, keys: impl Iterator<Item = Key>) {
     for key in keys {
         if cx.missions.is(key, Mission::is_ordered) {
@@ -136,8 +136,8 @@ impl Rounds {
             cx.missions.apply(key, Event::Waits(None));
         }
         let has_robots = !cx.core.roster().available().is_empty();
-        // No mission is admitted to the second offer: with each further mission, a failure could never be traced to
-        // one.
+        // The second try, with all robots, admits no new mission. Otherwise a failure might never be traced to one
+        // mission.
         if self.is_offering_again(cx) && has_robots {
             return self.plan(cx);
         }

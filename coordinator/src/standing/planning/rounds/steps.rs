@@ -9,8 +9,8 @@ use crate::standing::epochs::Cause;
 use crate::standing::missions::{Event, Key, Mission};
 use crate::standing::progress::PlannedStep;
 
-/// A mission gets the first choice of robots if it would be late should its plan take this multiple of the planned
-/// time. A larger margin protects deadlines earlier, but preempts other missions more often.
+/// A mission gets the first choice of robots if this multiple of its remaining planned time would make it late. A
+/// larger margin protects deadlines earlier, but preempts other missions more often.
 const MARGIN: f64 = 1.25;
 
 /// By member: its steps, each with the missions that it serves.
