@@ -30,8 +30,8 @@ use crate::plan::team_plan::ground_act;
 use crate::team::Team;
 use crate::team::equipment::Channels;
 
-/// From so many combinations of steps in doubt on, a further step no longer doubles them. Each costs a copy of the state, and
-/// one that is left out could hide a breach of a rule.
+/// From so many combinations of steps in doubt on, a further step no longer doubles them. Each combination costs a copy
+/// of the state, and one that is left out could hide a breach of a rule.
 const MOST_COMBINATIONS: usize = 16;
 
 /// What the actions of a team mean, among its present objects.

@@ -538,7 +538,7 @@ impl RollingPlan {
         self.projection.rules.obligations().count > 0
     }
 
-    /// Whether a constraint asks for something by a deadline that no committed step does.
+    /// Whether a constraint with a deadline asks for something that no committed step does.
     pub fn has_timed_obligations(&self) -> bool {
         self.projection.rules.obligations().is_timed
     }

@@ -4,8 +4,9 @@
 //! It is placed so late that no committed step holds it up in logical time, and keeps its own schedule. Later steps of
 //! other robots wait only for those of its steps that they clash with.
 //!
-//! A *whole plan* is a planner's plan for one mission, travel included. The *projection* is the state after all committed steps.
-//! A step's *slot* is its start and duration; a *flexible* one binds only the order of steps, any other also their times.
+//! A *whole plan* is a planner's plan for one mission, travel included. The *projection* is the state after all
+//! committed steps. A step's *slot* is its start and duration. With a *flexible* slot, a step waits only for the steps
+//! that it depends on; otherwise for all that was planned before it.
 
 use std::collections::{BTreeMap, BTreeSet};
 

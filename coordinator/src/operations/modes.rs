@@ -40,7 +40,7 @@ pub(super) struct Subjob {
     pub steps: Vec<usize>,
     /// The ways to do it.
     pub modes: Vec<Mode>,
-    /// Pairs of the index of an own operation and an operation of another subjob that must end before it.
+    /// Precedences: the index of one of its operations, and an operation of another subjob that must end first.
     pub after: Vec<(usize, SubjobOperation)>,
     /// The earlier subjobs that overlap with this one, and so need another robot.
     pub apart: Vec<usize>,

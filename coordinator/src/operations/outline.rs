@@ -329,7 +329,8 @@ impl<'v> View<'v> {
             .collect()
     }
 
-    /// The places that ways are given for. If there are too many, those stay that the shortest chains of facts link to `objects`.
+    /// The places that ways are given for. If there are too many, it keeps those that the shortest chains of facts link
+    /// to `objects`.
     fn places_for(&self, objects: impl Iterator<Item = &'v Name>) -> Vec<Place> {
         let analysis = self.index.analysis;
         let mut places = self.places();

@@ -2,9 +2,9 @@
 //!
 //! A plan that may be replaced at any step has to keep the reserve at every step, on detours and when making way too.
 //!
-//! The scheduler and the router get these [`Reserves`] as limits, and other allocators' plans are checked by
-//! [`stranding`]. Charge counts from a battery's *floor*, its least usable level. A *lot* is one job's part of the
-//! goal.
+//! The scheduler and the router get these [`Reserves`] as limits, and in a standing team other allocators' plans are
+//! checked by [`stranding`]. Charge counts from a battery's *floor*, its least usable level. A *lot* is one job's part
+//! of the goal.
 
 use lamma_planner::WorldState;
 use lamma_structure::{Battery, Paths, Refill, RobotId, margins, personal};
@@ -22,7 +22,7 @@ const MOST_REPEATS: usize = 64;
 /// The scheduler's energies are single-precision sums.
 pub(super) const TOLERANCE: f64 = 1e-5;
 
-/// What is asked of one robot's battery. Charge counts from the battery's floor.
+/// What is asked of one robot's battery.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Reserve {
     /// The robot can reach a charger now, and must be able to after every step of the plan.

@@ -22,11 +22,11 @@ use crate::plan::task::DecomposedTask;
 use crate::proof::bound::JointTask;
 use crate::team::Team;
 
-/// The largest team that is searched whole, at thorough effort. More robots allow better plans, and enlarge the
-/// grounded task.
+/// The largest team that is searched whole at thorough effort, unless time is bought. More robots allow better plans,
+/// and enlarge the grounded task.
 const MOST_ROBOTS: usize = 12;
-/// The largest team that is searched whole at lower efforts. A larger team is cut to this many robots: those that act,
-/// and the next best bidders.
+/// The largest team that is searched whole at lower efforts. A team beyond either limit is cut to this many robots:
+/// those that act, and the next best bidders. If more than these act, there is no search.
 const FEW: usize = 5;
 /// The largest task that is improved, in instances of actions and effects, and how much more if time was bought.
 const INSTANCES: usize = 300_000;

@@ -3,8 +3,8 @@
 //! To deliver one tote a robot need not hear of the other thousand, and its grounding stays small. Leaving objects out
 //! is a guess: every bid is checked on the whole state, and a lot without a bid is offered again with all of them.
 //!
-//! A *lot* is one job's part of the goal. A *sort* is the set of objects of one type, and a *thing* is an object that
-//! is neither a place nor a robot.
+//! A *lot* is one job's part of the goal. A *sort* is the objects of one type (without types, those with the same
+//! static predicates), and a *thing* is an object that is neither a place nor a robot.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! Lots: the parts of sub-goals that are auctioned one by one.
 //!
-//! Each sub-goal is grounded, its derived predicates are unfolded, and its conjuncts are grouped by the object that
-//! they are about. The work for one lot is a job.
+//! Each sub-goal is grounded, and its derived predicates are unfolded. Under `Cut::Parts`, its conjuncts are then
+//! grouped by the object that they are about; otherwise it stays one lot. The work for one lot is a job.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;

@@ -152,8 +152,7 @@ pub(crate) struct ActiveConstraints {
     pub optional: Vec<(Condition, f64)>,
 }
 
-/// What the hints have added to a request. Hints are preconditions, effects and goals that are compiled from
-/// constraints.
+/// What the hints have added to a request: the preconditions, effects and goals that are compiled from constraints.
 #[derive(Debug)]
 pub(crate) struct Hinted {
     /// The request without the hints.

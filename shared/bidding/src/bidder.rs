@@ -24,7 +24,7 @@ use crate::side_effects::without_side_effects;
 const IMPROVEMENT: u64 = 600;
 /// Operators in the grounded tasks that one robot keeps: a few megabytes.
 const KEPT_OPERATORS: usize = 40_000;
-/// The most grounded tasks that one robot keeps. More spare grounding, and take memory.
+/// The most grounded tasks that one robot keeps. With more, fewer calls are grounded anew, at the price of memory.
 const KEPT_TASKS: usize = 32;
 /// The largest task that a robot grounds, in instances of actions and effects. A whole team may be asked at once.
 const INSTANCES: usize = 2_000_000;

@@ -4,9 +4,9 @@
 //! later ones would be decided long before they are needed. Between such full assignments, a large team keeps its pairs, and
 //! matches only the robots and jobs that have none.
 //!
-//! A *tier* is the jobs of one urgency; a *pressed* job comes first among those of its priority. A job has alternative
-//! *recipes*, each a list of stops. A robot's *agenda* is the stops that it will visit. The *floor* is the caller, which says
-//! whether a robot can do an agenda. A *typical move* is the median duration of a move, the unit of the constants below.
+//! A *tier* is the jobs of one priority that are *pressed*, and so come first, or those that are not. A job has
+//! alternative *recipes*, each a list of stops. A robot's *agenda* is the stops that it will visit. The *floor* is the
+//! caller, which says whether a robot can do an agenda. A *typical move* is the median duration of a move.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,8 +32,9 @@ const INTERRUPTION: Time = 8.0;
 const INERTIA_PER_WASTED_MOVE: Time = 0.5;
 /// How long a step that hangs is expected to go on, in typical moves.
 const STUCK: Time = 1e4;
-/// A job is late if it would miss its deadline in taking `LATE` times its estimate, and at risk with `AT_RISK` times. Larger
-/// margins save more deadlines, and disturb the other jobs more often.
+/// A job is late if it would miss its deadline in taking `LATE` times its estimate, and at risk if it would in taking
+/// `AT_RISK` times that after a wait for the busiest robot. Larger margins save more deadlines, and disturb the other
+/// jobs more often.
 const LATE: Time = 1.25;
 const AT_RISK: Time = 2.0;
 /// The most matchings for one tier. Each may find robots unable to do their jobs; jobs that are left wait for the next

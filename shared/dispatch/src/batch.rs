@@ -16,7 +16,7 @@ use crate::robot::{Duty, Robot};
 /// A job is taken along if that adds at most this share of the time that it would add at the end of the trip. A larger share
 /// saves more travel, and delays the loads aboard more.
 const WORTH: Time = 0.6;
-/// After so many refusals a robot counts as full until its next work. Each trial costs the floor some steps.
+/// After so many refusals a robot counts as full until its next work. For each trial, the floor has to try out steps.
 const MOST_REFUSALS: usize = 3;
 /// Longer agendas get no further job, since the work of an insertion grows with the square of their length.
 const MOST_VISITS: usize = 24;

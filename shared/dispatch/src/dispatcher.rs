@@ -1,8 +1,9 @@
 //! The dispatcher's state, and what its caller can change and ask.
 //!
-//! `Dispatcher::advance` assigns jobs, finds routes and commits steps to the *floor*, the caller's model of the world. A job has
-//! alternative *recipes*, each a list of stops. A robot's *agenda* is the stops that it will visit. A *tier* is the jobs of one
-//! urgency. A *setback* is a refused step for a job, or a search that finds no route for it.
+//! `Dispatcher::advance` assigns jobs, finds routes and commits steps to the *floor*, the caller's model of the world.
+//! A job has alternative *recipes*, each a list of stops. A robot's *agenda* is the stops that it will visit. A *tier*
+//! is the jobs that are matched together: those of one priority, split by whether they are pressed for time. A
+//! *setback* is a refused step for a job, or a search that finds no route for it.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,6 @@
 //! The dispatcher's map: places, the moves between them, and what is closed for now.
 //!
-//! Robots that move alike share a *graph*. A *resource* is a place, lane or zone that holds only so many robots; a move takes
-//! resources at its start and gives others back at its end.
+//! Robots that move alike share a *graph*. A move takes `Resource`s at its start and gives others back at its end.
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;

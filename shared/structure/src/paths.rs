@@ -1,8 +1,9 @@
 //! Best ways on a map: their time, cost and energy, and their edges.
 //!
-//! Each target that is asked for gets one search backwards over the whole graph, whose result is kept as long as the
-//! [`Paths`] are. The search is Dijkstra's algorithm. Where all moves are alike, as on a grid, the totals of a way follow from
-//! its number of moves, and a breadth-first search finds them sooner and in a quarter of the memory.
+//! Each target that is asked for gets a search backwards over the whole graph, whose result is kept as long as the
+//! [`Paths`] are. The search is Dijkstra's algorithm. Where all moves are alike, as on a grid, the totals of a way
+//! follow from its number of moves, and a breadth-first search finds them sooner and in a quarter of the memory. The
+//! edges of a way always come from Dijkstra's algorithm.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -90,7 +91,7 @@ impl<'a> Paths<'a> {
         Paths { map, criteria, trees: Trees::default(), uniform: BTreeMap::new() }
     }
 
-    /// Breaks ties between equally good ways for the one whose places have the greatest sum of `values`, each at most 1.
+    /// Of equally good ways, takes the one whose places have the greatest sum of `values`, each at most 1.
     #[must_use]
     pub fn preferring(mut self, values: &BTreeMap<Place, f64>) -> Self {
         for (place, value) in values {

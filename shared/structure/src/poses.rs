@@ -4,9 +4,8 @@
 //! The searches for routes get only the sum of the turns before each move. The steps are found again when the move is made, from
 //! the state as it is then.
 //!
-//! This is the last stage of building the map. A *cell* is one physical spot. A *stance* is a pose before it is
-//! numbered within its cell. A *rule* is what a step needs of a posture and does to it. A turn's need is *doubtful* if
-//! it may fail on the way, such as being empty.
+//! This is the last stage of building the map. A *cell* is one physical spot. A *rule* is what a step needs of a
+//! posture and does to it. A turn's need is *doubtful* if it may fail on the way, such as being empty.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;

@@ -1,9 +1,8 @@
 //! The role of each action, predicate and function in getting around, read from the action schemas.
 //!
-//! The map is built on these [`Roles`]. A *transition* replaces one fact about its robot by another. It is *pure*, and
-//! may be a move, if all its other effects go with moving, such as taking room at the target. A *gate* is a shared fact
-//! that a move needs, such as an open door. A schema is *plain* if its effects are not quantified and do not depend on
-//! the state.
+//! The map is built on these [`Roles`]. A `Transition` is *pure*, and may be a move, if all its other effects go with
+//! moving, such as taking room at the target. A *gate* is a shared fact that a move needs, such as an open door. A
+//! schema is *plain* if its effects are not quantified and do not depend on the state.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

@@ -47,7 +47,8 @@ pub(crate) struct Job {
     pub robots: Option<Vec<RobotId>>,
     /// What the goal reads.
     pub fluents: Set<Fluent>,
-    /// What the passing goals in `follows` read. This job may undo those goals, but only after they are reached.
+    /// What the goals in `follows` read that need not last. This job may undo those goals, but only after they are
+    /// reached.
     fluents_before: Set<Fluent>,
 }
 

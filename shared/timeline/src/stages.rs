@@ -2,8 +2,9 @@
 //!
 //! Two planners compete. *Insertion* builds a plan job by job in the [`Editor`], and improves it by *edits*: jobs are
 //! removed and inserted again. *Forward search* builds a whole plan in each *pass*, under a *policy* for its choices.
-//! It is tried where insertion fails, or where the plan has *teamwork*: robots wait for each other or for machines, or
-//! share out a total. A *rival* is a plan that the caller wants beaten. *Effort* is counted work, not time.
+//! It is tried where insertion fails, or where the plan has *teamwork*: robots wait for each other or for machines,
+//! share out a total, or undo what others restore. A *rival* is a plan that the caller wants beaten. *Effort* is
+//! counted work, not time.
 
 use std::ops::RangeInclusive;
 use std::sync::atomic::AtomicBool;

@@ -1,5 +1,5 @@
 //! Turns the auction's final plan into its result, [`Planned`]: who has won each lot and why, and after which steps
-//! each sub-goal counts as reached. The pipeline calls it last.
+//! each sub-goal counts as reached. The pipeline calls it after the improvers.
 //!
 //! A *lot* is one job's part of the goal. A *package* is a run of one robot's steps that serve the same lots.
 

@@ -43,12 +43,15 @@ const FEW_LOTS: usize = 4;
 const LARGE_TEAM: usize = 8;
 /// With more conditional effects than this, steps are slow to place and the robots' planners are the better guide.
 const MANY_CONDITIONAL_EFFECTS: usize = 16;
-/// The effort of a probe: per step of the plan, and its lower and upper limit. Longer probes miss fewer gains, and
-/// delay plans that cannot be improved.
+/// The effort of a probe: per step of the plan, and at least. Longer probes miss fewer gains, and delay plans that
+/// cannot be improved.
 const PROBE_PER_STEP: u64 = 2_500;
 const LEAST_PROBE: u64 = 400_000;
+/// A plan whose probe would take more is not probed. With an idle team or optional goals, the effort is capped here
+/// instead, and then multiplied by four.
 const MOST_PROBE: u64 = 5_000_000;
-/// A scheduled plan is not probed if its robots work more than this share of the makespan.
+/// A plan that the scheduler has made for the least makespan is not probed if its robots work more than this share of
+/// the time, unless it has optional goals.
 const BUSY_TEAM: f64 = 0.8;
 /// A new plan counts as better only if its value is below this share of the old plan's value.
 const WORTHWHILE: f64 = 0.98;

@@ -1,6 +1,5 @@
-//! Actions whose parameters are bound except for their robots, from which `tasks` reads the needs of a crew. Such an
-//! action is a *template*, and each robot parameter is a *seat*. Each seat's conditions are judged separately, so the
-//! combinations of robots are never enumerated.
+//! [`Template`]s, from which `tasks` reads the needs of a crew. The conditions of each [`Seat`] are judged separately,
+//! so the combinations of robots are never enumerated.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! What becomes of a dispatched mission whose jobs are over: it is done, has a next stage, or has to try again.
 //!
-//! A mission is *spent* when it has no job and no pending step left. The sub-goals of an ordered mission are pursued in *stages*:
-//! its present stage is those whose predecessors are reached.
+//! A mission is *spent* when it has no job left, and no pending step but those of robots that make way. The sub-goals
+//! of an ordered mission are pursued in *stages*: the present stage has the sub-goals whose predecessors are reached.
 
 use std::collections::BTreeSet;
 

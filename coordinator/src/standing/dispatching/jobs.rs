@@ -1,8 +1,9 @@
 //! Missions get their jobs from an enquiry, and enter the rolling plan with them.
 //!
-//! An *enquiry* is one call for bids on several missions. The *rolling plan* is the plan that the dispatcher extends a few steps
-//! at a time. The *survey* is the map as recognised from the PDDL; an enquiry makes a new one if it is out of date. A mission's
-//! *stage* is the sub-goals that are next in its order. A *chore* is a mission that the team gives itself.
+//! An *enquiry* collects the bids for several missions. The *rolling plan* is the plan that the dispatcher extends a
+//! few steps at a time. The *survey* is the map as recognised from the PDDL; an enquiry makes a new one if it is out of
+//! date. A mission's *stage* is the sub-goals that are next in its order. A *chore* is a mission that the team gives
+//! itself.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -27,9 +28,10 @@ use crate::standing::missions::{Event, Key, Mission, Phase};
 
 /// The most missions in one enquiry. The first robots set out while the others are bid for.
 const MOST_MISSIONS: usize = 64;
-/// An enquiry reads the whole world. So while jobs wait for robots anyway, missions that are not urgent are collected: until
-/// there is one for every `WAITING_PER_NEW` waiting jobs, or for the time of `COLLECTING_STEPS` usual steps. The wait is short
-/// in any case, since the new missions may be for robots that are idle.
+/// An enquiry reads the whole world. So while jobs wait for robots anyway, new missions without a deadline or a raised
+/// priority are collected: until there is one for every `WAITING_PER_NEW` waiting jobs, or for the time of
+/// `COLLECTING_STEPS` usual steps. The wait is short in any case, since the new missions may be for robots that are
+/// idle.
 const WAITING_PER_NEW: usize = 16;
 const COLLECTING_STEPS: f64 = 8.0;
 const LONGEST_COLLECTING_US: u64 = 5_000_000;

@@ -3,10 +3,10 @@
 //! A mission's steps come from bids, or else from a plan that is made beside the others. Steps are only ever added within an
 //! epoch: taking one back needs a new epoch, which the jobs and their assignment outlast.
 //!
-//! `Dispatching::dispatch` is one pass of the main loop. It extends the *rolling plan*, which holds the jobs and committed
-//! steps. An *enquiry* is one call for bids, the *survey* is the map as recognised from the PDDL, and a *whole plan* is a
-//! planner's plan for one mission, travel included. A *disturbance* is a change of the world outside the plan, such as an
-//! observation.
+//! `Dispatching::dispatch` is one pass of the main loop. It extends the *rolling plan*, which holds the jobs and
+//! committed steps. An *enquiry* collects the bids for some missions, the *survey* is the map as recognised from the
+//! PDDL, and a *whole plan* is a planner's plan for one mission, travel included. A *disturbance* is a change of the
+//! world outside the plan, such as an observation.
 
 mod deferral;
 mod endings;
@@ -43,7 +43,8 @@ use situation::{horizon, situation};
 /// The steps of an epoch are kept until it ends. When a robot has this many, the next epoch is opened. More steps cost
 /// memory and longer messages; fewer interrupt the team more often.
 const STEPS_PER_EPOCH: usize = 128;
-/// The most steps of a robot in an epoch while a whole plan runs, which a new epoch would have to make again.
+/// The most steps of a robot in an epoch while a whole plan runs. It is higher, since that plan would have to be made
+/// again in a new epoch.
 const STEPS_BESIDE_WHOLE_PLAN: usize = 1024;
 /// Dispatching reads the whole state after each observation. So with executors it collects the inputs of so many
 /// microseconds for each fact, but of no more than this share of a step.

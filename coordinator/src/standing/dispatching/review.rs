@@ -80,7 +80,7 @@ impl Dispatching {
                 (Outlook::CutOff(outage) | Outlook::Hung(outage), _) => {
                     wait(cx, key, Reason::Unavailable(cx.unavailable.describe(&[outage])));
                 }
-                // Every robot is in a step that hangs, so no planner can help.
+                // Every robot on duty is in a step that hangs, so no planner can help.
                 (Outlook::Waiting, _) if !holding_up_all.is_empty() && !is_under_way => {
                     wait(cx, key, Reason::Unavailable(cx.unavailable.describe(&holding_up_all)));
                 }

@@ -35,7 +35,8 @@ const EFFORT_PER_CALL: usize = 200_000;
 struct Pending {
     robot: RobotId,
     step: Step,
-    /// The duration as the floor (the caller) has given it, which knows whether a door is open or how empty a battery is.
+    /// The duration that the floor (the caller) has given. Only the floor knows whether a door is open or how empty a
+    /// battery is.
     duration: Time,
     /// How many of the floor's steps the robot has done once it has ended.
     count: usize,

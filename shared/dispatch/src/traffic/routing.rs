@@ -19,7 +19,8 @@ use crate::route::{Action, Route, Step};
 
 /// The most visits in a route. More foresee traffic further ahead, and make each search longer.
 const MOST_GOALS: usize = 3;
-/// In typical moves: how often the times of all routes are renewed. That goes through every step; in between, times are stale.
+/// In typical moves: how often the times of all routes are renewed. Each renewal goes through every step; a longer
+/// interval leaves the times stale for longer.
 const INTERVAL: Time = 0.5;
 /// In typical moves: how often a route is looked at again, and how soon a robot without one tries again. Shorter intervals
 /// use gaps sooner, and cost more searches.
@@ -29,7 +30,8 @@ pub(super) const RETRY: Time = 3.0;
 const PATIENCE: Time = 12.0;
 /// A smaller delay, in typical moves, is not worth a search.
 const NOTABLE: Time = 1.5;
-/// How many groups are tried for a delayed robot, and the most other robots in one. More remove more delay, for more searches.
+/// How many groups are tried for a delayed robot, and the most other robots in one. Higher values remove more delay,
+/// and take more searches.
 const GROUPS: usize = 4;
 const MOST_RIVALS: usize = 4;
 /// The states that searches may expand in the time of a typical move, and how many of them can be saved up. Beyond that, routes

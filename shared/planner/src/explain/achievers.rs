@@ -1,6 +1,6 @@
 //! Each effect of a domain with the conditions that it cannot happen without.
 //!
-//! The explanation of a failed search follows these *achievers* backwards from a fact or number. Nothing is grounded.
+//! The explanation of a failed search follows these [`Achiever`]s backwards from a fact or number. Nothing is grounded.
 //! The *flat* form of a durative action is its summary as one instantaneous action.
 
 use std::collections::BTreeSet;
