@@ -1,6 +1,6 @@
-//! A robot's progress through its steps of one epoch. The robot's state machine passes in each frame (a
-//! published version of the world state) and each answer of the arbiter, and gets back the next request to
-//! send. A step is requested only when its gates (precedence constraints) are open.
+//! A robot's progress through its steps of one epoch. The robot's state machine passes in frames (published
+//! versions of the world state) and the arbiter's answers, and takes out the requests to send. A step is
+//! requested when its gates (precedence constraints) are open; a robot with an executor may ask ahead.
 
 use lamma_protocol::internal::{Ack, Cause, Refusal, Request, Step, Verdict};
 use lamma_protocol::message::{Act, Gate};

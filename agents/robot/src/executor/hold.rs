@@ -1,7 +1,7 @@
 //! Passes the operator's hold on to the executor, and keeps its answer.
 //!
 //! The robot's `Link` feeds in each frame (a published version of the world state) and the executor's
-//! messages. It sends the `hold` or `proceed` that is due, and reports `state` to the arbiter.
+//! messages. The link then sends the `hold` or `proceed` that is due, and reports `state` to the arbiter.
 
 use lamma_protocol::internal::Hold;
 
@@ -25,7 +25,7 @@ pub(super) struct Holding {
     was_ever_held: bool,
     /// No frame so far is known to be newer than a hold that an earlier process of this robot may have passed on.
     may_be_stale: bool,
-    /// The state of the hold as the arbiter is told it; `None` while the executor is not asked to hold.
+    /// The state of the hold as it is reported to the arbiter. A held executor has one until it is let go.
     pub state: Option<Hold>,
 }
 
@@ -67,7 +67,7 @@ impl Holding {
                 return Some(ToExecutor::Hold);
             }
             // Do not release the executor on a frame that may be stale. Report `Asked` first: a frame that
-            // shows it is newer, and so has every hold that was ordered before.
+            // shows this report was made after it, and so includes every hold that was ordered before.
             (false, true) if self.may_be_stale => self.state = Some(Hold::Asked),
             (false, true) if self.was_ever_held && self.sent != Sent::Proceed => {
                 self.sent = Sent::Proceed;

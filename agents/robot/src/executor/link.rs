@@ -23,8 +23,8 @@ use super::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor, VERSIO
 
 /// Unacknowledged observations beyond which the executor's messages are left unread.
 const MAX_OBSERVATIONS: usize = 16;
-/// Missed heartbeats after which a step is in doubt. Fewer would notice a dead executor sooner, and doubt a
-/// slow one.
+/// Missed heartbeats after which a step is in doubt. Fewer would notice a dead executor sooner, but take a
+/// slow one for dead.
 const MISSED_HEARTBEATS: f64 = 3.0;
 /// The shortest time between two progress entries in the record, in milliseconds.
 const PROGRESS_MS: u64 = 200;
