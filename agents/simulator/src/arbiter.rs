@@ -2,8 +2,7 @@
 //!
 //! It takes robots' requests for steps, the coordinator's grants of epochs and outside input. It interprets
 //! the lifted domain directly, so a grounding bug of a planner shows up here as a refusal, not as a wrong
-//! world. This file has the state, the handling of inputs and the publishing of facts; the submodules have
-//! the rest.
+//! world.
 //!
 //! A *frame* is one published version of the world state, with a bit for each fact. The *vocabulary*, or fact
 //! table, is the list of facts that those bits refer to, and is published separately. To *say* a message is
@@ -86,8 +85,8 @@ const LARGE_VOCABULARY_PAUSES: u64 = 8;
 /// A standing team's frames carry up to this many facts that the published table lacks. Otherwise a fleet
 /// that keeps coming to new places would make nearly every frame unreadable.
 const NEW_FACTS_IN_FRAME: usize = 64;
-/// A frame may also carry one new fact for this many in the table, since a larger table is published more
-/// rarely.
+/// That limit rises to one new fact for this many in the table, if that is more, since a larger table is
+/// published more rarely.
 const FACTS_PER_NEW_FACT: usize = 16;
 
 /// The journalled state of the schedule and of outside input. See [`Status`] for the fields that frames show.
@@ -105,7 +104,8 @@ struct StepState {
     /// The indices of timed literals that have happened ahead of the clock, since a step needed them.
     #[serde(default)]
     literals_ahead: BTreeSet<usize>,
-    /// The number of steps in a plan that does not keep to the clock, once its last step has begun.
+    /// The number of steps in a plan that does not keep to the clock, once its last step has begun. Only a
+    /// world with timed literals has it.
     #[serde(default)]
     planned: Option<usize>,
     #[serde(default)]
@@ -205,7 +205,7 @@ pub struct Arbiter {
     frame_repeat: Repeat,
     vocabulary_repeat: Repeat,
     /// The earliest time at which the fact table may be published again. `vocabulary_owed` says that it has
-    /// changed since.
+    /// changed since it was last published.
     vocabulary_free: Tick,
     vocabulary_owed: bool,
     /// How many facts the last published table had.
@@ -438,8 +438,7 @@ impl Arbiter {
         self.follow_as(from, to, change, true);
     }
 
-    /// Updates what is derived from the state after a change. Unless the team `is_told`, it learns of a
-    /// change of hidden facts only when it sees them.
+    /// As `follow`. Unless the team `is_told`, it learns of a change of hidden facts only when it sees them.
     fn follow_as(&mut self, from: Time, to: Time, change: &Change, is_told: bool) {
         self.changed_at = to;
         let visible = self.hides().then(|| self.follow_hidden(change, is_told));

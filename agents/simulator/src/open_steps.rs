@@ -1,5 +1,5 @@
-//! The arbiter's collection of the steps that have begun and not ended. Its indexes make the cost of a
-//! request depend on the facts and robots that it touches, and not on the number of open steps.
+//! The arbiter's collection of open steps. Its indexes make the cost of a request depend on the facts and
+//! robots that it touches, and not on the number of open steps.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Index, IndexMut};

@@ -1,5 +1,5 @@
 //! The facts and numbers that a step reads and writes. The arbiter reserves them while the step is open, and
-//! holds back a step whose use of them would clash.
+//! holds back a step whose use of them would clash, unless the plan means the two to overlap.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 

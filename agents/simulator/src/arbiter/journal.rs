@@ -101,7 +101,7 @@ impl Entry {
 
 /// Changes, each with its record.
 impl Arbiter {
-    /// Begins or refuses the requested step, and journals the result.
+    /// Begins or refuses the requested step, and journals that unless the refusal is transient.
     pub(super) fn judge(&mut self, agent: AgentId, request: Request, session: Option<Session>) {
         let action = &request.act.action;
         let withheld = !self.has_skill(agent, action) && self.is_former_skill(action);

@@ -4,8 +4,9 @@
 //! So it depends on no other robot, and the robot can stop anywhere in its queue. A grant is never withdrawn, and a
 //! step that cannot be granted ahead is not refused: it is judged as usual when its turn comes.
 //!
-//! A step's *reservations* are the facts and numbers that it reads and writes; no clashing step runs beside
-//! it. A queued step becomes *void* when a step before it fails.
+//! A step's *reservations* are the facts and numbers that it reads and writes. It is granted ahead only if
+//! they clash with those of no other robot's open step. A queued step becomes *void* when a step before it
+//! fails.
 
 use lamma_pddl::Name;
 use lamma_pddl::durative::Moment;

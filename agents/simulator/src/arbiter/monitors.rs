@@ -1,6 +1,7 @@
 //! The arbiter's check of constraints: the problem's own, and the rules of a standing team. A step that would
 //! break one is refused. Any other change that breaks one, such as an observation, is written to the event
-//! log as a fault. This file also adds and removes rules, and stores and restores the monitors.
+//! log as a fault, unless it comes from an abort or a robot's loss. This file also adds and removes rules,
+//! and stores and restores the monitors.
 
 use std::collections::BTreeMap;
 

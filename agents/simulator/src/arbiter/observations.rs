@@ -153,7 +153,8 @@ impl Arbiter {
             open.begun.undo.in_state(&self.state).apply(&mut before);
             let mut observation = observation.clone();
             if self.completes_observations {
-                // An ambiguous completion is ignored: it proves no step done.
+                // On an error only the ambiguous values are left out, and the rest may still show a step to
+                // be done.
                 let _ = self.variables().complete(&mut observation, &before.facts);
             }
             let queued = self.steps_of(agent).filter(|later| later.begun.stage == Stage::Queued);
@@ -267,8 +268,7 @@ impl Arbiter {
         self.impose_as(observation, true)
     }
 
-    /// Sets facts and numbers. Unless the team `is_told`, it learns of changed hidden facts only when it sees
-    /// them.
+    /// As `impose`. Unless the team `is_told`, it learns of changed hidden facts only when it sees them.
     pub(super) fn impose_as(&mut self, observation: &Observation, is_told: bool) -> Change {
         for atom in observation.facts.keys().chain(observation.values.keys()) {
             self.open.keep_on_abort(atom);

@@ -1,8 +1,8 @@
 //! Simulated robots that are slow: how long their steps take, and the pause in which the coordinator hears of it.
 //!
 //! A fault experiment injects a slowdown; a *pace* is the factor on a robot's durations from one of its steps
-//! on. When a slow step has ended, or a hidden fact was discovered, logical time pauses until the coordinator
-//! has decided whether to replan.
+//! on. When the first step at a new, slow pace has ended, or a hidden fact was discovered, `pauses_at` has
+//! `lamma-team` hold back further steps until the coordinator has decided whether to replan.
 
 use std::collections::BTreeMap;
 

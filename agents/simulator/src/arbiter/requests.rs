@@ -1,9 +1,10 @@
 //! How the arbiter handles a robot's request for a step: it holds the request back, refuses it, or begins the
 //! step.
 //!
-//! A request of an old epoch, or with a closed gate (precedence constraint), is refused. A request is *held*
-//! while it waits for a delay, for its *slot* (its time and rank in a temporal plan), or for an open step
-//! whose *reservation* (the facts and numbers that it reads and writes) clashes with its own.
+//! A request of an old epoch is refused. So is one with a closed gate (precedence constraint), unless it is
+//! made ahead of the robot's open step. A request is *held* while it waits, for example for a delay, for its
+//! *slot* (its time and rank in a temporal plan), or for an open step whose *reservation* (the facts and
+//! numbers that it reads and writes) clashes with its own.
 
 mod equipment;
 

@@ -4,7 +4,7 @@
 //!
 //! A request's *slot* gives its step's start time, and its *rank* among the team's steps in the order of
 //! their begins. The arbiter lets steps begin by rank, and runs the clock up to the next begin. A *flexible*
-//! plan stays valid however long its steps take, so with executors it runs off the clock.
+//! plan stays valid however long its steps take, so with executors it need not keep to the clock.
 
 use lamma_planner::interpreter::Violation;
 use lamma_protocol::internal::{Cause, Request, UNRANKED};

@@ -172,7 +172,8 @@ impl Arbiter {
         self.write_step(&StepEntry::Begun { step, attempt });
     }
 
-    /// Notes how many steps a plan has that does not keep to the clock. The rank of its last step tells that.
+    /// In a world with timed literals, takes the number of a plan's steps from the rank of its last one. Only
+    /// a plan that does not keep to the clock needs it.
     pub(super) fn note_last_slot(&mut self, request: &Request) {
         let ranked = request.slot.filter(|slot| slot.rank != UNRANKED);
         let last = ranked.filter(|slot| slot.next.is_none() && !self.timed.literals().is_empty());

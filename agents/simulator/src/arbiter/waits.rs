@@ -1,5 +1,6 @@
-//! How the arbiter runs a temporal plan on real robots: each begin and end waits only for the happenings
-//! (begins, ends and timed literals) that its request lists, and not for the logical clock.
+//! How the arbiter runs a *flexible* temporal plan, one that stays valid however long its steps take, on real
+//! robots: each begin and end waits for the happenings (begins, ends and timed literals) that its request
+//! lists, and not for the logical clock.
 //!
 //! Timed literals that do not follow the wall clock happen when a step needs them. Such a step also waits for all steps
 //! that must precede the literal.
