@@ -58,8 +58,8 @@ struct Recorded {
     cut_off: Option<String>,
 }
 
-/// FNV-1a with 128 bits over the canonical body (serde_json orders keys), prefixed with `prompt::VERSION`, as
-/// in every cassette.
+/// FNV-1a with 128 bits over `prompt::VERSION` and the canonical body (serde_json orders keys). The keys of
+/// all cassettes were made with that number.
 fn key(body: &Value) -> String {
     let text = format!("{}\n{body}", prompt::VERSION);
     let hash = text.bytes().fold(0x6c62_272e_07bb_0142_62b8_2175_6295_c58d_u128, |hash, byte| {

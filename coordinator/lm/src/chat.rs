@@ -175,7 +175,7 @@ impl<T: Transport> ChatModel<T> {
         self
     }
 
-    /// Makes the model ask one question for each of the paper's modules, with these prompts.
+    /// Sets the prompts, with which the model is asked a separate question for each of the paper's modules.
     pub fn with_prompts(mut self, prompts: Prompts) -> Self {
         self.prompts = Some(Arc::new(prompts));
         self
@@ -213,7 +213,8 @@ impl<T: Transport> ChatModel<T> {
         cancel: &AtomicBool,
     ) -> Result<Reply, TransportError> {
         let (firmest, granted) = (self.form, tokens);
-        // Whether each refusal so far was about the answer's format. If not, the weaker format is not kept.
+        // False after a server error (5xx) that does not name the answer's format. The weaker format is then
+        // used for this request only.
         let mut about_the_form = true;
         loop {
             let body = self.body(messages, schema, tokens);
@@ -258,8 +259,8 @@ impl<T: Transport> ChatModel<T> {
     }
 
     fn body(&self, messages: &[Value], schema: &Schema, tokens: u32) -> Value {
-        // Reasoning models know the limit by another name. Cassettes from before the separate prompts were
-        // recorded without it.
+        // Reasoning models know the limit by another name. Early cassettes, which have a single prompt, lack
+        // that name.
         let renamed = self.refused.contains(&"max_tokens") && self.prompts.is_some();
         let mut body = json!({"model": self.model, "messages": messages});
         for (name, value) in [

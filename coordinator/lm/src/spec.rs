@@ -1,6 +1,4 @@
 //! `--lm offline|openai|record:FILE|replay:FILE`: which model a run uses.
-//!
-//! [`from_spec`] builds the model from that value and the [`Options`].
 
 use std::path::{Path, PathBuf};
 

@@ -6,8 +6,8 @@ use serde_json::{Map, Value, json};
 use super::format::Format;
 use crate::answer::json_part;
 
-/// The most values that all enums of a schema list together. OpenAI refuses more than 1,000, and limits their
-/// total length from 250 on.
+/// The most names that the enums in a schema of lists have together. OpenAI refuses more than 1,000, and
+/// limits their total length from 250 on.
 const MOST_VALUES: usize = 250;
 
 /// A line for each part, with its number.

@@ -1,6 +1,4 @@
 //! Which of the robots' plans waits for which, where a chat model decides that: the Sub-Plan Combiner of the paper.
-//!
-//! The chat client takes the prompt, the answer's schema and the parser from here.
 
 use std::collections::BTreeMap;
 
@@ -31,8 +29,8 @@ pub fn read(text: &str, plans: usize, format: Format) -> Result<Vec<Vec<usize>>,
         let said = said.get(&(plan + 1).to_string()).map(Vec::as_slice).unwrap_or_default();
         let wrong = || vec![format!("\"{}\": give numbers from 1 to {plans}", plan + 1)];
         let mut earlier: Vec<usize> = said.iter().map(number).collect::<Option<_>>().ok_or_else(wrong)?;
-        // A small model lists a plan as waiting for itself. Sent back, it would drop the right entries too,
-        // so the wrong one is removed here.
+        // A small model lists a plan as waiting for itself. Asked to repair that, it drops the right entries
+        // too, so the wrong one is removed here.
         earlier.retain(|other| *other != plan || format < Format::Current);
         Ok(earlier)
     };

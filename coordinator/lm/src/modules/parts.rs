@@ -1,6 +1,6 @@
 //! The schema and the parser for a chat model's answer to the first prompt in the household (the paper's
-//! Precondition Identifier). It divides the instruction into *parts*: pieces of work in words, with their
-//! order and their named robots.
+//! Precondition Identifier). The model divides the instruction into *parts*: pieces of work in words, with
+//! their order and their named robots.
 
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -22,7 +22,7 @@ pub struct Part {
     pub after: Vec<usize>,
     /// Robots that are named for it, by their place in the team.
     pub robots: Vec<usize>,
-    /// Its byte offset in the instruction.
+    /// Its byte offset in the instruction, or that of the part before it if the model has reworded it.
     at: usize,
 }
 

@@ -36,8 +36,8 @@ impl<'a> Allocation<'a> {
         Allocation { request, reading, supplement, planner, planned }
     }
 
-    /// The skills and loads that a sub-task needs: from its plan, or else from its goal. A skill that no
-    /// robot has is left out, since no allocation could mend that.
+    /// The skills and loads that a sub-task needs: from its plan, or else from its goal. In the second case a
+    /// skill that no robot has is left out, since no allocation could mend that.
     fn needs(&self, at: usize) -> Needs {
         let is_had = |skill: &&str| self.request.robots.iter().any(|robot| has(robot, skill));
         let by_goal = || needs(&self.reading.subtasks[at].goal).into_iter().filter(is_had).map(String::from);

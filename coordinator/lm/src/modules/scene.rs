@@ -10,7 +10,7 @@ use crate::offline::room::Room;
 use crate::offline::states::{STATES, holds, states_of};
 use crate::{ObjectView, Request, RobotView};
 
-/// The states that a prompt mentions, each with its word. Most things are closed, whole, clean and off.
+/// The states that `room` lists, each with its word. Most things are closed, whole, clean and off.
 const NOW: [(&str, &str); 5] = [
     ("isToggled", "on"),
     ("isOpen", "open"),

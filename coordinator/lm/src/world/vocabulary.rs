@@ -1,4 +1,4 @@
-//! The names by which an instruction can speak of a world. The caller builds a [`Vocabulary`] from the
+//! The names by which an instruction can speak of a world. `lamma-team` builds a [`Vocabulary`] from the
 //! domain, the objects and `world.toml`. The grammar and the prompts for chat models both draw on it.
 
 use std::collections::{BTreeMap, BTreeSet};

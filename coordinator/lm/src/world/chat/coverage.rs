@@ -1,8 +1,8 @@
 //! Whether a chat model's answer accounts for each object, negation and deadline of the instruction.
 //!
-//! It is called on each understood answer in a PDDL world, and the omissions are sent back to the model. The
-//! `Account` lists what the answer does with each object. `unused` and `unclear` are the model's own lists of
-//! what it has passed over.
+//! `complete` is called on each understood answer in a PDDL world, and the omissions are sent back to the
+//! model. The `Account` lists what the answer does with each object. `unused` and `unclear` are the model's
+//! own lists of what it has passed over.
 
 use lamma_pddl::Name;
 

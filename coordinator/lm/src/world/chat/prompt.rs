@@ -1,6 +1,7 @@
 //! Builds the prompt with which a chat model reads an instruction in any PDDL world: the answer's format, the
 //! domain, the state, examples and the instruction. A *glossary* here is a draft of the `[names]` and
-//! `[phrases]` of `world.toml`, whose prompt shares the description of the domain.
+//! `[phrases]` of `world.toml`. The prompt that asks for one also takes its description of the domain from
+//! here.
 
 use std::collections::BTreeMap;
 

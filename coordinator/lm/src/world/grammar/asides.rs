@@ -1,6 +1,6 @@
 //! Handles the parts of a sentence that are *about* the work: who does it, by when, what is left out, and
-//! why. The `Walk` over a parsed sentence (`discourse.rs`) passes here each part that is no clause, by its
-//! label in `english.txt`.
+//! why. The `Walk` over a parsed sentence (`discourse.rs`) reads clauses, their order and conditions itself,
+//! and passes such parts here by their labels in `english.txt`.
 //!
 //! A *gap* is text that cannot be acted on. A *doubt* makes the user confirm the reading. A reading's *cost*
 //! ranks it against other parses: the cheapest wins.
@@ -117,8 +117,8 @@ impl Walk<'_> {
         }
     }
 
-    /// Records that `text` is no command. Unlike `gap`, this adds no cost, so that no parse which acts on the
-    /// text is preferred.
+    /// Records that `text` is no command. Unlike a part that cannot be read, this adds no cost, so that no
+    /// parse which acts on the text is preferred.
     fn withhold(&mut self, text: &str, why: &str) {
         self.mission.is_no_command = true;
         self.mission.gaps.push(format!("\"{text}\": {why}"));

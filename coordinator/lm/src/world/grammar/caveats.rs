@@ -10,7 +10,7 @@ use super::rules::ENGLISH;
 use super::sentence::{is_end, tokens};
 use super::tree::Node;
 
-/// The kind of a caveat. Each variant has an example.
+/// What a caveat says of the work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Caveat {
     /// "Tomorrow"

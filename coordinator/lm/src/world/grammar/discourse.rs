@@ -1,11 +1,12 @@
 //! Walks the parts of a sentence in their order: clauses with their joints, conditions, and what is said about the work.
 //!
-//! `mod.rs` makes a [`Walk`] for each parse of a sentence. It adds the sentence's clauses to the mission, and
-//! the cheapest result is kept.
+//! `mod.rs` makes a [`Walk`] for each parse of a sentence that may still win. The walk adds the sentence's
+//! clauses to the mission, and the cheapest result is kept.
 //!
 //! A *joint* is the words between two clauses, such as "then". A *mark* is a flag that a rule of
 //! `english.txt` has set. A *gap* is text that cannot be acted on, and a *doubt* makes the user confirm the
-//! reading. *Work* is a clause with goals; a *void* clause was corrected or is in a branch that is not taken.
+//! reading. *Work* is a clause with goals; a *void* clause is not carried out, for example since it was
+//! corrected or its branch is not taken.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -173,7 +174,8 @@ impl<'a> Walk<'a> {
             .push(Doubt { text: format!("\"{}\": {why}", self.sentence.text(span)), is_no_command });
     }
 
-    /// The effects of the clauses before the index `end` that are carried out if the clause at `end` is.
+    /// The effects of the work before the clause at `end`, without void clauses and the other branch of a
+    /// conditional.
     fn work_before(&self, end: usize) -> Rc<[Rc<Effects>]> {
         let clauses = self.mission.clauses[..end].iter().enumerate();
         let live = clauses.filter(|(at, it)| it.is_work() && !it.is_void && !self.other_branch.contains(at));

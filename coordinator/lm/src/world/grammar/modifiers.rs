@@ -54,7 +54,7 @@ pub enum Reach {
 }
 
 impl Modifier {
-    /// Tells the user what would happen if the modifier were ignored.
+    /// What happens if the modifier is not honoured, in words for the user.
     pub fn shortfall(self) -> &'static str {
         match self {
             Modifier::Times(_) | Modifier::Endless | Modifier::Period => "the work would be done only once",

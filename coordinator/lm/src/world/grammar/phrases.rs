@@ -18,8 +18,8 @@ use super::tree::{Cost, Node};
 use super::world::{Unread, World};
 use crate::world::words::Word;
 
-/// The cost of a description that is false of a named object. It lets another reading win, such as that the
-/// words give the place for the work.
+/// The cost of a description that is false of a named object. It lets another reading win, such as one in
+/// which the words give the place for the work.
 const FALSE_DESCRIPTION: Cost = 7;
 
 impl World<'_> {
