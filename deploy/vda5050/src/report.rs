@@ -12,7 +12,7 @@ pub enum Report {
         id: String,
         /// Why it had no effect.
         failure: Option<Failure>,
-        /// The vehicle's place and battery after the step.
+        /// The vehicle's battery after the step and, after a failure, its place, as far as they are known.
         reading: Reading,
     },
     /// The vehicle still has the step with this id, which was in doubt.

@@ -1,8 +1,7 @@
 //! Compares the vehicle's state with the world state. Every state passes through here, whatever is being waited for.
 //!
 //! The master control's tick calls [`Master::compare`]. Its `belief` is what the world state says about this
-//! robot. A `Trouble` is a reason why the vehicle takes no steps. A place is *closed* if the world state
-//! keeps other robots from it.
+//! robot. A `Trouble` is a reason why the vehicle takes no steps.
 
 use std::time::Duration;
 
@@ -70,8 +69,8 @@ impl Master {
 
     /// The node that keeps others away from a vehicle that is at none: an end of its lane, since a move needs both.
     ///
-    /// It is the nearer end, or near the middle the end that is closed already. A free end is preferred: an
-    /// end with another robot on it would leave the lane open to that robot.
+    /// A free end comes first: an end with another robot on it would leave the lane open to that robot. Among
+    /// equals it is the nearer end, or near the middle the end that is closed already.
     fn blocked_node(&self, state: &State) -> Option<&Node> {
         let is_taken = |node: &Node| self.belief.as_ref().is_some_and(|it| it.occupied.contains(&node.place));
         let remoteness = |node: &Node| {

@@ -4,8 +4,7 @@
 //! that was sent before the request and will ever arrive. Such a state is called *current*.
 //!
 //! The master control passes MQTT events and the time to its [`Contact`], which does no I/O. Every order and
-//! instant action is sent through it. A vehicle *echoes* if its state lists the instant actions that it was
-//! sent.
+//! instant action is sent through it.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -30,7 +29,8 @@ const BUSY_SILENCE: Duration = Duration::from_secs(10);
 /// A vehicle without steps is asked for its state after this long without one. The standard demands a state
 /// every 30 s.
 const IDLE_SILENCE: Duration = Duration::from_secs(35);
-/// How long a vehicle that echoes may leave a request unanswered before it counts as silent.
+/// How long a vehicle that has listed an instant action before may leave a request unanswered until it counts
+/// as silent. It is also the pause between two requests for the factsheet.
 const ANSWER: Duration = Duration::from_secs(10);
 /// The least time between two instant actions that stop the vehicle's charging or its order.
 const STOP_PAUSE: Duration = Duration::from_secs(3);

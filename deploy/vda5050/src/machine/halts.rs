@@ -1,9 +1,10 @@
 //! Cancels an order that the vehicle cannot or must not finish. Until then its steps could not end, and it would take no
 //! other order.
 //!
-//! The master control calls `watch_for_halt` with the vehicle's state at each tick. A reason to cancel must
-//! last for its *patience* first, since many pass by themselves. A vehicle that then stands on a lane is sent
-//! back to the lane's origin. A step is *stopped* if the team has asked to end it early.
+//! The master control calls `watch_for_halt` at each tick at which it has a valid state. A reason to cancel
+//! must last for its *patience* first, since many pass by themselves. A vehicle that then stands on a lane is
+//! sent back to the lane's origin, if it may drive that way. A step is *stopped* if the team has asked to end
+//! it early.
 
 use std::mem::discriminant;
 use std::time::Duration;

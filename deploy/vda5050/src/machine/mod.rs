@@ -9,8 +9,8 @@
 //!
 //! The driver passes in MQTT events, the robot's [`Command`]s and ticks, and takes out messages for the
 //! broker and [`Report`]s for the robot. The *belief* is what the world state says about this robot. The
-//! *tracked* order is the one whose progress is being followed; a step is *untracked* after a restart or a
-//! loss of contact.
+//! *tracked* order is the one whose progress is being followed. A step is *untracked* if it may have been
+//! sent and is not in that order, as after a restart, a loss of contact or a takeover by staff.
 
 mod charging;
 mod comparison;

@@ -2,8 +2,8 @@
 //! doubt. The master control asks at each tick. A step is done only if the state shows that.
 //!
 //! *Work* is any step but a move. A step is *tracked* while its order's progress is being followed, and
-//! *untracked* after a restart or a loss of contact. A state is *current* if it answers a request that was
-//! sent after the last message.
+//! *untracked* once that has ended, as after a restart, a loss of contact or a takeover by staff. A state is
+//! *current* if it answers a request that was sent after the last message.
 
 use std::time::Duration;
 

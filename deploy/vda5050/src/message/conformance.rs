@@ -1,6 +1,6 @@
 //! Finds the steps for which no order can keep to the vehicle's factsheet.
 //!
-//! The master control checks each step before it sends it, and fails the step with the reason and a remedy.
+//! The master control checks each step before it sends it.
 
 use super::factsheet::{Factsheet, Scope};
 use super::numerals::FEWEST_DIGITS;
@@ -27,8 +27,8 @@ const UNKNOWN_EDGE_FIELDS: [&str; 13] = [
 ];
 
 impl Factsheet {
-    /// Fails if the factsheet rules the step out. The error gives the reason and a remedy, and continues a
-    /// sentence that begins with "the factsheet".
+    /// Fails if the factsheet rules the step out. The error gives the reason, with a remedy if there is one,
+    /// and continues a sentence that begins with "the factsheet".
     pub fn check(&self, step: &StepKind, state: &State) -> Result<(), String> {
         if let Some(most) = self.ids.length.filter(|most| *most < FEWEST_DIGITS) {
             return Err(format!("allows ids of {most} characters, and lamma needs {FEWEST_DIGITS}"));

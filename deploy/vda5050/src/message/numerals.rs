@@ -13,8 +13,8 @@ const MOST_DIGITS: usize = 18;
 /// The id of an order is at most this much longer than that of its step.
 const ORDER_AFFIXES: usize = "lamma-:from-100.0".len();
 
-/// What a numeral's payload is: the hash of a text, or the count of an instant action. The value is added
-/// before the check digits are computed, so that the kinds differ.
+/// What a numeral's payload is: the hash of a text, or the count of an instant action. The variant's number
+/// enters the check digits, so that they tell the kinds apart.
 #[derive(Clone, Copy)]
 enum Kind {
     Hash = 11,
