@@ -146,8 +146,8 @@ impl<'a> Roster<'a> {
             only_robots || demands(action, param, self.agent_types)
         });
         robots.clone().find(|&at| owner_fills(at)).or_else(|| robots.next()).or_else(|| {
-            // No robot fits any parameter. The actor may be of a robot type without objects, and then no
-            // robot gets the action.
+            // No parameter is for the team's robots alone. The actor may still be of a robot type without
+            // objects, and then no robot gets the action.
             let typed = |param: &TypedName| {
                 self.agent_types.iter().any(|t| self.hierarchy.above(&param.types).contains(t))
             };

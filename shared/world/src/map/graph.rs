@@ -118,7 +118,8 @@ impl Map {
     }
 }
 
-/// Which of the `places` are in the largest strongly connected component (Kosaraju's algorithm).
+/// For each place in `0..places`, whether it is in the largest strongly connected component (Kosaraju's
+/// algorithm).
 pub fn largest_component(places: usize, lanes: &[(usize, usize)]) -> Vec<bool> {
     let forward = neighbours(places, lanes.iter().copied());
     let backward = neighbours(places, lanes.iter().map(|&(from, to)| (to, from)));
@@ -133,7 +134,7 @@ pub fn largest_component(places: usize, lanes: &[(usize, usize)]) -> Vec<bool> {
     inside
 }
 
-/// Which of the `places` these lanes lead to from `start`.
+/// For each place in `0..places`, whether these lanes lead to it from `start`.
 pub fn reachable(places: usize, lanes: impl Iterator<Item = (usize, usize)>, start: usize) -> Vec<bool> {
     let mut reached = vec![false; places];
     finish_order(&neighbours(places, lanes), start, &mut reached);
