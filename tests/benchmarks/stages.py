@@ -25,8 +25,8 @@ ALLOCATORS = ["scheduler", "crews", "insertion", "sequential", "joint"]
 # These work on the grounded task, and the allocator `joint` calls on them itself.
 GROUNDED = ["joint-search", "sat-windows", "sat-shortest", "relocation"]
 IMPROVERS = ["grounding", *GROUNDED, "reinsertion", "local-search"]
-# Stages that leave no entry in the event log, each with the stages that it is a part of. Owners are listed before
-# parts.
+# Stages that leave no entry in the event log, each with the stages that it is a part of. A stage is listed after
+# those.
 PARTS = {
     "router": ["scheduler"],
     "reassignment": ["router"],

@@ -62,7 +62,7 @@ class Shift:
         return [json.loads(line) for line in self.log.read_text().split("\n")[:-1]]
 
     def kill(self, victim: str) -> None:
-        """Kills lamma or the equipment's program: while a lift moves, if one soon does."""
+        """Kills lamma or the equipment's program. It first waits briefly for a lift to move."""
         with suppress(TimeoutError):
             eventually("a trip", lambda: any(it["event"] == "moving" for it in self.building()[-1:]), 2 * self.random.random())
         if victim == "lamma":

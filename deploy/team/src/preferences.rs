@@ -14,8 +14,8 @@ use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, TimedStep, gro
 
 use crate::constrained_task::{ConstrainedTask, SearchTask};
 
-/// Up to so many preferences every set is tried, and each one more doubles the sets. Of more, one at a time is added or
-/// dropped while that improves the metric.
+/// Up to so many preferences every set is tried; each further preference would double their number. Beyond it, one
+/// preference at a time is added or dropped while that improves the metric.
 const EXHAUSTIVE: usize = 5;
 /// The most states that one search expands, and the largest task for it, in instances of actions and effects.
 const EXPANSIONS: u64 = 20_000;

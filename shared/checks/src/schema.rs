@@ -1,6 +1,6 @@
-//! An action, plain or durative, as flat lists of what it tests and what it changes. The checks of a world read actions
-//! only in this form. `holds` is an atom's truth value throughout, and a *kind* is a class of objects that no action
-//! tells apart by type.
+//! An action, plain or durative, as flat lists of what it tests and what it changes. The checks of a world work on this
+//! form. `holds` is the truth value that a test asks for or a change sets, and a *kind* is a class of objects that no
+//! action tells apart by type.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! The table of an experiment's runs, which is written as `runs.csv`. Means and paired tests take their values from it,
 //! one for each independent case.
 //!
-//! A *dimension* is a factor or the method. A *cell* gives each dimension a level, and holds the runs of all seeds.
+//! A *dimension* is a factor or the method. A `Cell` holds the runs of all seeds.
 
 use std::collections::BTreeMap;
 

@@ -91,7 +91,8 @@ impl Contender {
     }
 }
 
-/// The runs of two contenders on their common cases, without the runs whose verdict is not scored.
+/// The runs of two contenders on their common cases, without those whose fault did not land or left the goal
+/// unreachable.
 fn run_table(first: &Contender, other: &Contender) -> RunTable {
     let mut table = RunTable::by("method", vec![first.name.clone(), other.name.clone()]);
     for (key, own) in &first.runs {

@@ -1,8 +1,8 @@
 //! `lamma plan`: the standalone planner for one classical, numeric or temporal PDDL task, without a team.
 //!
 //! Each plan that is found is validated and *told*: handed to the shared `Answer`, which does the printing. The `Guard`
-//! watches the time limit, the memory limit and signals, and ends the process with the answer so far. *Hints* are PDDL
-//! 3 constraints compiled into the task to guide the search.
+//! watches the time limit, the memory limit and signals, and ends the process with the answer so far. *Hints* are
+//! PDDL 3 constraints compiled into the task to guide the search.
 
 mod answer;
 mod found;
@@ -34,14 +34,15 @@ use self::guard::{Allowance, Guard, Stop};
 use crate::cli::PlanArgs;
 use crate::out::say;
 
-/// The share of the time limit that the search gets. The rest is left for printing the answer and exiting.
+/// The share of the time limit that reading, grounding and search get. The rest is left for printing the answer and
+/// exiting.
 const PUNCTUALITY: f64 = 0.985;
 
 /// The reachable states that may be looked at to say which goals exclude each other: some tenths of a second.
 const STATES_TO_EXPLAIN: usize = 200_000;
 
-/// Files of up to so many bytes, and tasks of up to so many operators, do not need the guard's thread, since none of
-/// their steps takes longer than some milliseconds.
+/// Files of more bytes, and tasks of more operators, start the guard's thread even without limits, since one step of
+/// reading or searching them may take longer than some milliseconds.
 const SHORT_FILE_BYTES: u64 = 1 << 18;
 const FEW_OPERATORS: usize = 5_000;
 
@@ -195,9 +196,8 @@ impl<'a> Work<'a> {
         }
     }
 
-    /// Plans for a temporal task. Hints may exclude the plans in which happenings coincide. So if the search finds no
-    /// plan, it is repeated with only the hints that exclude none, and only the repeated search can prove that there is
-    /// no plan.
+    /// Plans for a temporal task. Hints may exclude the plans in which happenings coincide. If the task has such hints
+    /// and the search is exhausted, it is repeated without them, and only that search can prove that there is no plan.
     fn temporal(
         &mut self,
         search: Search,
@@ -291,7 +291,7 @@ impl<'a> Work<'a> {
         told.map(|()| end)
     }
 
-    /// Answers a signal that the search saw before the guard did. If the guard has answered already, it also ends the
+    /// Answers a signal that the search saw before the guard did. If the guard has answered already, the guard ends the
     /// process.
     fn interrupted(&self) -> u8 {
         self.told().stopped(&Stop::Signal.to_string()).unwrap_or(exit::GAVE_UP)

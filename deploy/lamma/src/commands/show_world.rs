@@ -24,8 +24,8 @@ use crate::cli::{Format, ShowArgs};
 use crate::console::warnings;
 use crate::out::say;
 
-/// The most reachability checks of a goal for one group of robots. If more are needed, only the whole team is checked,
-/// which keeps the command quick.
+/// The most reachability checks for single groups of robots, counted as groups times open goals. Beyond it, only the
+/// whole team is checked, which keeps the command quick.
 const MOST_CHECKS: usize = 4_000;
 /// Longer lists are cut in the text; JSON has them whole.
 const MOST_SHOWN: usize = 12;

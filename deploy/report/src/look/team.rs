@@ -100,7 +100,7 @@ pub struct Member {
     pub pid: Option<u32>,
     /// How often its process was started again.
     pub restarts: u32,
-    /// The messages that it has sent and received, without repetitions.
+    /// Its messages as the event log shows them: its own lines, and each of its steps that was applied or refused.
     pub messages: u64,
     /// Share of one processor, in percent: since the last look, or since its start.
     pub cpu_percent: Option<f64>,

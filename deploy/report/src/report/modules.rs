@@ -9,7 +9,7 @@ use serde::Serialize;
 /// The bytes of all calls that a page shows in full. More would enlarge a benchmark's report, which has a page for each
 /// run.
 const MOST_BYTES: usize = 96 << 10;
-/// The lower limit in bytes for a run with a PDDL goal, whose page may have thousands of steps.
+/// Replaces `MOST_BYTES` for a run with a PDDL goal, whose page may have thousands of steps.
 const MOST_BYTES_WITH_GOAL: usize = 16 << 10;
 /// The bytes that a section keeps once the page is full. The call's file has the rest.
 const EXCERPT: usize = 600;

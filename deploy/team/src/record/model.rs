@@ -1,4 +1,4 @@
-//! Wraps a language model so that each of its calls is written to the run's event log, through a `Pen`.
+//! A language model whose calls are logged.
 
 use lamma_lm::{LanguageModel, Overheard};
 use lamma_protocol::record::{Entry, Model};

@@ -13,7 +13,7 @@ use serde_json::json;
 
 use crate::record::FILE;
 
-/// The number of rotated files that are kept. More keep a longer history, and take more disk space.
+/// The number of rotated files that are kept.
 const KEPT: u32 = 4;
 
 /// What rotation needs of a line of any kind.

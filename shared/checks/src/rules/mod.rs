@@ -1,5 +1,5 @@
-//! The checks of a world, one module each. `check` infers the predicates that say where robots and loads are, and then
-//! runs every check on the `Site`, which is the world's actions and facts as lists.
+//! The checks of a world, in a module for each subject. `check` infers the predicates that say where robots and loads
+//! are, and then runs every check on the `Site`, which is the world's actions and facts as lists.
 
 mod actors;
 mod contradictions;

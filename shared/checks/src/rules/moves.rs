@@ -1,5 +1,6 @@
 //! A check of a world: each action must take a robot or load from exactly one position to one other. It warns where an
-//! object ends up in two places or in none, or is moved from a place where it need not be.
+//! object ends up in two places or in none, is moved from a place where it need not be, or arrives too early or leaves
+//! too late in a durative action.
 //!
 //! A *position* is a fact that says where a robot or a load is. A `Schema` is an action's conditions and effects.
 

@@ -14,6 +14,7 @@ const WIDTH: f64 = 260.0;
 const HEIGHT: f64 = 190.0;
 /// The room left of the first panel, for the numbers and the name of the vertical axis.
 const LEFT: f64 = 74.0;
+/// The room between two panels, and right of the last.
 const GAP: f64 = 36.0;
 const LINE: f64 = 15.0;
 /// The mean width of a character. SVG cannot measure text, so lines are broken by this.

@@ -1,5 +1,5 @@
-//! The invariants of a single run in the deterministic testbed. The testbed reports each message and journal write to
-//! the `Checker`, which compares them with its own copy of the world state.
+//! The invariants of a single run in the deterministic testbed. The testbed reports directives, requests, answers,
+//! world states and journal writes to the `Checker`, which compares them with its own copy of the world state.
 //!
 //! The checker sees only what processes *keep* (write to their journals) and publish: what a process had only in memory
 //! when it died has not happened. A *frame* is a published world state. Each violation's text begins with one of these

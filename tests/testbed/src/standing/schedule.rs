@@ -68,11 +68,11 @@ const LONGEST_ABSENCE_US: u64 = 2_000_000;
 const UNIT_US: f64 = 15_000.0;
 /// When every mission must be done.
 const DEADLINE: Tick = Tick(120_000_000);
-/// When every mission must be done on a drawn site. It is later, since progress is judged by steps there, and one may
-/// take 30 s.
+/// When every mission must be done on a drawn site. It is later, since progress is judged by steps there, and a single
+/// step may take 30 s.
 const DEADLINE_ON_SITE: Tick = Tick(600_000_000);
-/// After a lasting fault, a team counts as never coming to rest once it has taken this many times the steps that the
-/// site's orders need at least.
+/// After a lasting fault, a team counts as never coming to rest once it has taken about this many times the fewest
+/// steps that the site's orders need.
 const RESTLESS: usize = 30;
 /// The share of the sites whose files are edited before the lasting fault.
 const EDITED_SHARE: f64 = 0.3;

@@ -1,7 +1,7 @@
 //! Makes the runs of `lamma fault rank`: each case with each method, and with the clairvoyant team.
 //!
-//! A `Round` is one case with all its runs, and a `Mark` is the score of one run. The clairvoyant team runs twice,
-//! planning around the faults from the start and repairing when they come, and its better mark counts.
+//! A `Round` is one case with all its runs, and a `Mark` is the score of one run. The clairvoyant team runs twice: once
+//! it plans around the faults from the start, and once it repairs its plan when they come. Its better mark counts.
 
 use std::path::Path;
 

@@ -141,7 +141,8 @@ impl Design {
         Block { seed: self.seeds[draw / self.ids.len()], task: &self.tasks[task], id }
     }
 
-    /// A number for assigning blocks to shards round-robin, such that each shard gets worlds of each size.
+    /// A number for dealing blocks round-robin, such that each shard gets worlds of each size. It also rotates the
+    /// order in which a block's transports are measured.
     pub(super) fn turn(&self, block: usize) -> usize {
         block / self.tasks.len() + block % self.tasks.len()
     }

@@ -1,5 +1,5 @@
-//! The warnings that are shown with a study's answer: too few or repeated cases, faults that did not take place
-//! (*land*), searches cut short, broken runs, and timings that cannot be compared.
+//! The warnings that are shown with a study's answer: too few or repeated cases, faults that did not *land* (take
+//! place), searches cut short, broken runs, methods without a success, and timings that cannot be compared.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,8 @@
 //! Draws the faults of a study's case in a worker process, before any method runs, so that all methods meet the same
 //! faults.
 //!
-//! A `Subject` is a task with its seed. A `Course` has each robot's steps and their start times, from which `random` is
-//! drawn.
+//! A `Subject` is a task with its seed. A `Course` has the steps and times from which a fault's `random` moment is
+//! drawn. Here they are spread evenly, and are not those of any plan.
 
 use std::sync::Arc;
 

@@ -92,8 +92,8 @@ impl VehicleLink {
         settled.into_values().flatten().collect()
     }
 
-    /// Translates an assignment into the vehicle's step, and notes its closings. The error is the id of an unknown
-    /// action's step.
+    /// Translates an assignment into the vehicle's step, and notes its closings. If the vehicle has no such step, the
+    /// error is the assignment's id.
     fn step(&mut self, Assignment { id, action, args, after, .. }: Assignment) -> Result<Step, String> {
         let Some(kind) = self.site.step_kind(&self.robot, &action, &args) else { return Err(id) };
         self.closings.insert(id.clone(), self.site.closings(&self.robot, &action, &args));

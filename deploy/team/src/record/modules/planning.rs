@@ -1,5 +1,5 @@
-//! Writes the planning of a run into `modules/` in its folder, filed under the LaMMA-P paper's modules: each robot's
-//! problems and bids, the allocation and the combined plan.
+//! Writes the planning of a single run, not of a standing team, into `modules/` in its folder, filed under the LaMMA-P
+//! paper's modules: each robot's problems and bids, the allocation and the combined plan.
 //!
 //! The coordinator's worker calls `PlanningLog::before` and `PlanningLog::after` around each piece of its work, which
 //! is what *job* means in this file. The limits below trade completeness for time and disk space.

@@ -1,4 +1,4 @@
-"""A durative delivery world for the benchmark `twists`, with a reference plan.
+"""A durative delivery world with a reference plan, for `twists` and other benchmarks.
 
 A twist is an optional feature of the world, such as batteries or a lift. Each of `ROWS` names the twists of one
 benchmark row, joined by `+`.
