@@ -138,7 +138,8 @@ impl Execution {
         self.step(asked).map(|step| self.request(step))
     }
 
-    /// The request for a step that follows an open one. The arbiter holds it until its gates are open.
+    /// The request for a step, made early: the executor's attempt at the previous step is not settled yet. The arbiter
+    /// holds the request until the step's gates are open.
     pub fn request_at(&self, index: StepIndex) -> Option<Request> {
         let step = self.step(index).filter(|_| self.refused.is_none() && !self.is_rejected(index))?;
         Some(Request { step: index, ..self.request(step) })

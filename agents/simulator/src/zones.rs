@@ -48,7 +48,8 @@ impl Zones {
         })?;
         let mut zones = Zones { positions: map.roles.positions.clone(), ..Zones::default() };
         zones.set_robots(config.agents.iter().map(|spec| &spec.name));
-        // A start that has a robot in a vacant zone shows that the fact means something else.
+        // `room` is how many more robots fit, so the sum is the zone's capacity. It also exceeds 1 if a robot starts in
+        // a zone that is marked vacant, which shows that the fact does not mean vacancy.
         for zone in map.zones.iter().filter(|zone| zone.room + map.robots_in(zone) <= 1) {
             let Some(literal) = &zone.vacancy else { continue };
             let vacancy = if literal.holds { literal.atom.clone() } else { negation(&literal.atom) };

@@ -19,7 +19,8 @@ pub struct Reply {
 /// Why a transport brings nothing back.
 #[derive(Clone, Debug, Error, PartialEq, Serialize, Deserialize)]
 pub enum TransportError {
-    /// The server answered with a status that no further try would change.
+    /// The server answered with an error. Either a retry would not help, or it might (429, 503) but the retries or the
+    /// time for them have run out.
     #[error("HTTP {status}: {body}")]
     Status {
         /// The HTTP status.
@@ -54,7 +55,8 @@ pub trait Transport: Send {
     fn send(&mut self, body: &Value, deadline: Instant, cancel: &AtomicBool)
     -> Result<Reply, TransportError>;
 
-    /// The text of the last answer, if the limit on its tokens has cut it off. The released error has no field for it.
+    /// The text of the last answer, if the token limit has cut it off. [`TransportError::Cut`] is public API, and
+    /// cannot gain a field for it without breaking callers.
     #[doc(hidden)]
     fn cut_off(&self) -> Option<&str> {
         None

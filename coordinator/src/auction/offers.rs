@@ -3,6 +3,10 @@
 //! A standing team sends an [`Enquiry`] and gets [`Offers`]. An *offer* is a job for the dispatcher: work steps with
 //! their places, without the travel between them. A *lot* is one job's part of the goal, and a *survey* is the world's
 //! recognised structure, kept between enquiries.
+//!
+//! A *recipe* is one way to do a job, and an *errand* is what a robot does at one place of it, such as standing there
+//! or recharging. The *catalogue* holds the recipes from the bids. A job that needs several robots is offered as
+//! *legs*, each for one robot.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -116,6 +120,7 @@ fn jobs_of(
     let analysis = catalogue.analysis;
     let lots = Vec::from_iter(own.iter().map(|&(lot, _)| &market.task.lots[lot]));
     if let [lot] = lots[..] {
+        // A lot that asks only for a robot's own place or charge needs no bid.
         let errand = analysis.own_errand(lot, &market.task.eligible(lot.subgoal));
         // A robot that only passes a place has not reached it, so it is sent there all the same.
         let must_stand = |offer: &Offer| matches!(offer.recipes[..], [ref only] if matches!(only[0].errand, Errand::Stand));
@@ -126,6 +131,7 @@ fn jobs_of(
             return Some(vec![errand]);
         }
     }
+    // A mission for both a robot's charge and its place has one lot for the two, or one for each.
     if let Some(first) = lots.first()
         && lots.len() <= 2
         && let Some(offers) =
@@ -133,21 +139,26 @@ fn jobs_of(
     {
         return Some(offers);
     }
-    // A robot's final place, posture or charge would not outlast its other work, or making way.
+    // Any other goal for a robot's place, posture (such as its heading) or charge needs a planner: the robot's other
+    // jobs, or moving aside for another robot, would undo it. `goal` is `None` for a lot that asks for a charge.
     let is_of_robot = |lot| {
         analysis.ends(lot).next().is_some() || analysis.asks_posture(lot) || analysis.goal(lot, &[]).is_none()
     };
     if lots.is_empty() || lots.iter().copied().any(is_of_robot) {
         return None;
     }
+    // A job is left out if it is `included_in` another, whose steps reach its goal on the way.
     let jobs = Vec::from_iter(
         own.iter().filter_map(|(_, job)| *job).filter(|&job| catalogue.included_in[job].is_none()),
     );
+    // The dispatcher may do the jobs in any order. A single lot that holds has returned above, so here an empty list of
+    // jobs would wrongly say that nothing is left to do.
     if lots.len() > 1 && !catalogue.reach_in_any_order(&jobs, &lots) || jobs.is_empty() && lots.len() == 1 {
         return None;
     }
     let mut offers = Vec::new();
     for job in jobs {
+        // Legs refer to each other by index, which `behind` shifts past the offers of the earlier jobs.
         let first = offers.len();
         offers.extend(catalogue.offers(job)?.into_iter().map(|leg| leg.behind(first)));
     }

@@ -1,4 +1,7 @@
-//! A mission as the released API has it. The state machines convert it to a [`MissionSpec`] when they take it.
+//! A mission as the public API has it. The state machines convert it to a [`MissionSpec`] when they take it.
+//!
+//! [`Understanding`] cannot gain a field without breaking callers. So `carrier::encode` stores each constraint as PDDL
+//! text in a ban with the skill `:constraints`, and `carrier::decode` reads it back.
 
 use lamma_lm::{Clarification, LmError};
 use lamma_pddl::Name;
@@ -21,7 +24,8 @@ pub struct Understanding {
     pub goal: ScoreGoal,
     /// What was taken for granted.
     pub assumptions: Vec<String>,
-    /// What nobody may do on the way.
+    /// What nobody may do on the way. Entries with the skill `:constraints` hold the mission's deadlines, invariants
+    /// and preferences.
     pub bans: Vec<Ban>,
 }
 
@@ -36,6 +40,8 @@ impl From<Understanding> for MissionSpec {
 #[doc(hidden)]
 impl From<MissionSpec> for Understanding {
     fn from(MissionSpec { subgoals, goal, assumptions, bans, .. }: MissionSpec) -> Self {
+        // This drops the `Extent`: how often a standing team does the mission, and how long its robots stay.
+        // `Interpreted` keeps it beside the `Understanding`, and restores it.
         Understanding { subgoals, goal, assumptions, bans: bans.into_iter().map(carrier::encode).collect() }
     }
 }
@@ -72,7 +78,8 @@ impl Understanding {
         MissionSpec::from(self.clone()).final_goal()
     }
 
-    /// This mission, judged by `required` alone. The rest of its goals are those of the preferences.
+    /// Replaces `goal`, by which success is judged, with `required`, and adds the `preferences` to `bans`. The
+    /// sub-goals stay as they are.
     #[doc(hidden)]
     pub fn preferring(self, required: &Condition, preferences: &[(Name, Formula)]) -> Self {
         MissionSpec::from(self).preferring(required, preferences).into()

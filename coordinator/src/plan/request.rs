@@ -53,17 +53,19 @@ pub(crate) struct Request {
     pub kept: Vec<KeptStep>,
     /// The members that are late.
     pub delays: BTreeMap<usize, Delay>,
-    /// By member: the logical time until a step ends that counts as done in `state`. Only the scheduler allows for it.
+    /// By member of a standing team: the logical time that it still needs for its running or committed steps, which
+    /// count as done in `state`. Unlike [`Overdue::left`], it also covers steps that are on time.
     pub busy_for: BTreeMap<usize, f64>,
     pub scope: Scope,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
-    /// Something is broken or closed that may cut places off, so a proof is worth the time to follow each robot on the map.
+    /// Something is broken or closed that may cut places off. It is then worth trying the costlier proof that the goal
+    /// is unreachable, which follows each robot on the map.
     pub has_closures: bool,
     /// What is minimised, if not the makespan.
     pub metric: Option<Metric>,
     pub rule: AllocationRule,
-    /// The user's allocator. Nothing gives a job to another robot than it does.
+    /// The user's allocator. Its assignment is final: no later stage moves a job to another robot.
     pub allocator: Option<Arc<dyn OwnAllocator>>,
     /// Whether some robots bid with the user's planner. The plan then consists of whole bids.
     pub has_own_planner: bool,
@@ -76,8 +78,10 @@ pub(crate) struct Request {
     /// What central improvement may spend; `None` switches it off.
     pub improvement: Option<MakespanLimits>,
     pub effort: Effort,
-    /// What is left of the user's time limit. Searches count their effort, and end by the clock only with a share of it.
+    /// What is left of the user's time limit. Searches normally end by counted effort. As a backstop, each also gets a
+    /// share of this time as its deadline.
     pub time: Duration,
+    /// Set once the time limit has ended a search, so that the plan may differ from run to run.
     pub cut_short: CutShort,
 }
 

@@ -1,5 +1,6 @@
 //! A world in the form that its checks read: the actions as lists of tests and changes (`Schema`), the initial facts by
-//! predicate, and the objects grouped into `Kinds`, which stand in for types.
+//! predicate, and the objects grouped into `Kinds`. The checks use kinds in place of declared types, so that they work
+//! on untyped PDDL too.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +25,8 @@ pub(crate) struct Site<'w> {
     pub facts: Facts<'w>,
     /// The numbers that have an initial value, by function.
     pub numbers: Facts<'w>,
-    /// The predicates and functions of the goal and the metric, and every name in the constraints and in `[idle]`.
+    /// The predicates and functions of the goal and the metric, and every word of the constraints and of the `[idle]`
+    /// section of `world.toml`.
     pub wanted: BTreeSet<Name>,
 }
 
@@ -99,6 +101,7 @@ impl<'w> Site<'w> {
 
     /// Where a name of the problem is written.
     pub fn at(&self, name: &Name) -> Location<'w> {
+        // `repairs` is a report of warnings about the problem file, and so holds that file's text even if it is empty.
         Location { source: repairs(self.world).source(), span: name.span() }
     }
 

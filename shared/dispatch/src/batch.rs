@@ -64,6 +64,7 @@ impl Dispatcher {
 
     fn take_one_along(&mut self, floor: &mut dyn Floor, index: &JobsByPlace, id: RobotId) -> bool {
         let robot = &self.robots[id.0];
+        // A tier is a job's priority, then its urgency. A robot takes along no job below the highest tier that it has.
         let tier = self.tier_of(robot);
         let places =
             BTreeSet::from_iter(robot.agenda.iter().map(|visit| visit.stop.place).chain([robot.place]));
@@ -78,7 +79,8 @@ impl Dispatcher {
         let tried = insertions.len().min(MOST_REFUSALS);
         let mut best = insertions.into_iter().take(tried);
         let Some(Insertion { job, agenda, .. }) = best.find(|it| floor.can_do(id, &it.agenda)) else {
-            // One waiting job whose first stop needs no room makes every robot seem to have some, and search at each assignment.
+            // A full robot passes `has_room` if a waiting job's first stop needs no room, and then repeats this search
+            // at every assignment. Only in a large team is that costly enough to count these failures as refusals.
             if self.robots.len() >= LARGE_TEAM {
                 self.robots[id.0].refusals += tried;
             }

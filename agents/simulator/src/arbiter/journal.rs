@@ -53,7 +53,8 @@ enum Entry {
         version: u64,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         session: Option<Session>,
-        /// It was refused for its action, which released simulators allowed: see [`Arbiter::is_former_skill`].
+        /// The robot lacked the action, which earlier releases gave it as a skill ([`Arbiter::is_former_skill`]).
+        /// Replay must refuse this request again, and not lend the skill as it does for older records.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         withheld: bool,
     },
@@ -176,11 +177,14 @@ impl Arbiter {
 
     /// The world or its counters have changed: a new version, and a frame that shows it.
     pub(super) fn changed(&mut self, _: &Recording) {
+        // Robots discover the hidden facts that have come into view.
         self.look();
         self.update_watched();
+        // Publishes the fact table, if it has changed and is due.
         self.tell_new_words();
         self.version.0 += 1;
         self.events.changed(self.now);
+        // Restarts the back-off by which the frame is sent again in case it was lost.
         self.frame_repeat.news(self.now);
         self.show_change();
     }
@@ -243,6 +247,7 @@ impl Arbiter {
             return self.restore(*whole);
         }
         let recorded = *entry.version();
+        // `paces` tracks slow robots, and the pauses of logical time for them and for discoveries.
         let was_pause_due = self.paces.has_discovery && self.paces.paused_at.is_none();
         self.apply_as_recorded(&entry);
         if was_pause_due && recorded == self.version.0 + 1 {
@@ -285,7 +290,8 @@ impl Arbiter {
             && actions.iter().any(|it| it.name == action && removes_robot(it, actions))
     }
 
-    /// A released simulator gave the pause after a discovery a version and no record, so the next record is one ahead.
+    /// When a robot discovers a hidden fact, logical time pauses until the coordinator has decided whether to replan.
+    /// An earlier release gave that pause a version but no record, so in its journals the next record is one ahead.
     fn count_unrecorded_pause(&mut self, next: &Entry) {
         self.version.0 += 1;
         if let Entry::Outside { input: Outside::Intervention { what: OperatorInput::GoOn(_), .. }, .. } = next

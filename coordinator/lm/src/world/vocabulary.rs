@@ -32,12 +32,12 @@ pub struct Vocabulary {
     pub(super) phrases: Vec<(Signature, String)>,
     /// An instruction is a standing rule, and need not name anything to do.
     pub(super) is_for_rule: bool,
-    /// The instruction is for a standing team: a mission may ask for repetitions or a stay, and its robots go
-    /// on to other work when it ends.
+    /// The instruction is for a standing team: a mission may ask for repetitions, or for its robots to stay at the goal
+    /// for a while, and they go on to other work when it ends.
     pub(super) is_for_standing_team: bool,
     /// These robots are taken last where an instruction leaves a choice.
     pub(super) off_duty: BTreeSet<Name>,
-    /// The nouns of the household, which has its own dictionary, with their objects.
+    /// Only for the built-in household world, which has its own dictionary: each noun with the objects that it names.
     pub(super) nouns: Option<Vec<(String, Vec<Name>)>>,
 }
 
@@ -201,6 +201,7 @@ impl Vocabulary {
 
 fn unit_of_durations(comment: &str) -> Option<Duration> {
     let said = super::words::words(comment);
+    // `is` tests whether a word is one of a space-separated list.
     let mut rest = said.iter().skip_while(|word| !word.is("durations times")).skip(1);
     let seconds = match rest.find(|word| !word.is("are in :"))?.text.as_str() {
         "seconds" => 1,

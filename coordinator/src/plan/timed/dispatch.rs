@@ -23,7 +23,8 @@ use crate::plan::team_plan::{self, TeamPlan};
 /// Gives the steps of a sequential plan their earliest times from the start of a task. Of each pair in `keep`, the first
 /// step ends before the second begins.
 ///
-/// Each robot's steps keep their order. The plan's times count from that start, and its `ends` are left empty.
+/// Each robot's steps keep their order. The plan's times count from that start. [`TeamPlan::ends`], which says after
+/// which steps the sub-goals are done, is left empty.
 pub(crate) fn earliest(
     task: &TimedTask<'_>,
     steps: &[TeamStep],
@@ -95,7 +96,8 @@ fn place<'a>(
             let start = Time::from_units(*start);
             let member = match task.team.is_equipment_action(&act.action) {
                 true => {
-                    // The steps of one door or oven follow each other anyway, and read best in one row.
+                    // The steps of one door or oven follow each other anyway, and read best on one channel. The first
+                    // argument is the robot that needs the step, so the second is taken to name the device.
                     let is_its_own = |&(&member, &(rank, free)): &(&usize, &(usize, Time))| {
                         task.team.is_channel(member)
                             && free <= start
@@ -111,6 +113,7 @@ fn place<'a>(
             let member = member.ok_or_else(|| ScheduleError::NoActor(act.clone()))?;
             let end = start + Time::from_units(duration.unwrap_or(task.instant()));
             let (index, free) = latest.get(&member).map_or((StepIndex(0), end), |&(rank, free)| {
+                // An executor runs a channel's steps one at a time, so they queue. Only simulated ones can overlap.
                 let waits_its_turn = task.channels.have_executor && task.team.is_channel(member);
                 placed[rank].overlapped = free > start && !waits_its_turn;
                 (placed[rank].index.next(), free.max(end))
@@ -179,8 +182,9 @@ impl Precedence {
                 continue;
             }
             if before > rank {
-                // This step cannot end before `other` begins. So it also waits for the earlier steps that `other` waits
-                // for, and does not start while `other` is held up.
+                // This step must not end before `other` begins, but a real step cannot be held once it runs. If it
+                // started while `other` is delayed, it could end too soon. So it also waits for the earlier steps that
+                // `other` waits for.
                 let earlier = other.after.iter().filter_map(|after| match *after {
                     (Moment::Start, Source::Step(earlier, _)) if earlier < rank => Some(&placed[earlier]),
                     _ => None,

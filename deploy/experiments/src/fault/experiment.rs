@@ -2,7 +2,8 @@
 //! recovery policy, judged against the clean run.
 //!
 //! A *subject* is a task, and its *twin* is its clean run with one seed. An *arm* is a list of fault lines that come
-//! together in one run, such as `kill each before every`. The twin's steps expand each arm into cases.
+//! together in one run. The twin's steps expand each arm into cases: `kill each before every` gives one case for each
+//! robot and each step that it takes in the twin.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -191,7 +192,8 @@ impl Plan {
                 let team = Course::unknown(subject.spec.source.robot_names());
                 let mut inject = Vec::new();
                 for line in lines {
-                    // Lists are expanded by now; the other choices differ only in robots and moments that exist.
+                    // The caller has split lists of values into separate arms (`sweep::lists`). What `each` and `every`
+                    // expand to differs only in valid robots and steps, so checking the first fault is enough.
                     inject.extend(
                         team.injections(line, 0, &[])
                             .map_err(Failure::bad_input)?
@@ -422,6 +424,7 @@ impl Plan {
             .zip(&self.policies)
             .map(|(number, policy)| run(*policy, &case.faults, &folder_of(&place.runs, number)));
         let trials = trials.collect::<Result<Vec<_>, _>>()?;
+        // An `Outlook` says whether the mission was still possible after the faults. If not, its proof is saved here.
         let proof = |number| folder_of(&place.log.folder().join("impossible"), number);
         if case.faults.iter().any(|fault| fault.time().is_none()) {
             let alone =
@@ -439,6 +442,7 @@ impl Plan {
             None => &auxiliary(Recovery::default(), &case.faults)?,
         };
         let outlook = Outlook::of(reference, &trials, twin, &proof(first))?;
+        // `twin.early` lists the sub-goals that hold out of order even without faults, which is then no failure.
         let makespan =
             |trial: &Trial| trial.failure(&twin.early).is_none().then_some(trial.result.plan.makespan);
         let mut clairvoyant = None;

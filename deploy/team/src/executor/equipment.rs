@@ -60,6 +60,7 @@ impl EquipmentChannel {
             let config =
                 RobotConfig { id: agent, pid: std::process::id(), domain, expansions: 0, share: None };
             let session = endpoint.as_ref().map(|_| Session(RandomState::new().hash_one(agent)));
+            // In a standing team, the report of a step's end also requests the next step, which saves a round trip.
             let machine = LinkedRobot::new(Robot::new(config), session)
                 .asking_with_end(is_standing(folder))
                 .sharing_executor(!channels.is_empty());
@@ -95,6 +96,7 @@ impl EquipmentChannel {
 
 fn connect(endpoint: Endpoint, folder: &Path, routes: Vec<Route>) -> Result<ConnectionThread, Failure> {
     if is_standing(folder) {
+        // Missions are accepted before the executor starts, so the disk space for its ledger is reserved now.
         let executors = BTreeMap::from([(EQUIPMENT.to_owned(), endpoint.clone())]);
         reserve_ledgers([EQUIPMENT].into_iter(), &executors, folder);
     }
@@ -105,6 +107,7 @@ fn connect(endpoint: Endpoint, folder: &Path, routes: Vec<Route>) -> Result<Conn
     let no_thread = |error| Failure::fault(format!("no thread for the equipment's executor: {error}"));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(no_thread)?;
     let serve = move || {
+        // The second argument is the site, which only a VDA 5050 endpoint needs. Such an endpoint reports this error.
         let maintained = connection.maintain(endpoint, Err("equipment is no vehicle".into()));
         runtime.block_on(async { tokio::join!(maintained, distribute(notices, &routes)) });
     };
@@ -149,7 +152,8 @@ async fn distribute(mut notices: mpsc::Receiver<Notice>, routes: &[Route]) {
                 }
                 Notice::Event(mut event) => {
                     if let LinkEvent::Message(FromExecutor::Hello(hello)) = &mut event {
-                        // Steps that may run at once are on different channels.
+                        // `ahead` is how many steps the executor accepts at once. A channel sends one at a time, since
+                        // steps that may run together are on different channels.
                         hello.ahead = None;
                     }
                     let addressee = addressee(&event, routes, &mut latest);

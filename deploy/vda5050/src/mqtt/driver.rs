@@ -37,6 +37,7 @@ impl Driver {
             names.into_iter().flatten().fold("lamma".to_owned(), |id, name| format!("{id}-{name}"));
         Driver {
             master,
+            // The session serves one vehicle.
             session: Session::open(login, client_id, 1),
             start: Instant::now(),
             pause_marker: None,
@@ -84,6 +85,7 @@ impl Driver {
             if let Some(report) = self.master.poll_report() {
                 return report;
             }
+            // `pause` is the time until the next tick is due, and has nothing to do with pausing the vehicle.
             match timeout(self.master.pause(self.start.elapsed()), self.session.receive()).await {
                 Ok(input) => self.master.handle(self.start.elapsed(), &input),
                 Err(_) => self.master.tick(self.start.elapsed()),

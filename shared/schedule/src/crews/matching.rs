@@ -4,12 +4,13 @@
 //! added, gives the best crew by that order.
 //!
 //! A *need* asks for a number of robots from a given set, and each of those positions in the crew is a *place*. The
-//! timetable calls [`Matching::fill`] for each task, with the robots that arrive first in front.
+//! timetable calls [`Matching::fill`] twice for each task: with the robots in order of arrival, to find the start, and
+//! then with those that arrive by then, in order of how little the other tasks need them.
 
 use super::project::Need;
 use crate::ids::RobotId;
 
-/// A set of a task's needs, one bit for each.
+/// A set of a task's needs, one bit for each. `solve` rejects a project in which a task has more than 64.
 pub(super) type Needs = u64;
 
 #[derive(Default)]

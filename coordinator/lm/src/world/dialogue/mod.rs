@@ -77,7 +77,8 @@ impl From<Ranked> for Interpretation {
 }
 
 impl Meaning {
-    /// Whether two meanings differ in their wording at most.
+    /// Whether two meanings differ in their wording at most. `lasting` says whether a step's goal must still hold at
+    /// the end, and `extent` how often the mission is carried out and how long its robots stay.
     pub(crate) fn is_same_mission(&self, other: &Meaning) -> bool {
         let is_same = |(a, b): (&Step, &Step)| {
             a.goal == b.goal
