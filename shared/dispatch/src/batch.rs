@@ -1,7 +1,7 @@
 //! Further jobs for robots that are under way and have room, by cheapest insertion.
 //!
 //! A robot's *agenda* is the stops that it will visit, and its *trip* is the agenda up to the end of the jobs that it has begun.
-//! Capacity is not modelled here: the *floor*, which is the caller, says whether a robot can do an agenda.
+//! Capacity is not modelled here: the *floor*, which the dispatcher's user supplies, says whether a robot can do an agenda.
 
 use std::collections::BTreeSet;
 

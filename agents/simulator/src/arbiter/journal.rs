@@ -216,7 +216,8 @@ impl Arbiter {
         Arbiter::new(config)?.replay(records)
     }
 
-    /// Brings a new arbiter to the end of its journal, as [`Arbiter::resume`] does.
+    /// Brings a new arbiter to the end of its journal. A restarted simulator calls this; [`Arbiter::resume`] is a
+    /// shorthand for an arbiter without options.
     pub fn replay<'a>(self, records: impl IntoIterator<Item = &'a str>) -> Result<Self, ArbiterError> {
         let mut arbiter = self;
         let records: Vec<&str> = records.into_iter().collect();
