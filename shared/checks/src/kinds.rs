@@ -18,6 +18,10 @@ pub(crate) type Facts<'w> = BTreeMap<&'w Name, Vec<&'w GroundAtom>>;
 pub(crate) struct KindSet(BTreeSet<usize>);
 
 impl KindSet {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub fn overlaps(&self, other: &KindSet) -> bool {
         !self.0.is_disjoint(&other.0)
     }

@@ -221,6 +221,11 @@ impl<'w> Schema<'w> {
             && !self.tests.iter().any(|test| test.time != TestTime::Start && test.atom() == Some(change.atom))
     }
 
+    /// Whether it changes no fact but locks, which it both deletes and adds, such as the one hose of a site.
+    pub fn changes_only_locks(&self) -> bool {
+        self.changes.iter().all(|change| self.written(!change.holds).any(|atom| atom == change.atom))
+    }
+
     /// Whether it replaces a fact between its robot and other robots, such as whom it follows or stands behind.
     pub fn changes_leader(&self, robots: &KindSet) -> bool {
         let is_own = |atom: &&Atom| {

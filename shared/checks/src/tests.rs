@@ -262,6 +262,70 @@ fn a_robot_type_that_only_helps_others_is_named() {
     assert_found(domain, problem, &mistakes);
 }
 
+const QUARRY: &str = "(define (domain d) (:types robot key place - object sweeper - robot)
+    (:predicates (at ?r - robot ?p - place) (lane ?a ?b - place) (lies ?k - key ?p - place) (has ?r - robot ?k - key)
+      (fits ?k - key ?p - place) (dirty ?p - place) (swept ?p - place) (sealed ?p - place))
+    (:functions (cargo ?r - robot) (heap ?p - place))
+    (:action go :parameters (?r - robot ?a ?b - place) :precondition (and (at ?r ?a) (lane ?a ?b))
+      :effect (and (not (at ?r ?a)) (at ?r ?b)))
+    (:action fetch :parameters (?r - robot ?k - key ?p - place) :precondition (and (at ?r ?p) (lies ?k ?p))
+      :effect (and (not (lies ?k ?p)) (has ?r ?k)))
+    (:action sweep :parameters (?r - sweeper ?p - place) :precondition (and (at ?r ?p) (dirty ?p))
+      :effect (and (not (dirty ?p)) (swept ?p)))
+    (:action seal :parameters (?r - robot ?k - key ?p - place)
+      :precondition (and (at ?r ?p) (swept ?p) (has ?r ?k) (fits ?k ?p)) :effect (sealed ?p))
+    (:action scoop :parameters (?r - robot) :precondition (< (cargo ?r) 3) :effect (increase (cargo ?r) 1))
+    (:action tip :parameters (?r - robot ?p - place) :precondition (and (at ?r ?p) (>= (cargo ?r) 1))
+      :effect (and (increase (heap ?p) (cargo ?r)) (assign (cargo ?r) 0))))";
+const PIT: &str = "(define (problem p) (:domain d) (:objects r1 - sweeper k1 - key x y - place)
+    (:init (lane x y) (lane y x) (at r1 x) (lies k1 x) (fits k1 y) (dirty y) (= (cargo r1) 0) (= (heap x) 0) (= (heap y) 0))
+    (:goal (and (sealed y) (>= (heap y) 4))))";
+
+#[test]
+fn what_a_robot_fetches_must_be_read_unless_taking_it_is_the_goal() {
+    let (right, wrong) = ("(swept ?p) (has ?r ?k)", "(swept ?p)");
+    let start = "unused-fact domain.pddl:8: `fetch` takes (lies ?k ?p) to add (has ?r ?k)";
+    assert_found(QUARRY, PIT, &[(right, wrong, start)]);
+    for goal in ["(has r1 k1)", "(not (lies k1 x))"] {
+        assert_eq!(warnings(&QUARRY.replace(right, wrong), &PIT.replace("(sealed y)", goal)), [""; 0]);
+    }
+}
+
+#[test]
+fn a_load_that_is_counted_into_a_total_must_fall_unless_it_is_counted_once() {
+    let start = "resource-not-taken domain.pddl:15: `tip` counts (cargo ?r) into (heap ?p)";
+    let mistakes = [("(assign (cargo ?r) 0)", "", start), ("(cargo ?r)) (assign (cargo ?r) 0)", "1)", start)];
+    assert_found(QUARRY, PIT, &mistakes);
+    let once = QUARRY.replace("(>= (cargo ?r) 1)", "(not (sealed ?p))");
+    assert_eq!(warnings(&once.replace("(assign (cargo ?r) 0)", "(sealed ?p)"), PIT), [""; 0]);
+}
+
+#[test]
+fn a_type_without_objects_is_named_if_the_goal_needs_its_action() {
+    let (right, wrong) = ("r1 - sweeper", "r1 - robot");
+    let start = "never-possible domain.pddl:9: the goal needs `sweep`, but no object has the type `sweeper`";
+    for goal in ["(sealed y)", "(swept y)", "(not (dirty y))"] {
+        assert_found(QUARRY, &PIT.replace("(sealed y)", goal), &[(right, wrong, start)]);
+    }
+    for goal in ["(at r1 y)", "(not (dirty x))"] {
+        assert_eq!(warnings(QUARRY, &PIT.replace(right, wrong).replace("(sealed y)", goal)), [""; 0]);
+    }
+}
+
+#[test]
+fn a_goal_may_offer_two_places_but_not_ask_for_both() {
+    let start = "two-places problem.pddl:5: the goal wants";
+    let mistakes = [
+        ("(lies b1 x)", "(and (lies b1 y) (lies b1 x))", start),
+        ("(lies b1 x)", "(and (holds r1 b1) (lies b1 x))", start),
+        ("(lies b1 x)", "(and (at r1 y) (at r1 z))", start),
+    ];
+    assert_found(TIMED, SITE, &mistakes);
+    for goal in ["(or (lies b1 y) (lies b1 x))", "(and (at r1 y) (at r2 z) (at r1 y))"] {
+        assert_eq!(warnings(TIMED, &SITE.replace("(lies b1 x)", goal)), [""; 0]);
+    }
+}
+
 #[test]
 fn shipped_worlds_get_no_warning() {
     for shipped in [Shipped::Warehouse, Shipped::Hospital, Shipped::Assembly, Shipped::Traffic] {

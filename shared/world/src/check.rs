@@ -30,7 +30,7 @@ pub enum Check {
     ResourceNotTaken,
     /// A place or gripper is neither free nor in use.
     NeverAvailable,
-    /// An action contradicts itself.
+    /// An action contradicts itself, or has no object for a parameter.
     NeverPossible,
     /// A number that an action reads has no value.
     MissingNumber,
@@ -93,8 +93,9 @@ impl Check {
                 "A robot or a load can be in two places at once. A fact stays true until an effect deletes it, so an \
                  action that adds (at ?x ?to) must also delete (at ?x ?from). A durative action must delete a load's \
                  place at its start, or a second robot can take the same load, and add a robot's new place at its \
-                 end. `:init` must give each object one place. It is no mistake where an object stands for a stock \
-                 that never runs out."
+                 end. `:init` must give each object one place. The goal describes only the final state, so it \
+                 cannot list a place on the way. It is no mistake where an object stands for a stock that never \
+                 runs out."
             }
             Check::NoPlace => {
                 "A robot or a load is nowhere, and so no action can use it. Either `:init` gives it no place, or an \
@@ -125,7 +126,8 @@ impl Check {
             Check::ResourceNotTaken => {
                 "A resource stays available while it is in use, so its limit has no effect. An action tests it and \
                  does not delete or lower it, or a durative action does so only at its end, or `:init` calls a place \
-                 free on which a robot stands."
+                 free on which a robot stands. Or an action counts a robot's load into a total and does not lower the \
+                 load, which can then be delivered again and again."
             }
             Check::NeverAvailable => {
                 "A place or a gripper is neither free nor in use at the start, and it becomes free only when its use \
@@ -135,7 +137,9 @@ impl Check {
             Check::NeverPossible => {
                 "An action can never be taken. It requires a fact and its negation, or it requires a fact `over all` \
                  and deletes it at its start. An `over all` condition must hold after the effects of the start, so a \
-                 move requires its origin `at start`."
+                 move requires its origin `at start`. Or the goal needs the action, and no object has the type of one \
+                 of its parameters: an object of a supertype, such as `robot`, does not count. That is no mistake \
+                 if such an object joins later."
             }
             Check::MissingNumber => {
                 "An action reads a number to which `:init` gives no value. PDDL does not take that for 0: the action \
@@ -149,8 +153,8 @@ impl Check {
             Check::UnusedFact => {
                 "The problem states facts or numbers that nothing reads. A number that no domain declares is ignored, \
                  and may be misspelt. Facts about the lanes, a door, a place or a robot's abilities, and numbers \
-                 such as a weight, suggest that an action lacks a condition. It is no mistake for a fact that only \
-                 instructions use."
+                 such as a weight, suggest that an action lacks a condition. So does something that a robot fetches, \
+                 such as a key, if no action requires it. It is no mistake for a fact that only instructions use."
             }
             Check::NoAction => {
                 "An object has an agent type and is the actor of no action, so it is no robot. It gets no process and \

@@ -1,5 +1,6 @@
 //! A check of a world's *levels*: the numbers that stand for a resource, such as a charge or a payload. It warns if one
-//! is used without being compared, is compared but never used up, or takes room that no action gives back.
+//! is used without being compared, is compared but never used up, takes room that no action gives back, or is
+//! unloaded and does not fall.
 //!
 //! A `Schema` is an action's conditions and effects. A *position* is a fact that says where a robot or a load is.
 
@@ -68,6 +69,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
         }
         level.check_is_used_up(found);
         level.check_is_given_back(found);
+        level.check_is_emptied(site, found);
     }
 }
 
@@ -196,12 +198,7 @@ impl<'a> Level<'a> {
 
     /// Whether the number is the actor's, and one action's only effect is to set it, as in filling a tank.
     fn is_refilled_actor(&self, schema: &Schema<'_>, term: &FunctionTerm) -> bool {
-        let is_refill = |step: &Step<'_>| {
-            // A refill may hold a lock, such as the one hose, while it runs.
-            let is_lock =
-                |atom| [true, false].into_iter().all(|holds| step.schema.written(holds).any(|it| it == atom));
-            step.direction.is_none() && step.schema.changes.iter().all(|change| is_lock(change.atom))
-        };
+        let is_refill = |step: &Step<'_>| step.direction.is_none() && step.schema.changes_only_locks();
         schema.actor.as_ref().is_some_and(|actor| term.args == [actor.clone()])
             && matches!(&self.steps[..], [only] if is_refill(only))
     }
@@ -224,6 +221,43 @@ impl<'a> Level<'a> {
         let remedy =
             format!("add ({op} {target} {}) to the action that deletes {}", first.update.value, filled.atom);
         found.add(Check::NeverGivenBack, taker.at(&target.function), problem, remedy);
+    }
+
+    /// Warns if a robot's number only rises, up to a limit, although another action counts it into a total.
+    fn check_is_emptied(&self, site: &Site<'_>, found: &mut Warnings<'_>) {
+        let [first, ..] = &self.steps[..] else { return };
+        let only_rises = self.steps.iter().all(|step| step.direction == Some(Direction::Up));
+        if !only_rises || self.limit_in(first.schema, Direction::Up).is_none() {
+            return;
+        }
+        let function = &first.update.target.function;
+        for schema in &site.schemas {
+            let Some(actor) = &schema.actor else { continue };
+            // An action that changes a fact or uses a number up may be possible only once, as a final report is.
+            let only_counts =
+                |update: &Update<'_>| update.op == AssignOp::Increase && update.target.function != *function;
+            if !schema.changes_only_locks() || !schema.updates.iter().all(only_counts) {
+                continue;
+            }
+            let load = FunctionTerm { function: function.clone(), args: vec![actor.clone()] };
+            let whole = NumericExpr::Function(load.clone());
+            let part = self.limit_in(schema, Direction::Down).filter(|limit| *limit.term == load);
+            for Update { target, value, .. } in &schema.updates {
+                let effect = if **value == whole {
+                    format!("(assign {load} 0)")
+                } else if part.is_some_and(|limit| limit.bound == *value) {
+                    format!("(decrease {load} {value})")
+                } else {
+                    continue;
+                };
+                let problem = format!(
+                    "`{}` counts {load} into {target} and no action lowers it, so one load counts many times",
+                    schema.name
+                );
+                let remedy = schema.add_to_effect("at end", &effect);
+                found.add(Check::ResourceNotTaken, schema.at(&target.function), problem, remedy);
+            }
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 
 mod actors;
 mod contradictions;
+mod goal;
 mod lanes;
 mod levels;
 mod lifts;
@@ -25,6 +26,7 @@ pub(crate) fn check(site: &Site<'_>, found: &mut Warnings<'_>) {
     let positions = &Positions::of(site);
     actors::check(site, found);
     contradictions::check(site, found);
+    goal::check(site, found);
     moves::check(site, positions, found);
     lifts::check(site, positions, found);
     presence::check(site, positions, found);

@@ -1,5 +1,5 @@
 //! A check of a world: the initial state must give each robot and load exactly one *position*, a fact that says where
-//! it is.
+//! it is, and the goal must not ask for two.
 //!
 //! An `Invariant` is a set of predicates of which at most one fact holds for each object, such as lying and being
 //! carried.
@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{GroundAtom, Term};
+use lamma_pddl::ast::{Condition, GroundAtom, Term};
 use lamma_pddl::internal::terms;
 use lamma_structure::{Invariant, invariants};
 use lamma_world::internal::Check;
@@ -29,6 +29,9 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
         let smallest = own.iter().copied().min_by_key(|invariant| invariant.len());
         check_at_most_one(site, position, smallest.unwrap_or(&alone), found);
         check_at_least_one(site, position, &own, found);
+        if let Some(invariant) = smallest {
+            check_goal(site, position, invariant, found);
+        }
     }
 }
 
@@ -60,6 +63,27 @@ fn check_at_most_one(
         let problem =
             format!("{object} starts in two places, {earlier} and {fact}{}", and_more(doubles.len()));
         found.add(Check::TwoPlaces, site.at(&fact.predicate), problem, "remove one of them".to_owned());
+    }
+}
+
+/// Warns if the goal has two facts of the invariant about one object.
+fn check_goal(site: &Site<'_>, position: &Position<'_>, invariant: &Invariant, found: &mut Warnings<'_>) {
+    let mut first = BTreeMap::new();
+    for goal in site.world.task.goal.conjuncts() {
+        let Condition::Atom(atom) = goal else { continue };
+        let key = invariant.get(&atom.predicate).and_then(|key| key.first());
+        let Some(Term::Constant(object)) = key.and_then(|&index| atom.args.get(index)) else { continue };
+        let earlier = *first.entry(object).or_insert(atom);
+        if earlier != atom && site.kinds.contains(&position.objects, object) {
+            let problem = format!("the goal wants {object} in two places at once, {earlier} and {atom}");
+            let remedy = "keep only the place where it must end up".to_owned();
+            // A goal that replaces the problem's own, as `--goal` does, has no line in the file.
+            let at = site.at(&atom.predicate);
+            let written = at.source.text.get(at.span.start as usize..at.span.end as usize);
+            let is_in_file = written == Some(atom.predicate.as_str());
+            let at = if is_in_file { at } else { site.declaration(object).unwrap_or(at) };
+            found.add(Check::TwoPlaces, at, problem, remedy);
+        }
     }
 }
 

@@ -33,7 +33,11 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
     }
     check_shortcuts(site, positions, found);
     check_numbers(site, positions, &read, found);
-    check_doors(site, positions, found);
+    // A problem without a goal is for instructions, which may ask for any effect.
+    if site.world.task.goal != Condition::TRUE {
+        check_doors(site, positions, found);
+        check_fetched(site, positions, &read, found);
+    }
 }
 
 /// Warns of a move that leads to any place, although the same robots follow lanes to those places in another action.
@@ -106,10 +110,6 @@ fn check_numbers(
 /// Warns of an action that changes only the way ahead, as `unlock` does, if no move depends on that change.
 fn check_doors(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warnings<'_>) {
     let Some(mover) = site.schemas.iter().find(|schema| positions.is_move(schema)) else { return };
-    // A problem without a goal is for instructions, which may ask for any effect.
-    if site.world.task.goal == Condition::TRUE {
-        return;
-    }
     for schema in site.schemas.iter().filter(|it| !positions.is_move(it) && it.updates.is_empty()) {
         let Some(first) = schema.changes.first() else { continue };
         let is_idle = |change: &Change<'_>| {
@@ -120,6 +120,32 @@ fn check_doors(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warnings<
             let problem = format!("`{}` changes {}, and no move depends on that", schema.name, first.atom);
             let remedy = format!("test `{}` in `{}`", first.atom.predicate, mover.name);
             found.add(Check::UnusedFact, schema.at(&first.atom.predicate), problem, remedy);
+        }
+    }
+}
+
+/// Warns of an action whose only result is that its robot has something from a place, such as a key, if nothing reads that.
+fn check_fetched(
+    site: &Site<'_>,
+    positions: &Positions<'_>,
+    read: &BTreeSet<&Name>,
+    found: &mut Warnings<'_>,
+) {
+    for schema in site.schemas.iter().filter(|it| it.updates.is_empty()) {
+        let Some(actor) = &schema.actor else { continue };
+        let is_place = |term: &Term| schema.kinds(term).is_within(&positions.places);
+        let taken = schema.written(false).find(|it| !it.args.contains(actor) && it.args.iter().any(is_place));
+        // A put-down that deletes the fact without requiring it has a warning of its own.
+        let gained =
+            schema.written(true).find(|it| it.args.contains(actor) && !site.is_written(&it.predicate, false));
+        let (Some(taken), Some(gained)) = (taken, gained) else { continue };
+        // Taking may itself be the purpose, as with litter that the goal wants gone.
+        let has_purpose = schema.written(true).any(|added| read.contains(&added.predicate))
+            || schema.written(false).any(|deleted| is_of_use(site, positions, &deleted.predicate));
+        if !has_purpose {
+            let problem = format!("`{}` takes {taken} to add {gained}, and nothing reads that", schema.name);
+            let remedy = format!("require `{}` in the action that needs it", gained.predicate);
+            found.add(Check::UnusedFact, schema.at(&gained.predicate), problem, remedy);
         }
     }
 }
