@@ -123,6 +123,8 @@ pub(super) struct Outcome {
     pub changes_map: bool,
     /// A move has been refused.
     pub has_refused_move: bool,
+    /// Some work has been put off until a step has ended.
+    pub has_early_work: bool,
 }
 
 /// Why steps cannot be committed.
@@ -579,6 +581,10 @@ impl Floor for ProjectedFloor<'_> {
         !self.busy.contains(&member) && !self.outcome.waiting.contains(&member) && !self.stays.keeps(member)
     }
 
+    fn has_early_work(&self) -> bool {
+        self.outcome.has_early_work
+    }
+
     fn busy_for(&self, robot: RobotId) -> Time {
         self.availability.get(self.site.member(robot)).map_or(0.0, |own| own.busy_for)
     }
@@ -615,6 +621,7 @@ impl Floor for ProjectedFloor<'_> {
 
     fn work(&mut self, robot: RobotId, visit: &Visit) -> Result<Time, Refusal> {
         if self.is_early(robot, visit) {
+            self.outcome.has_early_work = true;
             return Err(Refusal::NotYet);
         }
         let time = self.commit(robot, Some(visit.job), Kind::Work, |floor, trial| {

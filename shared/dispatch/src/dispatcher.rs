@@ -239,7 +239,8 @@ impl Dispatcher {
             if self.commit(floor, horizon) {
                 continue;
             }
-            let is_moving = self.all_robots().any(|robot| floor.progress(robot).pending() > 0);
+            let is_moving =
+                floor.has_early_work() || self.all_robots().any(|robot| floor.progress(robot).pending() > 0);
             if is_moving || self.jobs.is_empty() || self.all_robots().any(|robot| !floor.takes_steps(robot)) {
                 break;
             }

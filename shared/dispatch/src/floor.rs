@@ -52,6 +52,11 @@ pub trait Floor {
     /// Whether a robot can be given steps at this moment.
     fn takes_steps(&self, robot: RobotId) -> bool;
 
+    /// Whether work has been refused with [`Refusal::NotYet`]. The step that it waits for may be unknown to the dispatcher.
+    fn has_early_work(&self) -> bool {
+        false
+    }
+
     /// For how long a robot is still at steps that the dispatcher does not know of.
     fn busy_for(&self, robot: RobotId) -> Time;
 
