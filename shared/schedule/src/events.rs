@@ -1,9 +1,8 @@
 //! A route as the events at which its robot may wait for another, with the fixed delays between them.
 
 use crate::ids::{RobotId, Site};
-use crate::model::{Model, resolve};
+use crate::model::{Model, Recharge, resolve};
 use crate::problem::{NEVER, Network, OperationId, Time};
-use crate::recharging::Recharge;
 use crate::route::evaluate;
 
 /// Takes that one step can have: its own, those of a recharge, and rides on the way to it.

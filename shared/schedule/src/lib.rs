@@ -20,6 +20,7 @@ mod neighbourhood;
 mod problem;
 mod recharging;
 mod route;
+mod route_cache;
 mod ruin_recreate;
 mod schedule;
 mod sequencing;

@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 use crate::problem::{Network, Operation, OperationId, Problem, Time};
-use crate::recharging::Cache;
+use crate::route_cache::RouteCache;
 
 pub(crate) struct Model<'a> {
     pub problem: &'a Problem,
@@ -23,7 +23,7 @@ pub(crate) struct Model<'a> {
     pub is_coupled: bool,
     /// For each robot: its initial route.
     pub initial: Vec<Vec<usize>>,
-    pub recharging: RefCell<Cache>,
+    pub recharging: RefCell<RouteCache<Planned>>,
 }
 
 pub(crate) struct FlatOperation {
@@ -66,6 +66,21 @@ pub(crate) struct Outcome {
     pub end: Time,
     pub cost: f64,
 }
+
+/// A stay at a charger.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Recharge {
+    /// The position in the route of the operation that follows it.
+    pub before: usize,
+    pub charger: usize,
+    pub repeats: usize,
+    pub duration: Time,
+    /// The charge afterwards.
+    pub charge: f64,
+}
+
+/// The outcome of a route with its recharging; `None` if it is impossible.
+pub(crate) type Planned = Option<(Outcome, Vec<Recharge>)>;
 
 impl<'a> Model<'a> {
     pub fn new(problem: &'a Problem) -> Self {

@@ -6,10 +6,8 @@
 //! operations, and a *leg* is the way between two of them. A *label* is the time, cost and charge of one way to get so
 //! far.
 
-use std::collections::HashMap;
-
 use crate::ids::{RobotId, Site};
-use crate::model::{Model, Outcome, resolve};
+use crate::model::{Model, Outcome, Planned, Recharge, resolve};
 use crate::problem::{Charger, NEVER, Network, Operation, Time};
 
 /// The most labels that are kept at each operation. More can find better recharging, and slow each evaluation of a
@@ -21,34 +19,8 @@ const NEAREST: usize = 3;
 const MOST_REPEATS: usize = 64;
 /// Energies are single-precision sums.
 const TOLERANCE: f64 = 1e-6;
-/// The cache is emptied once its routes have this many operations in all, which takes a few megabytes.
-const CACHED_OPERATIONS: usize = 1 << 19;
-/// The overhead of one entry in the cache, counted in operations.
-const ENTRY_SIZE: usize = 16;
 /// Room for the recharges that are tried before one operation, so that the lists seldom grow.
 const USUAL_RECHARGES: usize = MOST_LABELS * NEAREST;
-
-/// The outcome of a route with its recharging; `None` if it is impossible.
-type Planned = Option<(Outcome, Vec<Recharge>)>;
-
-/// The routes that have been planned, by robot. A search comes back to the same ones again and again.
-#[derive(Default)]
-pub(crate) struct Cache {
-    routes: Vec<HashMap<Vec<usize>, Planned>>,
-    size: usize,
-}
-
-/// A stay at a charger.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Recharge {
-    /// The position in the route of the operation that follows it.
-    pub before: usize,
-    pub charger: usize,
-    pub repeats: usize,
-    pub duration: Time,
-    /// The charge afterwards.
-    pub charge: f64,
-}
 
 #[derive(Clone, Copy)]
 struct Label {
@@ -114,18 +86,10 @@ fn to_charger(network: &Network, at: Site) -> f64 {
 
 /// The best recharging for a route, with at most two chargers between two operations.
 pub(crate) fn plan(model: &Model<'_>, robot: RobotId, operations: &[usize]) -> Planned {
-    let mut cache = model.recharging.borrow_mut();
-    if let Some(known) = cache.routes.get(robot.0).and_then(|routes| routes.get(operations)) {
-        return known.clone();
-    }
-    if cache.size >= CACHED_OPERATIONS {
-        *cache = Cache::default();
-    }
-    let planned = label_route(model, robot, operations);
-    cache.size += operations.len() + ENTRY_SIZE;
-    cache.routes.resize_with(model.problem.robots.len(), HashMap::new);
-    cache.routes[robot.0].insert(operations.to_vec(), planned.clone());
-    planned
+    model
+        .recharging
+        .borrow_mut()
+        .get_or_insert_with(robot, operations, || label_route(model, robot, operations))
 }
 
 fn label_route(model: &Model<'_>, robot: RobotId, operations: &[usize]) -> Planned {

@@ -5,9 +5,9 @@
 //! problems with time-windows", Comput. Oper. Res. 40, 2013).
 
 use crate::ids::{ANYWHERE, RobotId, Site};
-use crate::model::{Model, Outcome, resolve};
+use crate::model::{Model, Outcome, Recharge, resolve};
 use crate::problem::{Load, Network, Operation, Time};
-use crate::recharging::{self, Recharge};
+use crate::recharging;
 
 /// A robot part of the way along a route, without recharging.
 #[derive(Clone, Copy, Default)]
