@@ -4,7 +4,7 @@
 //! The table gives each fact a bit. A *frame*, one published version of the world state, has the bits of the facts that
 //! hold. A *marker* is an entry whose bit says that a hidden fact is unknown. `WorldView` feeds tables and frames in.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lamma_pddl::ast::GroundAtom;
@@ -78,14 +78,13 @@ impl FactTable {
 
     /// Takes a table in which the facts have other bits.
     pub fn renumber(&mut self, texts: Vec<String>) {
-        let mut old: HashMap<String, Entry> = std::mem::take(&mut self.entries).into_iter().collect();
+        let mut old: BTreeMap<String, Entry> = std::mem::take(&mut self.entries).into_iter().collect();
         self.bits = vec![0; texts.len().div_ceil(64)];
         for (bit, text) in texts.into_iter().enumerate() {
             let entry = old.remove(&text).unwrap_or_else(|| Entry::new(&text));
             self.bits[bit / 64] |= u64::from(entry.holds) << (bit % 64);
             self.entries.push((text, entry));
         }
-        // The map's hash order does not affect the result.
         for gone in old.into_values().filter(|gone| gone.holds) {
             self.note(Entry { holds: false, ..gone });
         }

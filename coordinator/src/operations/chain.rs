@@ -15,8 +15,8 @@ use lamma_structure::{Place, RobotId, compared};
 
 use super::analysis::{Analysis, Goal};
 use super::outline::Excerpt;
+use super::robot_states::tolerated_states;
 use super::sandbox::{Delta, Sandbox};
-use super::setups::tolerated_states;
 use super::unfit::Unfit;
 
 /// What a robot does for a job, apart from getting there.
