@@ -1,7 +1,7 @@
 //! Remembers what has been computed for a *route*, one robot's sequence of operations. A search comes back to the same
 //! routes again and again.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 
 use crate::ids::RobotId;
 
@@ -13,7 +13,7 @@ const ENTRY_SIZE: usize = 16;
 #[derive(Default)]
 pub(crate) struct RouteCache<T> {
     /// By robot and route.
-    results: Vec<HashMap<Vec<usize>, T>>,
+    results: Vec<BTreeMap<Vec<usize>, T>>,
     size: usize,
 }
 
@@ -33,7 +33,7 @@ impl<T: Clone> RouteCache<T> {
         }
         let result = compute();
         self.size += operations.len() + ENTRY_SIZE;
-        self.results.resize_with(self.results.len().max(robot.0 + 1), HashMap::new);
+        self.results.resize_with(self.results.len().max(robot.0 + 1), BTreeMap::new);
         self.results[robot.0].insert(operations.to_vec(), result.clone());
         result
     }
