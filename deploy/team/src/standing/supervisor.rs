@@ -27,8 +27,9 @@ use crate::watch::Silent;
 
 /// The least size at which the record is rotated.
 const RECORD_BYTES: u64 = 8 << 20;
-/// The least that a launcher gets to open its socket, however short `--join-limit` is.
-const LEAST_START_LIMIT: Duration = Duration::from_secs(30);
+/// The least that a launcher gets to open its socket, however short `--join-limit` is. A map of 100,000 places takes
+/// most of a minute on a busy host.
+const LEAST_START_LIMIT: Duration = Duration::from_secs(180);
 
 /// Runs the team from this process until it is taken down or the process is interrupted. Changes the current
 /// directory to the one in which the team was created.
@@ -148,7 +149,8 @@ pub fn start(team: &TeamDir, lamma: &Path) -> Result<Answer, Failure> {
                 command.stderr(file.map_err(|e| Failure::io("write", &log, &e))?);
                 supervisor = Some(command.spawn().map_err(|e| Failure::io("start", lamma, &e))?);
             }
-            (Err(ClientError::Down(_)), Some(child)) => {
+            // The launcher holds the folder before its coordinator listens.
+            (Err(ClientError::Down(_) | ClientError::Unreachable(..)), Some(child)) => {
                 if !matches!(child.try_wait(), Ok(None))
                     || began.elapsed() > (2 * join).max(LEAST_START_LIMIT)
                 {
