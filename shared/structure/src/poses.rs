@@ -51,8 +51,18 @@ struct Candidate {
     doubtful: Vec<Literal>,
 }
 
+/// A turn that takes as much time, cost and energy as either of two with the same arrival.
+fn worst_of(one: Turn<Time>, other: Turn<Time>) -> Turn<Time> {
+    Turn {
+        duration: one.duration.max(other.duration),
+        cost: one.cost.max(other.cost),
+        energy: one.energy.max(other.energy),
+        arrival: one.arrival,
+    }
+}
+
 impl Candidate {
-    /// The turn that a route can rely on: this one, or the slower of two for opposite cases, such as empty and loaded.
+    /// The turn that a route can rely on: this one, or the worst of two for opposite cases, such as empty and loaded.
     fn reliable(&self, all: &[Candidate], needs: &TurnNeeds<'_>) -> Option<Turn<Time>> {
         let [need] = &self.doubtful[..] else { return self.doubtful.is_empty().then_some(self.turn) };
         let is_alternative = |other: &&Candidate| {
@@ -60,7 +70,7 @@ impl Candidate {
                 && matches!(&other.doubtful[..], [own] if needs.are_alternatives(need, own))
         };
         let other = all.iter().find(is_alternative)?.turn;
-        Some(if other.duration > self.turn.duration { other } else { self.turn })
+        Some(worst_of(self.turn, other))
     }
 
     /// Whether two candidates differ only in the objects that their doubtful needs name, such as the load that is
@@ -382,5 +392,14 @@ impl Map {
         let is_same_cell = self.room.get(&named)?.0 == self.room.get(&own)?.0;
         (is_same_cell && named != own && self.roles.is_work(&action.act.action))
             .then(|| self.relocated(&action.act, named, own))
+    }
+}
+
+#[test]
+fn the_energy_of_the_quicker_turn_counts_if_it_is_higher() {
+    let slow = Turn { duration: 3, cost: 2.0, energy: 1.0, arrival: 1 };
+    let quick = Turn { duration: 1, cost: 1.0, energy: 5.0, arrival: 1 };
+    for worst in [worst_of(slow, quick), worst_of(quick, slow)] {
+        assert_eq!((worst.duration, worst.cost, worst.energy), (3, 2.0, 5.0));
     }
 }
