@@ -23,6 +23,8 @@ from huggingface_hub import snapshot_download
 from numpy.typing import NDArray
 
 MODEL = "HuggingFaceTB/SmolLM2-1.7B-Instruct"
+# By a model's type on the hub: llama.cpp's name for the way in which its tokenizer splits a text.
+PRE_TOKENIZERS = {"llama": "smollm", "smollm3": "smaug-bpe"}
 
 
 def tensors(path: Path) -> Iterator[tuple[str, NDArray[np.float32]]]:
@@ -46,11 +48,12 @@ def turned(weight: NDArray[np.float32], heads: int) -> NDArray[np.float32]:
 
 
 def convert(folder: Path, out: Path) -> None:
-    """Writes a model of the Llama family in llama.cpp's format."""
+    """Writes a SmolLM2 or SmolLM3 model in llama.cpp's format."""
     config = json.loads((folder / "config.json").read_text())
-    assert config["model_type"] == "llama", f"{config['model_type']} is another family"
+    family = config["model_type"]
+    assert family in PRE_TOKENIZERS, f"{family} is another family"
     layers, heads = config["num_hidden_layers"], config["num_attention_heads"]
-    writer = gguf.GGUFWriter(out, "llama")
+    writer = gguf.GGUFWriter(out, family)
     writer.add_name(folder.name)
     writer.add_context_length(config["max_position_embeddings"])
     writer.add_embedding_length(config["hidden_size"])
@@ -66,11 +69,14 @@ def convert(folder: Path, out: Path) -> None:
 
     tokenizer = json.loads((folder / "tokenizer.json").read_text())
     special = {token["content"] for token in tokenizer["added_tokens"] if token["special"]}
-    words = sorted(tokenizer["model"]["vocab"].items(), key=lambda word: word[1])
+    added = {token["content"]: token["id"] for token in tokenizer["added_tokens"]}
+    numbers = tokenizer["model"]["vocab"] | added
+    words = sorted(numbers, key=numbers.__getitem__)
+    kinds = dict.fromkeys(added, gguf.TokenType.USER_DEFINED) | dict.fromkeys(special, gguf.TokenType.CONTROL)
     writer.add_tokenizer_model("gpt2")
-    writer.add_tokenizer_pre("smollm")
-    writer.add_token_list([word for word, _ in words])
-    writer.add_token_types([gguf.TokenType.CONTROL if word in special else gguf.TokenType.NORMAL for word, _ in words])
+    writer.add_tokenizer_pre(PRE_TOKENIZERS[family])
+    writer.add_token_list(words)
+    writer.add_token_types([kinds.get(word, gguf.TokenType.NORMAL) for word in words])
     gguf.SpecialVocab(folder, load_merges=True, n_vocab=len(words)).add_to_gguf(writer)
 
     names = gguf.get_tensor_name_map(gguf.MODEL_ARCH.LLAMA, layers)
@@ -91,7 +97,7 @@ def convert(folder: Path, out: Path) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--model", default=MODEL, help="its name on the hub; of the Llama family")
+    parser.add_argument("--model", default=MODEL, help="its name on the hub; SmolLM2 or SmolLM3")
     parser.add_argument("--quantization", default="Q4_K_M", help="a type of llama-quantize; without AVX2, Q8_0 is faster")
     parser.add_argument("--port", type=int, default=18080)
     parser.add_argument("--threads", type=int, default=os.cpu_count() or 1)
@@ -102,7 +108,7 @@ def main() -> None:
     ready = given.folder / f"{name}-{given.quantization}.gguf"
     if not ready.exists():
         wide, half_done = given.folder / f"{name}-F16.gguf", ready.with_suffix(".part")
-        convert(Path(snapshot_download(given.model, allow_patterns=["*.json", "*.txt", "*.safetensors"])), wide)
+        convert(Path(snapshot_download(given.model, allow_patterns=["*.json", "*.jinja", "*.txt", "*.safetensors"])), wide)
         subprocess.run(["llama-quantize", wide, half_done, given.quantization], check=True)
         half_done.rename(ready)
         wide.unlink()
