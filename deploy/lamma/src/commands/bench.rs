@@ -143,15 +143,16 @@ fn run_one(
     budget: Option<u64>,
 ) -> Finished {
     let folder = folder.join(folder_name(index, &entry.task.id));
-    let (result, mut json, compat) = match try_one(args, variant, &folder, entry, budget) {
-        Ok(run) => run,
-        Err(failure) => {
-            let kind =
-                if failure.code == exit::BAD_INPUT { OutcomeKind::Infeasible } else { OutcomeKind::Error };
-            let result = RunResult::unfinished(kind, failure.text);
-            let json = serde_json::to_value(&result).unwrap_or_default();
-            (result, json, None)
-        }
+    let not_run = |kind, why: String| {
+        let result = RunResult::unfinished(kind, why);
+        let json = serde_json::to_value(&result).unwrap_or_default();
+        (result, json, None)
+    };
+    let (result, mut json, compat) = match &entry.impossible {
+        Some(why) => not_run(OutcomeKind::Infeasible, format!("the goal cannot hold in this scene: {why}")),
+        // Bad input proves nothing about the task.
+        None => try_one(args, variant, &folder, entry, budget)
+            .unwrap_or_else(|failure| not_run(OutcomeKind::Error, failure.text)),
     };
     if let Value::Object(object) = &mut json {
         object.insert("id".into(), json!(entry.task.id));
@@ -186,9 +187,6 @@ fn try_one(
     entry: &Entry,
     budget: Option<u64>,
 ) -> Result<(RunResult, Value, Option<Compat>), Failure> {
-    if let Some(why) = &entry.impossible {
-        return Err(Failure::bad_input(format!("the goal cannot hold in this scene: {why}")));
-    }
     let mut spec = request::bench::spec(args, entry)?;
     variant.apply(&mut spec);
     // Without --fall-back, the built-in model must not answer in the chat model's place.

@@ -129,3 +129,14 @@ fn travel_counts_the_way() {
     assert_eq!(done.status.code(), Some(20));
     assert!(String::from_utf8_lossy(&done.stderr).contains("--travel is for a scene"));
 }
+
+#[test]
+fn a_task_that_cannot_be_run_is_an_error_and_not_infeasible() {
+    let folder = Folder::new("not-run");
+    let script =
+        folder.file("script.jsonl", "{\"robot\": \"robot99\", \"before_step\": 2, \"fail\": true}\n");
+    let args = ["bench", "--tasks", TASKS, "--only", "compound-01", "--goals-given", "--events", &script];
+    let (code, result) = json(&output(&folder, &[&args[..], &["--format", "json"]].concat()));
+    assert_eq!((code, &result["tasks"][0]["outcome"]), (30, &"error".into()), "{result:#}");
+    assert!(result["tasks"][0]["reason"].as_str().unwrap().contains("robot99"), "{result:#}");
+}
