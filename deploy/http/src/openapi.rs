@@ -71,8 +71,7 @@ fn parameters(route: &Route) -> Vec<Value> {
             .extend(route.arguments.properties.iter().map(|(key, schema)| parameter(key, "query", schema)));
     }
     if route.view == View::Stream {
-        // If a request has both, this header overrides the query parameter `after`.
-        let description = "The cursor of the last event that the client has. It goes before `after`.";
+        let description = "The cursor of the last event that the client has. It overrides `after`.";
         let schema = json!({"type": "string", "pattern": "^[0-9]{0,19}$", "description": description});
         parameters.push(parameter(LAST_EVENT_ID, "header", &schema));
     }
