@@ -12,4 +12,4 @@ lint:
 
 # The README's first command.
 demo:
-    cargo run -- run "Put the tomato and the lettuce in the fridge, then switch off the light" --scene FloorPlan6 --team robot1,robot17,robot24
+    cargo run --no-default-features -- run "Put the tomato and the lettuce in the fridge, then switch off the light" --scene FloorPlan6 --team robot1,robot17,robot24

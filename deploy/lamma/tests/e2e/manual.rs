@@ -89,7 +89,8 @@ fn pages() -> Vec<PathBuf> {
 
 /// The words of a `lamma` command, however the line calls it.
 fn arguments(text: &str) -> Option<&str> {
-    let rest = text.strip_prefix("cargo run -- ").or_else(|| text.strip_prefix("lamma "));
+    let rest =
+        text.strip_prefix("cargo run --no-default-features -- ").or_else(|| text.strip_prefix("lamma "));
     rest.or((text == "lamma").then_some(""))
 }
 
