@@ -7,6 +7,7 @@ mod common_reference;
 pub mod compare;
 pub mod compat;
 pub mod finished;
+mod intervals;
 pub mod method;
 pub mod paper;
 pub mod published;

@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use crate::bench::common_reference;
 use crate::bench::compare::{Pair, pairs};
+use crate::bench::intervals;
 use crate::bench::method::Switch;
 use crate::bench::published::CATEGORIES;
 use crate::bench::results::Results;
@@ -22,10 +23,10 @@ const METRICS: [(&str, &str); 5] =
 /// The characters of a failure's reason that a table shows. `results.json` has the whole reason.
 const REASON: usize = 160;
 
-/// Three tables: the metrics, the first results against the others, and the model's failures. None depends on wall
-/// time.
+/// Four tables: the metrics by category, those of all tasks with their intervals, the first results against the others,
+/// and the model's failures. None depends on wall time.
 pub fn tables(all: &[Results]) -> Vec<Table> {
-    let tables = [metrics(all), pairs(&Pair::all(all)), failures(all)];
+    let tables = [metrics(all), intervals::table(all), pairs(&Pair::all(all)), failures(all)];
     tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
 }
 

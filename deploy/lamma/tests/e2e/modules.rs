@@ -165,6 +165,7 @@ fn results_stand_side_by_side() {
     assert_eq!(done.status.code(), Some(0), "{done:?}");
     assert!(text.contains("lamma-p, tiny") && text.contains("1 of 1") && text.contains("0 of 1"), "{text}");
     assert!(text.contains("-1.00") && text.contains("1, 0"), "{text}");
+    assert!(text.contains("1.00 (0.21 to 1.00)") && text.contains("0.00 (0.00 to 0.79)"), "{text}");
     for (file, mark) in [("table.md", "| compound: SR | RU |"), ("table.tex", "\\toprule")] {
         let table = std::fs::read_to_string(folder.0.join("tables").join(file)).unwrap();
         assert!(table.contains(mark), "{table}");
