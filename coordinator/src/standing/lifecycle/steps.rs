@@ -224,10 +224,12 @@ fn rest(cx: &mut Context, attempt: &Attempt, reason: &str, owners: &BTreeSet<Key
     let act = ground_act(&attempt.act);
     let is_avoided = cx.unavailable.failing_steps().any(|(step, _)| step.is_but_for_the_actor(&act));
     let handles_load = loads.iter().any(|load| act.args.contains(&load.object));
+    // The step's arguments name the door or lift, which may be what is broken.
+    let last = format!("{}: {reason}", cx.core.team().describe(&attempt.act));
     // Neither a channel nor a robot is to blame for a door that keeps failing, and a robot would rest in the others' way.
     if cx.core.team().is_channel(agent.index())
         || is_avoided && !handles_load
-        || !cx.robots.failures.count(agent, &attempt.act.action, reason, now)
+        || !cx.robots.failures.count(agent, &attempt.act.action, &last, now)
     {
         return;
     }
