@@ -124,7 +124,8 @@ pub enum Order {
     /// Plan for each of these; replanning is a new package, and one that is no longer listed is forgotten. Steps that
     /// are being carried out go on.
     Plan(Vec<Package>),
-    /// Carry these out, in order, each when its gates are open. Within an epoch the list only grows.
+    /// Carry these out, in order, each when its gates are open. Within an epoch the list only grows. A step that the
+    /// robot has done may be replaced by a placeholder with an empty action.
     Execute(Vec<Step>),
     /// The run is over.
     Leave,
