@@ -23,7 +23,7 @@ fn check(variable: &str, usual: &str, run: impl Fn(&mut Schedules, u64) -> Resul
 #[test]
 fn every_schedule_keeps_the_invariants() {
     // On these sites a door or lift keeps failing, and each takes minutes of checks and searches. LAMMA_SEEDS runs them too.
-    let is_left_out = |seed| [40, 248, 328].contains(&seed) && std::env::var_os("LAMMA_SEEDS").is_none();
+    let is_left_out = |seed| [248, 328].contains(&seed) && std::env::var_os("LAMMA_SEEDS").is_none();
     check(
         "LAMMA_SEEDS",
         "0..500",
