@@ -55,8 +55,6 @@ pub(crate) enum Undispatchable {
     Invalid(#[from] InterpretError),
     #[error(transparent)]
     Unfit(#[from] Unfit),
-    #[error("the robots on duty have no map")]
-    NoMap,
     /// The dispatcher tries a job's steps without the moves between them, so the load would stay behind.
     #[error("moves take loads along")]
     MovingLoads,
@@ -86,9 +84,7 @@ async fn bid_for(
     let lots = &market.task.lots;
     let analysis = Analysis::with_survey(request, &model, &model.start, lots, survey.as_deref())?;
     let survey = survey.unwrap_or_else(|| Arc::new(analysis.survey(request)));
-    if analysis.map.roles.moves.is_empty() {
-        return Err(Undispatchable::NoMap);
-    } else if analysis.moves_take_loads() {
+    if analysis.moves_take_loads() {
         return Err(Undispatchable::MovingLoads);
     }
     let unplanned = (0..lots.len()).filter(|&lot| !plans.contains_key(&missions[lots[lot].subgoal]));

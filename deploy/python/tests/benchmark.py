@@ -18,7 +18,7 @@ from lamma import Mission, Team
 from lamma._team import command
 from support import HANG, PACKAGE, kill_at_random, processes
 
-# Arms that reach every bay. A team plans in rounds here, since there is no map.
+# Arms that reach every bay, so there is no map.
 ARMS = """(define (domain arms) (:requirements :typing) (:types robot tote bay)
   (:predicates (tote-at ?t - tote ?b - bay) (holds ?r - robot ?t - tote) (empty ?r - robot))
   (:action take :parameters (?r - robot ?t - tote ?b - bay) :precondition (and (tote-at ?t ?b) (empty ?r))

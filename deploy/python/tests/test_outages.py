@@ -253,6 +253,24 @@ class OtherOutages(OnFloor):
         builders = Counter(step[1] for step in self.steps if step[0] == "build")
         self.assertEqual(len(builders), 3, builders)
 
+    def test_arms_without_a_map_work_on_beside_one_that_hangs(self):
+        handling = "?r - robot ?t - tote"
+        actions = [
+            action("fetch", handling, 2, (), (), ["(new ?t)", "(empty ?r)"], ["(carries ?r ?t)"]),
+            action("store", handling, 2, (), (), ["(carries ?r ?t)"], ["(stored ?t)", "(empty ?r)"]),
+        ]
+        objects = {f"r{n}": "robot" for n in range(3)} | {f"plate{n}": "tote" for n in range(9)}
+        write_world(actions, objects, [f"(empty r{n})" for n in range(3)] + [f"(new plate{n})" for n in range(9)])
+        self.hangs = lambda step: step[0] == "store" and step[2] == "plate0"
+        self.start()
+        first = self.team.submit(goal="(stored plate0)")
+        self.within(2, lambda: self.hung)
+        eventually(lambda: "overdue" in self.reason(first))
+        self.done_within(16, *[self.team.submit(goal=f"(stored plate{n})") for n in range(1, 9)])
+        self.assertIsNone(self.team.status().rounds)
+        self.repaired.set()
+        self.done_within(0, first)
+
     def test_no_mission_fails_for_lack_of_equipment_channels(self):
         slot, reach = "?r - robot ?t - tote ?m - machine", ["(reach ?r ?m)"]
         actions = [

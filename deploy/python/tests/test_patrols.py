@@ -22,7 +22,7 @@ DOMAIN = """(define (domain watch) (:requirements :typing :negative-precondition
     :effect (inspected ?m)))"""
 # A ring, with a bay for each robot and a cellar behind the gate.
 WAYS = ["bay1 hall gate yard ward hall", "bay2 hall", "gate cellar"]
-# The same work in a world that has no map, and so is planned in rounds.
+# The same work in a world that has no map.
 DESK = """(define (domain desk) (:requirements :typing) (:types robot meter)
   (:predicates (inspected ?m - meter) (knows ?r - robot ?m - meter))
   (:action inspect :parameters (?r - robot ?m - meter) :precondition (knows ?r ?m) :effect (inspected ?m)))"""
@@ -49,8 +49,17 @@ def watch(settings: str = "") -> str:
     return write_world("watch", DOMAIN, objects, facts, settings)
 
 
-def desk() -> str:
-    return write_world("desk", DESK, "r1 r2 - robot gas water - meter", "(knows r1 gas) (knows r1 water)")
+def desk(name: str = "desk") -> str:
+    return write_world(name, DESK.replace("desk", name), "r1 r2 - robot gas water - meter", "(knows r1 gas) (knows r1 water)")
+
+
+def rounds() -> str:
+    return desk("rounds")
+
+
+def method(world: str) -> list[str]:
+    """The options with which the world `rounds` is planned in rounds."""
+    return ["--allocator=lm"] if world == "rounds" else []
 
 
 class WithLog(InFolder):
@@ -73,7 +82,7 @@ class WithLog(InFolder):
         executor = Executor(hold=hold, ahead=ahead)
         for action in ("drive", "inspect"):
             executor.action(action)(act)
-        return self.up(world, self.serve(executor, f"{world}.sock"), *options)
+        return self.up(world, self.serve(executor, f"{world}.sock"), *method(world), *options)
 
     def inspections(self, meter: str) -> int:
         return sum(step[1:3] == ("inspect", meter) for step in self.log)
@@ -96,7 +105,7 @@ class Recurring(WithLog):
         self.assertEqual((self.inspections("gas"), metrics.done, metrics.done_without_steps), (2, 2, 1))
 
     def test_work_is_done_again_only_after_the_mission_before_it(self) -> None:
-        for world in (watch, desk):
+        for world in (watch, desk, rounds):
             with self.subTest(world.__name__):
                 team = self.start(world())
                 team.pause()
@@ -216,7 +225,7 @@ class Staying(WithLog):
         eventually(lambda: self.way("r1")[-1] == "bay1")
 
     def test_the_robot_that_has_done_the_work_stays_for_its_time(self) -> None:
-        for world, goal, other in [(watch, "gas", "power"), (desk, "gas", "water")]:
+        for world, goal, other in [(watch, "gas", "power"), (desk, "gas", "water"), (rounds, "gas", "water")]:
             with self.subTest(world.__name__):
                 team = self.start(world())
                 team.pause()
@@ -336,9 +345,9 @@ class Holding(WithLog):
         self.assertFalse(Path("r2").exists())
 
     def test_a_mission_that_needs_a_paused_robot_says_so_and_goes_on_with_it(self) -> None:
-        for world, goal in [(watch, "(at r1 ward)"), (desk, "(inspected gas)")]:
+        for world, goal in [(watch, "(at r1 ward)"), (desk, "(inspected gas)"), (rounds, "(inspected gas)")]:
             with self.subTest(world.__name__):
-                team = self.up(world())
+                team = self.up(world(), *method(world.__name__))
                 team.pause("r1", now=True)
                 self.assertEqual(team.status().robots[0].hold, "held")
                 mission = team.submit(goal=goal)

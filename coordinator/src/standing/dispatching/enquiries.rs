@@ -29,7 +29,7 @@ pub(super) struct Enquiries {
     changed: BTreeSet<Name>,
 }
 
-/// The available members, and what the rules forbid. With others, a world that has no map may have one.
+/// The available members, and what the rules forbid. With others, the dispatcher may be able to work.
 #[derive(PartialEq)]
 struct Setting(Vec<usize>, Vec<Ban>);
 

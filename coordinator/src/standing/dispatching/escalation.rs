@@ -188,7 +188,7 @@ impl Dispatching {
     }
 
     fn request_plans(&self, cx: &mut Context, is_alone: bool) {
-        // Until the first survey it is not known whether the world has a map.
+        // Until the first survey it is not known whether the world can be dispatched.
         let unplanned = self.without_jobs(cx).filter(|it| {
             let needs_plan = !matches!(it.escalation.approach, Approach::Bids | Approach::Round);
             needs_plan && it.prepared().is_none() && self.plan.is_some()
