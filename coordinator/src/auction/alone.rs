@@ -3,12 +3,14 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::task::{Context, Poll, Waker};
+use std::time::Duration;
 
 use lamma_bidding::Bidder;
-use lamma_planner::{MakespanLimits, WorldState};
+use lamma_planner::{Countdown, MakespanLimits, WorldState};
+use lamma_protocol::message::PlanResult;
 
 use super::bidding::exchange::{Exchange, Round};
-use super::pipeline::sorted;
+use super::pipeline::{OUT_OF_TIME, sorted};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::request::{Planned, Request};
@@ -38,6 +40,7 @@ pub(super) fn with_local_bids<T>(
 ) -> T {
     let mut course = Box::pin(course);
     let mut bidder = Bidder::default();
+    let countdown = Countdown::from(request.time);
     loop {
         if let Poll::Ready(result) = course.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
             return result;
@@ -47,6 +50,10 @@ pub(super) fn with_local_bids<T>(
             Some(Round::Stage(_) | Round::Bids(_)) | None => Vec::new(),
         };
         let bids = calls.iter().map(|(member, call)| {
+            // Robots bid side by side. Here they do in turn, which may take many times the limit.
+            if request.cut_short.set_if(countdown.left() == Some(Duration::ZERO)) {
+                return PlanResult::GaveUp(OUT_OF_TIME.into());
+            }
             bidder.bid(&request.team.members[*member].domain, call, request.expansions, cancel)
         });
         exchange.replace(Some(Round::Bids(bids.collect())));

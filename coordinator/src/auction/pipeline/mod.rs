@@ -31,6 +31,8 @@ use crate::plan::request::{Effort, Planned, Request, Scope};
 use crate::plan::side_effects::without_side_effects;
 use crate::plan::stages::PlanningStage;
 
+pub(super) const OUT_OF_TIME: &str = "no plan was found within the time limit";
+
 /// The allocators, in the order of their use.
 fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
     if attempts.request.has_own_planner {
@@ -164,6 +166,9 @@ async fn allocate<'a>(
                 let entry = StageEntry { why: Some(reason.clone()), ..timer.entry(allocator.stage()) };
                 attempts.exchange.stage_log().add(entry);
                 declined.push(Declined::new(allocator.name(), reason));
+                if attempts.is_out_of_time() && attempts.partial.is_none() {
+                    return Err(NoAllocation::GaveUp(OUT_OF_TIME.into()));
+                }
             }
             Err(Failure::Final(end)) => return Err(end),
         }
