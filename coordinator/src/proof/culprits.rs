@@ -7,7 +7,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_planner::{Literal, WorldState};
 
-use super::refute::{refute, refute_by_relaxation};
+use super::refute::{Proof, refute};
 use crate::mission::bans::Ban;
 use crate::plan::request::Request;
 
@@ -83,14 +83,14 @@ impl Examination {
         // Finding the culprits takes many further proofs. So the quick proof by relaxation is used for all of them if
         // it suffices here.
         let hindered = self.without(&[]);
-        let proofs = [refute_by_relaxation, refute];
-        let Some(prove) = proofs.into_iter().find(|prove| prove(&hindered, cancel).is_some()) else {
+        let proofs = [Proof::Relaxation, Proof::Search];
+        let Some(proof) = proofs.into_iter().find(|proof| proof.refutes(&hindered, cancel)) else {
             return Finding::Undecided;
         };
         if let Some(why) = refute(&self.without(&all), cancel) {
             return Finding::Impossible(why);
         }
-        let is_enough = |lifted: &[usize]| prove(&self.without(lifted), cancel).is_none();
+        let is_enough = |lifted: &[usize]| !proof.refutes(&self.without(lifted), cancel);
         Finding::Hindered(minimal_subset(&[], &all, &is_enough))
     }
 

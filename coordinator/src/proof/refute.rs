@@ -40,6 +40,31 @@ pub(crate) fn refute_by_relaxation(request: &Request, cancel: &AtomicBool) -> Op
     refute_by(request, cancel, |prover| prover.refute_any_quickly())
 }
 
+/// A way to prove that a goal is unreachable.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Proof {
+    Relaxation,
+    Search,
+}
+
+impl Proof {
+    /// Whether it refutes the final goal of a request. Finding the reason would take several times as long.
+    pub fn refutes(self, request: &Request, cancel: &AtomicBool) -> bool {
+        // A sequential search proves nothing in a temporal task.
+        if matches!(self, Proof::Search) && !request.timing.is_empty() {
+            return false;
+        }
+        let holds = |prover: &Prover<'_>| {
+            let mut lots = prover.task.lasting().map(|lot| &prover.task.lots[lot]);
+            match self {
+                Proof::Relaxation => lots.any(|lot| prover.is_unreachable(lot)),
+                Proof::Search => prover.search(&Lot::all(lots).goal).is_some(),
+            }
+        };
+        refute_by(request, cancel, |prover| holds(prover).then(String::new)).is_some()
+    }
+}
+
 fn refute_by(
     request: &Request,
     cancel: &AtomicBool,
@@ -84,11 +109,13 @@ impl Prover<'_> {
         self.task.lasting().find_map(|lot| self.refute_quickly(&self.task.lots[lot]))
     }
 
+    fn is_unreachable(&self, lot: &Lot) -> bool {
+        is_unreachable(self.task.model, self.focus, &lot.goal, &self.task.request.available)
+    }
+
     /// Why the lot is unreachable, if the relaxation shows that it is.
     pub fn refute_quickly(&self, lot: &Lot) -> Option<String> {
-        let unreachable =
-            is_unreachable(self.task.model, self.focus, &lot.goal, &self.task.request.available);
-        unreachable.then(|| {
+        self.is_unreachable(lot).then(|| {
             self.refute(lot).unwrap_or_else(|| {
                 let why = Unsolvable::Unreachable(vec![lot.goal.to_string()]);
                 let why = self.failed(&lot.goal).with_causes(&why);
