@@ -12,7 +12,7 @@ use crate::mission::bans::Ban;
 /// Something that cannot be used now.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Outage {
-    /// A step is overdue, and holds all that it uses.
+    /// A step is overdue or granted to follow such a step, and holds all that it uses.
     Hung(GroundAct),
     /// The outcome of a step is unknown, and it holds all that it uses.
     InDoubt(GroundAct),

@@ -15,7 +15,7 @@ use lamma_pddl::{Name, Timing};
 use lamma_planner::internal::{Monitors, Snapshot, UndoLog, clash};
 use lamma_planner::interpreter::{Change, Outcome};
 use lamma_planner::timed::{Footprint, Target, TimedInterpreter};
-use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
+use lamma_planner::{GroundAct, GroundAction, Interpreter, Literal, WorldState};
 use lamma_protocol::internal::Step;
 use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::timing::Time;
@@ -139,8 +139,10 @@ pub(super) struct Projection {
     pub time_bounds: TimeBounds,
     /// What steps use that hang or are in doubt. A step that clashed with it would only wait at the arbiter.
     pub reserved: Footprint,
-    /// The steps that hang or are in doubt.
-    pub stuck: Vec<GroundAct>,
+    /// The steps that are in doubt. The state does not have their effects.
+    pub in_doubt: Vec<GroundAct>,
+    /// For each step that hangs, and whose effects the state has: the literals that hold until it has ended.
+    pub unended: Vec<Vec<Literal>>,
     /// The predicates and functions that actions change.
     changing: BTreeSet<Name>,
     /// For each fact that timed literals will change: when the first does. Until then it counts as fixed.
@@ -292,20 +294,32 @@ impl Projection {
         self.footprint_in(semantics, state, act).filter(|footprint| !clash(footprint, &self.reserved))
     }
 
-    /// The projection after any of the steps that hang or are in doubt. They may have ended, so the rules have to hold there too.
+    /// The projection if steps in doubt have ended after all, or hanging ones never do. The rules have to hold there too.
     pub fn states_in_doubt(&self, semantics: Semantics<'_>) -> Vec<WorldState> {
-        let is_read = |act: &&GroundAct| {
-            self.footprint(semantics, act).is_some_and(|it| self.writes_what_rules_read(&it))
-        };
         let mut states: Vec<WorldState> = Vec::new();
-        for act in self.stuck.iter().filter(is_read) {
+        let mut vary = |change: &dyn Fn(&mut WorldState)| {
             // Each step doubles the combinations. Past the limit, it is tried alone and with all the others.
             let skipped = if states.len() < MOST_COMBINATIONS { 0 } else { states.len() - 1 };
             let mut further = Vec::from_iter([&self.state].into_iter().chain(&states[skipped..]).cloned());
-            for state in &mut further {
-                semantics.force(state, act, 0.0);
-            }
+            further.iter_mut().for_each(change);
             states.append(&mut further);
+        };
+        let is_read = |act: &&GroundAct| {
+            self.footprint(semantics, act).is_some_and(|it| self.writes_what_rules_read(&it))
+        };
+        for act in self.in_doubt.iter().filter(is_read) {
+            vary(&|state| drop(semantics.force(state, act, 0.0)));
+        }
+        for literals in self.unended.iter().filter(|own| self.is_watched(own.iter().map(|it| &it.atom))) {
+            vary(&|state| {
+                for Literal { atom, holds } in literals {
+                    if *holds {
+                        state.facts.insert(atom.clone());
+                    } else {
+                        state.facts.remove(atom);
+                    }
+                }
+            });
         }
         states
     }

@@ -14,7 +14,7 @@ use lamma_dispatch::{
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::internal::Monitors;
-use lamma_planner::{GroundAct, WorldState};
+use lamma_planner::{GroundAct, Literal, WorldState};
 use lamma_protocol::{AgentId, StepIndex};
 
 use super::closures::ClosedWays;
@@ -90,6 +90,8 @@ pub(crate) struct Situation {
     /// By member.
     pub availability: Vec<Availability>,
     pub outages: Vec<Outage>,
+    /// See [`Projection::unended`].
+    pub unended: Vec<Vec<Literal>>,
     /// In logical time: robots do not wait for a longer step of the equipment.
     pub long_step: Option<f64>,
     /// The robots and places that are kept for whole plans which are being made.
@@ -693,7 +695,7 @@ impl RollingPlan {
     }
 
     pub fn set_situation(&mut self, semantics: Semantics<'_>, situation: Situation) {
-        let Situation { mut availability, mut outages, long_step, reserved, staying } = situation;
+        let Situation { mut availability, mut outages, unended, long_step, reserved, staying } = situation;
         let is_forgotten =
             |step: &&Committed| self.forgotten.get(&step.agent.index()) > Some(&step.index.index());
         for step in self.projection.pending.iter().filter(is_forgotten) {
@@ -701,10 +703,14 @@ impl RollingPlan {
         }
         self.reserved = reserved.iter().filter_map(|object| semantics.team.member(object)).collect();
         self.reserved_places = self.site.cells_among(&reserved).into_iter().collect();
-        let stuck = Vec::from_iter(outages.iter().filter_map(Outage::stuck_step).cloned());
-        let footprints = stuck.iter().filter_map(|act| self.projection.footprint(semantics, act));
+        let stuck = outages.iter().filter_map(Outage::stuck_step);
+        let footprints = stuck.filter_map(|act| self.projection.footprint(semantics, act));
         self.projection.reserved = footprints.flatten().collect();
-        self.projection.stuck = stuck;
+        self.projection.in_doubt = Vec::from_iter(outages.iter().filter_map(|outage| match outage {
+            Outage::InDoubt(act) => Some(act.clone()),
+            _ => None,
+        }));
+        self.projection.unended = unended;
         self.stays.missions = staying;
         // The duties close the place of a robot that stands.
         outages.retain(|it| !matches!(it, Outage::Halted(_)));

@@ -19,8 +19,9 @@ use super::missions::{Event, Key, Mission, Missions, Reason};
 use super::outbox::Outbox;
 use super::progress::Progress;
 use super::robots::Robots;
-use super::unavailable::{Closures, Sources, Unavailable};
+use super::unavailable::{Closures, Sources, Streaks, Unavailable};
 use super::vocabulary::{Load, Vocabulary};
+use crate::dispatch::Outage;
 use crate::machine::service::{Activity, Service};
 use crate::mission::understand::MissionSpec;
 use crate::plan::lots::parts;
@@ -35,6 +36,7 @@ pub(super) struct Context {
     pub epochs: Epochs,
     pub unavailable: Unavailable,
     pub closures: Closures,
+    pub streaks: Streaks,
     pub outbox: Outbox,
     /// Counts the changes of the world and the team that may give a blocked mission a plan.
     pub generation: u64,
@@ -58,6 +60,7 @@ impl Context {
             progress: Progress::default(),
             epochs: Epochs::default(),
             unavailable: Unavailable::default(),
+            streaks: Streaks::default(),
             outbox: Outbox::default(),
             generation: 0,
             objects: None,
@@ -74,7 +77,7 @@ impl Context {
         self.missions.set_now(now);
     }
 
-    /// See [`Epochs::request`].
+    /// Says whether no plan is left, so that the caller has to stop handing out steps. See [`Epochs::request`].
     pub fn request_epoch(&mut self, cause: Cause) -> bool {
         self.epochs.request(&mut self.core, cause)
     }
@@ -99,6 +102,10 @@ impl Context {
         let sources =
             Sources { core, robots, progress, closures, missions, place_types: &vocabulary.place_types };
         unavailable.update(sources.outages(), core.now(), |outage| sources.words(outage));
+        // Equipment that hangs may be lost later, and a paused robot may also stay for a mission.
+        for outage in robots.paused.iter().copied().map(Outage::Halted).chain([Outage::Equipment]) {
+            unavailable.reword(&outage, |outage| sources.words(outage));
+        }
     }
 
     /// The wall time of one unit, in milliseconds: as set, or else as simulated or measured.

@@ -140,7 +140,8 @@ impl Epochs {
         self.request(core, cause);
     }
 
-    /// Ends a round that avoids a failing step which has tries left, and lets the next one use it. False if there is none.
+    /// Opens an epoch at once if the round that is being planned avoids a failing step which has tries left, and lets the
+    /// next round use that step. False if there is none.
     pub fn retry_failing_steps(&mut self, core: &mut Service) -> bool {
         core.retry_avoided()
     }
@@ -150,7 +151,7 @@ impl Epochs {
         self.owed_in == core.epoch() && self.owed.contains(&cause)
     }
 
-    /// Whether steps may be handed out in the open epoch. If not, the next one is asked for.
+    /// Opens the next epoch unless steps may be handed out in the open one. Says whether they may.
     pub fn prepare(&mut self, core: &mut impl Fence) -> bool {
         let is_fresh = core.epoch() != self.used && core.has_granted_losses();
         if !is_fresh {

@@ -14,6 +14,7 @@ use crate::auction::Request;
 use crate::auction::alone::plan_alone;
 use crate::mission::bans::Ban;
 use crate::mission::understand::MissionSpec;
+use crate::plan::request::Effort;
 
 const TIME_LIMIT: Duration = Duration::from_secs(10);
 const TIME_FOR_ONE: Duration = Duration::from_secs(1);
@@ -30,7 +31,8 @@ impl OpenMissions {
         Some(OpenMissions(Box::new(Request { is_online: false, time: TIME_LIMIT, ..request })))
     }
 
-    /// One goal from another state, for which no step may name one of the `unusable` objects or actions.
+    /// One goal from another state, for which no step may name one of the `unusable` objects or actions. Like
+    /// the team's own plans, its plan leaves each robot the charge to reach a charger.
     pub fn of_goal(
         team: &Standing,
         goal: &Condition,
@@ -58,9 +60,18 @@ impl OpenMissions {
         OpenMissions(Box::new(Request {
             available,
             busy_for,
-            is_online: false,
+            has_closures: true,
             time: TIME_FOR_ONE,
             ..request
+        }))
+    }
+
+    /// The same task with little effort and time. Its plan may be longer than a run's.
+    pub fn in_haste(&self) -> OpenMissions {
+        OpenMissions(Box::new(Request {
+            effort: Effort::Quick,
+            time: TIME_FOR_ONE,
+            ..Request::clone(&self.0)
         }))
     }
 

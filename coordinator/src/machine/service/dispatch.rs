@@ -163,6 +163,11 @@ impl Service {
         &self.core.mission.forbidden
     }
 
+    /// Has plans avoid these steps, however often each has failed.
+    pub fn avoid(&mut self, acts: Vec<Act>) {
+        self.core.mission.forbidden.extend(acts);
+    }
+
     /// Lets plans use these steps again, as if they had never failed.
     pub fn forget_failures(&mut self, is_forgotten: impl Fn(&Act) -> bool) {
         let mission = &mut self.core.mission;

@@ -1,9 +1,11 @@
 //! Collects what the dispatcher's plan has to know before it commits steps: each member's duty and pace, what is unavailable,
 //! and the *horizon*, which is how many steps a robot is given ahead.
 
+use lamma_planner::Literal;
 use lamma_protocol::AgentId;
+use lamma_structure::requirements;
 
-use crate::dispatch::{Availability, Duty, RollingPlan, Situation};
+use crate::dispatch::{Availability, Duty, Outage, RollingPlan, Situation};
 use crate::standing::context::Context;
 use crate::standing::missions::Mission;
 use crate::standing::unavailable::Sources;
@@ -30,10 +32,26 @@ pub(super) fn situation(cx: &Context, plan: &RollingPlan) -> Situation {
     Situation {
         availability: availability(cx, plan),
         outages: cx.unavailable.in_force().cloned().collect(),
+        unended: unended(cx),
         long_step: Sources::long_step(&cx.core),
         staying: cx.missions.keys(|it| it.stays() && !it.has_later_stage()).into_iter().collect(),
         reserved: active.flat_map(|mission| &mission.escalation.reserved).cloned().collect(),
     }
+}
+
+/// For each step that hangs or is held, and so counts as done in the plan: the literals that hold until it has ended.
+fn unended(cx: &Context) -> Vec<Vec<Literal>> {
+    let present = cx.core.view().last_known_facts();
+    let undone = |outage: &Outage| {
+        let (Outage::Hung(act) | Outage::Held(act)) = outage else { return None };
+        let action = cx.core.interpreter().instantiate(act).ok()?;
+        let required = requirements(&action.precondition);
+        let opposites = action.literal_effects().map(|(_, it)| Literal { holds: !it.holds, ..it.clone() });
+        // A robot that has only begun to leave a place may still be there.
+        let may_hold = |it: &Literal| present.contains(&it.atom) == it.holds || required.contains(&it);
+        Some(opposites.filter(may_hold).collect())
+    };
+    cx.unavailable.in_force().filter_map(undone).collect()
 }
 
 /// The availability of each member.

@@ -16,7 +16,7 @@ use crate::mission::result::OutcomeKind;
 use crate::standing::api::State;
 use crate::standing::context::Context;
 use crate::standing::missions::admission::age;
-use crate::standing::missions::{Chore, Event, Key, Mission, Reason};
+use crate::standing::missions::{Chore, Event, Key, Mission, Phase, Reason};
 use crate::standing::robots::Setback;
 
 /// Ends those of the running missions whose goal holds, and will hold after the steps in flight. `None` if the world
@@ -33,7 +33,7 @@ pub(crate) fn complete_reached(cx: &mut Context, mut keys: BTreeSet<Key>) -> Opt
             continue;
         }
         match cx.core.unconfirmed(&goal) {
-            // A vehicle does not confirm the goal. The mission is released when that robot is back on duty.
+            // A vehicle does not confirm the goal. It is judged again after the next change, such as that robot's return.
             Some(why) => {
                 cx.missions.apply(key, Event::Doubted(Reason::Unconfirmed(why)));
             }
@@ -89,9 +89,11 @@ fn renew_again_after(cx: &mut Context, done: Key) {
     };
     for key in cx.missions.keys(is_too_early) {
         cx.missions.edit(key, |mission| mission.owes_renewal = true);
-        // A round may admit it in this very turn, so it must not stay ready.
-        cx.missions.apply(key, Event::Released);
-        cx.missions.apply(key, Event::Repeats);
+        // A round may admit it in this very turn, so it must not stay ready. One with a step in doubt renews afterwards.
+        if !cx.missions.is(key, |mission| matches!(mission.phase(), Phase::Unsettled { .. })) {
+            cx.missions.apply(key, Event::Released);
+            cx.missions.apply(key, Event::Repeats);
+        }
     }
 }
 

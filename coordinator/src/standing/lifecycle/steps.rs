@@ -75,6 +75,7 @@ fn follow_ended_steps(cx: &mut Context) {
 fn note_success(cx: &mut Context, agent: AgentId, act: &Act) {
     cx.robots.failures.succeeded(agent, act);
     cx.core.note_success(act);
+    cx.streaks.succeeded(act);
     let failing = cx.unavailable.failing_steps().map(|(step, _)| step);
     let mended = Vec::<FailingStep>::from_iter(failing.filter(|step| step.is(&ground_act(act))).cloned());
     for step in mended {
@@ -211,6 +212,11 @@ fn follow_failures(cx: &mut Context) {
             cx.request_epoch(Cause::Outcome);
         }
         if !attempt.stop {
+            let failed = cx.streaks.failed(&attempt.act);
+            if !failed.is_empty() {
+                cx.core.avoid(failed);
+                cx.list_outages();
+            }
             charge(cx, &owners, &attempt.act, &reason);
             rest(cx, &attempt, &reason, &owners);
         }

@@ -93,11 +93,13 @@ pub(crate) fn hindered(
         cx.missions.apply(key, Event::Released);
     } else if culprits.iter().any(|it| matches!(it, Outage::Closed(_)) || it.absent_robot().is_some()) {
         let why = format!("it has no way while this lasts: {words}");
-        block(cx, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::Infeasible, why) });
+        let verdict = Verdict { generation, ..verdict(cx, OutcomeKind::Infeasible, why) };
+        block_naming(cx, plan, key, verdict, &[]);
     } else if culprits.contains(&Outage::Equipment) && cx.core.roster().available_channels().is_empty() {
         // Absent equipment blocks the mission, as an absent robot does. Equipment that only hangs may go on at any
         // moment.
-        block(cx, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::GaveUp, words) });
+        let verdict = Verdict { generation, ..verdict(cx, OutcomeKind::GaveUp, words) };
+        block_naming(cx, plan, key, verdict, &[]);
     } else if is_failing && cx.missions.is(key, |mission| mission.history.failures >= MOST_TRIES) {
         fail(cx, key, OutcomeKind::GaveUp, format!("{words}, and there is no way without it"));
     } else {
@@ -128,6 +130,12 @@ pub(crate) fn obstruct(cx: &mut Context, key: Key, culprits: Vec<Outage>) {
 
 /// A mission has no plan as things are.
 pub(crate) fn block(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verdict: Verdict) {
+    let rules = unnamed_rules(cx, &verdict.why);
+    block_naming(cx, plan, key, verdict, &rules);
+}
+
+/// As [`block`], with these `rules` as possible causes. Where the culprits are known, rules would only distract from them.
+fn block_naming(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verdict: Verdict, rules: &[String]) {
     let Verdict { kind, why, generation, .. } = verdict;
     if Chore::of(key).is_some() {
         return fail(cx, key, kind, why);
@@ -144,7 +152,7 @@ pub(crate) fn block(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verd
         return;
     }
     let Some(mission) = cx.missions.get(key) else { return };
-    let why = Reason::NoPlan(in_full(cx, plan, mission, why));
+    let why = Reason::NoPlan(in_full(cx, plan, mission, why, rules));
     let outcome = is_settled.then_some(kind);
     cx.missions.note(key, |mission| {
         mission.history.failed_rounds = 1;
@@ -154,7 +162,13 @@ pub(crate) fn block(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verd
 }
 
 /// The reason why a mission has no plan, with the robots and rules that may be the cause.
-fn in_full(cx: &Context, plan: Option<&RollingPlan>, mission: &Mission, mut why: String) -> String {
+fn in_full(
+    cx: &Context,
+    plan: Option<&RollingPlan>,
+    mission: &Mission,
+    mut why: String,
+    rules: &[String],
+) -> String {
     let roster = cx.core.roster();
     let is_named = |outage: &&Outage| why.contains(&cx.unavailable.describe(std::slice::from_ref(outage)));
     let absences = cx.unavailable.in_force().filter(|outage| outage.absent_robot().is_some());
@@ -168,7 +182,6 @@ fn in_full(cx: &Context, plan: Option<&RollingPlan>, mission: &Mission, mut why:
     if roster.available().is_empty() {
         return with_obstruction(mission, why);
     }
-    let rules = unnamed_rules(cx, &why);
     if !rules.is_empty() {
         why = format!("{why} (in force: {})", rules.join("; "));
     }

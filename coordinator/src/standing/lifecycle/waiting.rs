@@ -59,7 +59,12 @@ fn awaited_by(
     let mut overdue = overdue.iter();
     let describe = |step: &Attempt| cx.core.team().describe(&step.act);
     if !mission.attempts.is_empty() {
-        return overdue.find(is_own).map(|step| Reason::OwnStepOverdue(describe(step)));
+        let holds_up_own =
+            |step: &&Attempt| cx.core.running_attempts().any(|it| it.agent == step.agent && is_own(&it));
+        return overdue.find(holds_up_own).map(|step| match is_own(&step) {
+            true => Reason::OwnStepOverdue(describe(step)),
+            false => Reason::BehindOverdueStep(describe(step)),
+        });
     }
     match busy {
         Some(agent) => Some(Reason::BusyRobot(cx.core.name_of(agent))),

@@ -1,5 +1,7 @@
 //! The phase of a standing team's mission, and the one function that changes it: [`Phase::after`]. ARCHITECTURE.md has
-//! the picture. The other parts of the team send events through `Missions::apply`.
+//! the picture. The other parts of the team send events through `Missions::apply`, which stores the result.
+//!
+//! A mission begins as `Reading`, or after a restart in the phase that its record gives. `Missions::end` ends it from any phase.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -26,7 +28,7 @@ pub(crate) enum Phase {
     Renewing(Option<Reason>),
     /// It may be given robots, and waits for that.
     Ready(Option<Reason>),
-    /// It is part of the team's plan.
+    /// It is part of the team's plan, or has the team to itself and is about to be.
     Running(Option<Reason>),
     /// Its goal is reached, and its robots stay there.
     Staying(Staying),
@@ -255,6 +257,17 @@ impl Phase {
     /// Whether it cannot go on until something changes.
     pub fn is_halted(&self) -> bool {
         matches!(self, Phase::Obstructed { .. } | Phase::Blocked { .. })
+    }
+
+    /// Whether it waits for something that is unavailable, or for a step of its own that hangs or is held.
+    pub fn awaits_repair(&self) -> bool {
+        use Reason::{BehindOverdueStep, OwnStepOverdue, StepHeld, Unavailable};
+        matches!(
+            self,
+            Phase::Obstructed { .. }
+                | Phase::Ready(Some(Unavailable(_)))
+                | Phase::Running(Some(OwnStepOverdue(_) | BehindOverdueStep(_) | StepHeld(_)))
+        )
     }
 
     pub fn needs_check(&self) -> bool {

@@ -57,6 +57,8 @@ pub(crate) enum Reason {
     Preempted,
     OwnStep,
     OwnStepOverdue(String),
+    /// Its own step is granted to follow this one.
+    BehindOverdueStep(String),
     OtherStepOverdue(String),
     StepHeld(String),
     /// It needs things that are unavailable. Holds their description.
@@ -122,6 +124,7 @@ impl fmt::Display for Reason {
             Reason::Preempted => f.write_str("preempted by a more urgent mission"),
             Reason::OwnStep => f.write_str("waits for its running step, on which its order depends"),
             Reason::OwnStepOverdue(step) => write!(f, "its step {step} is overdue"),
+            Reason::BehindOverdueStep(step) => write!(f, "its step waits behind {step}, which is overdue"),
             Reason::OtherStepOverdue(step) => write!(f, "waits while {step} is overdue"),
             Reason::StepHeld(step) => write!(f, "waits while {step} is held"),
             Reason::Unavailable(what) => write!(f, "waits for what it needs: {what}"),

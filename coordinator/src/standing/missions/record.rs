@@ -72,7 +72,8 @@ impl MissionRecord {
         self.occurrences > 0 && self.status.submission.every_ms.is_none()
     }
 
-    /// Searches, plans and the table of what is unavailable do not outlive the process, so their missions are ready again.
+    /// Searches, plans and the table of what is unavailable do not outlive the process, so their missions wait for robots or
+    /// for a check again. A blocked mission without `misfits` is one with a step in doubt.
     fn phase(&self) -> Phase {
         if let Some(stay) = &self.staying {
             return Phase::Staying(stay.clone());

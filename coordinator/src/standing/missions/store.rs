@@ -91,9 +91,12 @@ impl Missions {
         self.get(key).is_some_and(test)
     }
 
-    /// A competing mission that this one could not be planned with.
+    /// A mission that this one could not be planned with. One that awaits a repair may wait for ever, so it counts only while
+    /// its invariants bind the team.
     pub fn ahead_of(&self, mission: &Mission) -> Option<&Mission> {
-        mission.behind.iter().filter_map(|key| self.get(*key)).find(|other| other.competes())
+        let has_invariants = |other: &Mission| other.bans().iter().any(|ban| ban.invariant().is_some());
+        let mut others = mission.behind.iter().filter_map(|key| self.get(*key));
+        others.find(|other| other.competes() && (!other.phase.awaits_repair() || has_invariants(other)))
     }
 
     /// The mission for which a robot stays where it is.
@@ -169,7 +172,7 @@ impl Missions {
         self.apply(chore.key(), Event::Understood);
     }
 
-    /// Changes a mission's phase, which nothing else does. False if the mission is not open, or the event means nothing to it.
+    /// Gives a mission the phase that [`Phase::after`] computes. False if the mission is not open, or the event means nothing to it.
     pub fn apply(&mut self, key: Key, event: Event) -> bool {
         let Some(mission) = self.open.get_mut(&key) else { return false };
         let Some(phase) = mission.phase.after(event) else { return false };

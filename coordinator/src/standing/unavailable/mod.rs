@@ -3,8 +3,10 @@
 
 mod closures;
 mod sources;
+mod streaks;
 mod table;
 
 pub(super) use closures::{Closures, StoredClosures};
 pub(super) use sources::Sources;
+pub(super) use streaks::Streaks;
 pub(super) use table::Unavailable;

@@ -43,7 +43,10 @@ impl Sources<'_> {
         let in_doubt = core.view().status().attempts.iter().filter(|attempt| attempt.doubt.is_some());
         outages.extend(in_doubt.map(|attempt| Outage::InDoubt(ground_act(&attempt.act))));
         let overdue = Vec::from_iter(core.tempo().overdue(core.now()));
-        outages.extend(overdue.iter().map(|attempt| Outage::Hung(ground_act(&attempt.act))));
+        // A grant is never withdrawn, so the steps that are granted to follow an overdue one hang with it.
+        let stuck = BTreeSet::from_iter(overdue.iter().map(|attempt| attempt.agent));
+        let hung = core.running_attempts().filter(|attempt| stuck.contains(&attempt.agent));
+        outages.extend(hung.map(|attempt| Outage::Hung(ground_act(&attempt.act))));
         // While the whole team is paused, nobody needs a way round.
         let held = core.running_attempts().filter(|it| core.view().status().is_holding(it.agent));
         let held = held.filter(|attempt| core.roster().halted.contains(&attempt.agent));
@@ -104,7 +107,11 @@ impl Sources<'_> {
         let (core, roster) = (self.core, self.core.roster());
         let step = |act: &GroundAct| core.team().describe(&Act::new(&act.action, &act.args));
         match outage {
-            Outage::Hung(act) => format!("{} is overdue", step(act)),
+            Outage::Hung(act) => {
+                let own = core.running_attempts().find(|attempt| ground_act(&attempt.act) == *act);
+                let first = own.and_then(|own| core.running_attempts().find(|it| it.agent == own.agent));
+                format!("{} is overdue", first.map_or_else(|| step(act), |it| core.team().describe(&it.act)))
+            }
             Outage::InDoubt(act) => format!("{} is in doubt", step(act)),
             Outage::Held(act) => format!("{} is held", step(act)),
             Outage::Busy(act) => format!("{} has not ended", step(act)),

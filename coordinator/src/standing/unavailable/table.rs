@@ -58,6 +58,15 @@ impl Unavailable {
         self.revision += 1;
     }
 
+    /// Gives an outage other words, if it is listed and its cause has changed. That counts as a repair, so that the missions
+    /// which wait for it are checked again, and get the new reason.
+    pub fn reword(&mut self, outage: &Outage, words: impl FnOnce(&Outage) -> String) {
+        if let Some(entry) = self.entries.get_mut(outage) {
+            let before = std::mem::replace(&mut entry.words, words(outage));
+            self.has_repair |= before != entry.words;
+        }
+    }
+
     pub fn revision(&self) -> u64 {
         self.revision
     }
@@ -176,6 +185,18 @@ mod tests {
         table.update([Outage::Equipment].into(), Tick(4), |_| unreachable!());
         assert_eq!([table.take_repair(), table.take_repair()], [true, false]);
         assert!(!table.lists(&hung) && table.stuck_steps().next().is_none());
+    }
+
+    #[test]
+    fn an_outage_whose_cause_changes_gets_new_words() {
+        let mut table = Unavailable::default();
+        table.reword(&Outage::Equipment, |_| unreachable!());
+        table.update([Outage::Equipment].into(), Tick(1), |_| "it hangs".into());
+        table.reword(&Outage::Equipment, |_| "it hangs".into());
+        assert!(!table.take_repair());
+        table.reword(&Outage::Equipment, |_| "it is lost".into());
+        assert!(table.take_repair());
+        assert_eq!(table.describe(&[Outage::Equipment]), "it is lost");
     }
 
     #[test]
