@@ -1,4 +1,4 @@
-//! The memory allocator: mimalloc in the coordinator and the simulator, and the system's in every other process.
+//! The memory allocator: mimalloc in the coordinator, the simulator and the testbed, and the system's in every other process.
 //!
 //! mimalloc saves a busy team CPU time, but each process that uses it holds more memory, and a team may have thousands
 //! of robots' processes. A block must go back to the allocator that it came from, so the choice is made before the
@@ -16,7 +16,7 @@ use rustix::fs::{Mode, OFlags};
 /// The address space that mimalloc takes at first. Its default of 1 GiB would crowd out shared memory under `ulimit -v`.
 const RESERVE_KIB: c_long = 128 << 10;
 
-/// Room for the program's path and its first argument.
+/// Room for the program's path and its first two arguments.
 const COMMAND_LINE_BYTES: usize = 4200;
 
 /// The global allocator of the programs.
@@ -33,7 +33,7 @@ fn choose_mimalloc() -> bool {
     let mut line = [0_u8; COMMAND_LINE_BYTES];
     let file = rustix::fs::open(c"/proc/self/cmdline", OFlags::RDONLY | OFlags::CLOEXEC, Mode::empty());
     let length = file.and_then(|file| rustix::io::read(&file, &mut line[..])).unwrap_or(0);
-    let is_chosen = is_coordinator_or_simulator(&line[..length]);
+    let is_chosen = runs_coordinator_or_simulator(&line[..length]);
     if is_chosen {
         // Huge pages would cost a small team megabytes. The crate's feature would forbid them to executors too.
         mimalloc::option_set(mi_option_allow_thp, 0);
@@ -43,9 +43,14 @@ fn choose_mimalloc() -> bool {
 }
 
 /// Each argument of `command_line` ends with a zero byte.
-fn is_coordinator_or_simulator(command_line: &[u8]) -> bool {
-    let command = command_line.split(|byte| *byte == 0).nth(1).unwrap_or_default();
-    command == b"coordinator" || command == b"simulator"
+fn runs_coordinator_or_simulator(command_line: &[u8]) -> bool {
+    let mut arguments = command_line.split(|byte| *byte == 0).skip(1);
+    match arguments.next().unwrap_or_default() {
+        b"coordinator" | b"simulator" => true,
+        // The testbed runs both in this process.
+        b"fault" => arguments.next() == Some(b"sim"),
+        _ => false,
+    }
 }
 
 // SAFETY: each call is passed on unchanged, and all calls of a process go to the same allocator.
@@ -81,8 +86,10 @@ unsafe impl GlobalAlloc for Heap {
 
 #[test]
 fn only_the_command_decides() {
-    assert!(is_coordinator_or_simulator(b"/usr/bin/lamma\0simulator\0--run-dir\0run\0"));
-    assert!(is_coordinator_or_simulator(b"lamma\0coordinator\0"));
-    assert!(!is_coordinator_or_simulator(b"lamma\0robot\0--run-dir\0simulator\0"));
-    assert!(!is_coordinator_or_simulator(b""));
+    assert!(runs_coordinator_or_simulator(b"/usr/bin/lamma\0simulator\0--run-dir\0run\0"));
+    assert!(runs_coordinator_or_simulator(b"lamma\0coordinator\0"));
+    assert!(!runs_coordinator_or_simulator(b"lamma\0robot\0--run-dir\0simulator\0"));
+    assert!(runs_coordinator_or_simulator(b"lamma\0fault\0sim\0"));
+    assert!(!runs_coordinator_or_simulator(b"lamma\0fault\0run\0"));
+    assert!(!runs_coordinator_or_simulator(b""));
 }
