@@ -22,13 +22,7 @@ fn check(variable: &str, usual: &str, run: impl Fn(&mut Schedules, u64) -> Resul
 
 #[test]
 fn every_schedule_keeps_the_invariants() {
-    // On these sites a door or lift keeps failing, and each takes minutes of checks and searches. LAMMA_SEEDS runs them too.
-    let is_left_out = |seed| [248, 328].contains(&seed) && std::env::var_os("LAMMA_SEEDS").is_none();
-    check(
-        "LAMMA_SEEDS",
-        "0..500",
-        |schedules, seed| if is_left_out(seed) { Ok(()) } else { schedules.run(seed, None) },
-    );
+    check("LAMMA_SEEDS", "0..500", |schedules, seed| schedules.run(seed, None));
 }
 
 /// Robots with little charge once took a job at the end of a long dead end from each other, and turned back in turn.
@@ -37,8 +31,18 @@ fn a_site_with_a_charger_in_a_long_dead_end_is_served_in_few_steps() {
     assert_eq!(Schedules::default().run(70120, None), Ok(()));
 }
 
+/// In 342 and 391 a mission has to wait for one that needs the robot. In 422 its only step is granted behind the one that
+/// hangs. In 537 and 775 the robot hangs as it leaves a place that a rule is about.
 #[test]
-#[ignore = "takes an hour; the schedules above include the first few dozen sites"]
+fn sites_on_which_a_robot_hangs_at_an_awkward_moment_are_served() {
+    let mut schedules = Schedules::default();
+    for number in [342, 391, 422, 537, 775] {
+        assert_eq!(schedules.run_site(number), Ok(()), "LAMMA_SITES={number}..{}", number + 1);
+    }
+}
+
+#[test]
+#[ignore = "takes hours; the schedules above include the first few dozen sites"]
 fn every_drawn_site_is_served_safely_and_in_few_steps() {
     check("LAMMA_SITES", "0..5000", Schedules::run_site);
 }

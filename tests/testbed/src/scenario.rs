@@ -382,8 +382,10 @@ impl Scenario {
     }
 
     /// A coordinator that keeps no journal of its own.
-    pub(crate) fn new_coordinator(&self) -> Coordinator {
-        Coordinator::new(self.config(None)).expect("the team makes sense")
+    pub(crate) fn new_coordinator(&self, rule: AllocationRule, time_limit_ms: Option<u64>) -> Coordinator {
+        let time_limit_ms = time_limit_ms.unwrap_or(self.time_limit_ms);
+        Coordinator::new(CoordinatorConfig { rule, time_limit_ms, ..self.config(None) })
+            .expect("the team makes sense")
     }
 
     fn config(&self, bug: Option<Bug>) -> CoordinatorConfig {

@@ -2,7 +2,7 @@
 //! breaks for good, and further orders come. `schedule` drives it, and asks for the verdict at the end.
 //!
 //! Once the team has come to rest, each order must be done if `lamma solve` can do it without the broken thing and
-//! without what hung steps hold. Any other order must name the broken thing as its reason, unless it would have no plan
+//! without what hung steps and those granted behind them hold. Any other order must name the broken thing as its reason, unless it would have no plan
 //! even after a repair.
 
 use lamma_coordinator::standing::internal::OpenMissions;
@@ -13,13 +13,16 @@ use lamma_pddl::parse_condition;
 use lamma_planner::WorldState;
 use lamma_protocol::Tick;
 
+use super::executors::Executors;
 use super::invariants::{Invariant, Violation};
-use super::truth::Truth;
 use crate::sites::Fault;
 
 const OBSERVE: Ticket = Ticket(5_000);
 /// A team is at rest if no step has succeeded for so many microseconds. It is longer than any rest of a robot.
 const REST_US: u64 = 35_000_000;
+/// A failing step is tried again and again, so a team may never be at rest. It passes as soon as it is right in a pause of so
+/// many microseconds.
+const PAUSE_US: u64 = 2_000_000;
 
 pub(super) struct Breakdown {
     pub fault: Fault,
@@ -35,6 +38,10 @@ struct Begun {
     busy_until: Tick,
     /// The team has yet to confirm that it knows of the closed lane.
     is_reporting: bool,
+    /// The number of steps at the last verdict in a pause.
+    judged_at: Option<usize>,
+    /// The number of orders that were not done when it passed in a pause.
+    passed: Option<usize>,
 }
 
 fn id(number: usize) -> String {
@@ -51,7 +58,8 @@ impl Breakdown {
             truth.facts.retain(|fact| lanes.iter().all(|lane| lane.atom != *fact));
         }
         let is_reporting = matches!(self.fault, Fault::Closed(..));
-        self.begun = Some(Begun { steps_before: steps, busy_until: now, is_reporting });
+        self.begun =
+            Some(Begun { steps_before: steps, busy_until: now, is_reporting, judged_at: None, passed: None });
     }
 
     pub fn has_begun(&self) -> bool {
@@ -85,25 +93,46 @@ impl Breakdown {
         }
     }
 
+    /// Judges a team that has paused with each order done or naming the broken thing, once in each pause.
+    pub fn judge_pause(&mut self, team: &Standing, executors: &Executors, now: Tick, steps: usize) {
+        let is_new = |it: &Begun| now > it.busy_until.after_us(PAUSE_US) && it.judged_at != Some(steps);
+        let is_settled = |number: usize| {
+            team.missions().find(|it| it.submission.id == id(number)).is_some_and(|it| {
+                it.state == State::Done || self.is_named_in(it.reason.as_deref().unwrap_or_default())
+            })
+        };
+        if self.begun.as_ref().is_some_and(is_new) && (0..self.goals.len()).all(is_settled) {
+            let passed = self.judge(team, executors, steps).ok();
+            self.begun = self.begun.take().map(|begun| Begun { judged_at: Some(steps), passed, ..begun });
+        }
+    }
+
     /// Whether it is time for the verdict.
     pub fn is_over(&self, team: &Standing, now: Tick, steps: usize) -> bool {
         let Some(begun) = &self.begun else { return false };
         let is_done =
             |number| team.missions().any(|it| it.submission.id == id(number) && it.state == State::Done);
-        now > begun.busy_until.after_us(REST_US)
+        begun.passed.is_some()
+            || now > begun.busy_until.after_us(REST_US)
             || steps - begun.steps_before > self.most_steps
             || (0..self.goals.len()).all(is_done)
     }
 
     /// Gives the number of orders that the fault has kept from being done.
-    pub fn judge(&self, team: &Standing, truth: &Truth, steps: usize) -> Result<usize, Violation> {
+    pub fn judge(&self, team: &Standing, executors: &Executors, steps: usize) -> Result<usize, Violation> {
+        if let Some(undone) = self.begun.as_ref().and_then(|begun| begun.passed) {
+            return Ok(undone);
+        }
         let violation = |how: String| Err((Invariant::Finishes, format!("after {:?}: {how}", self.fault)));
         let taken = steps - self.begun.as_ref().map_or(0, |begun| begun.steps_before);
         if taken > self.most_steps {
             return violation(format!("the team is not at rest after {taken} steps"));
         }
+        let truth = &executors.truth;
         let hung = truth.running.values().flat_map(|step| step.act.args.iter().map(ToString::to_string));
-        let (mut unusable, mut repaired) = (Vec::from_iter(hung), truth.state.clone());
+        let granted =
+            executors.queued.values().flat_map(|step| step.args.iter().chain([&step.robot]).cloned());
+        let (mut unusable, mut repaired) = (Vec::from_iter(hung.chain(granted)), truth.state.clone());
         match &self.fault {
             Fault::Closed(_, lanes) => repaired.facts.extend(lanes.iter().map(|lane| lane.atom.clone())),
             other => unusable.extend(other.names()),

@@ -14,7 +14,7 @@ use lamma_coordinator::bans::Ban;
 use lamma_coordinator::standing::{
     Notice, Request, RuleText, Standing, StandingDone, StandingJob, State, Ticket, internal,
 };
-use lamma_coordinator::{Member, Understanding, Understood};
+use lamma_coordinator::{AllocationRule, Member, Understanding, Understood};
 use lamma_pddl::{Name, Source, Timing, parse_timed_domain};
 use lamma_planner::WorldState;
 use lamma_protocol::internal::{Input, Output, Packet, Payload};
@@ -54,6 +54,8 @@ const SITE_SHARE: u64 = 16;
 const TURNING_SHARE: u64 = 5;
 /// One in so many seeds off the grid has instructions, and a slow model that may fail.
 const MODEL_SHARE: u64 = 7;
+/// One in so many groups of 16 seeds has a method that plans in rounds, unless it is on the grid or a site.
+const ROUNDS_SHARE: u64 = 2;
 /// One in so many seeds draws a series, a stay and a hold.
 const ROUTINE_SHARE: u64 = 16;
 /// How often the operator looks at the team, in microseconds.
@@ -74,6 +76,8 @@ const DEADLINE_ON_SITE: Tick = Tick(600_000_000);
 /// After a lasting fault, a team counts as never coming to rest once it has taken about this many times the fewest
 /// steps that the site's orders need.
 const RESTLESS: usize = 30;
+/// The time limit of a team's searches in the first run on a site.
+const SHORT_LIMIT_MS: u64 = 250;
 /// The share of the sites whose files are edited before the lasting fault.
 const EDITED_SHARE: f64 = 0.3;
 
@@ -142,6 +146,9 @@ impl Schedules {
         if seed % MODEL_SHARE == MODEL_SHARE - 1 && !is_grid {
             run.model = Some(Model::draw(Rng::new(seed.rotate_left(32)), &mut run.operator));
         }
+        if seed / 16 % ROUNDS_SHARE == ROUNDS_SHARE - 1 && !is_grid {
+            run.rule = AllocationRule::AsAdvised;
+        }
         Run { bug, verbose: self.verbose, ..run }.run(habits)
     }
 
@@ -170,8 +177,22 @@ impl Schedules {
     }
 
     /// Runs the schedule of the drawn site with this number.
+    ///
+    /// Behind a broken door, many searches are in vain and use up the team's time limit, while no virtual time passes. So the
+    /// team has a short limit at first, and the usual one only if it has then made too little progress.
     #[doc(hidden)]
     pub fn run_site(&mut self, number: u64) -> Result<(), Violation> {
+        let before = self.totals;
+        match self.serve_site(number, Some(SHORT_LIMIT_MS)) {
+            Err((Invariant::Finishes, _)) => {
+                self.totals = before;
+                self.serve_site(number, None)
+            }
+            verdict => verdict,
+        }
+    }
+
+    fn serve_site(&mut self, number: u64, time_limit_ms: Option<u64>) -> Result<(), Violation> {
         let mut rng = Rng::new(number);
         let mut site = crate::sites::Site::draw(&mut rng);
         if number % TURNING_SHARE == TURNING_SHARE - 2 {
@@ -207,7 +228,7 @@ impl Schedules {
         let breakdown = Some(Breakdown::new(fault, site.goals_back(), RESTLESS * (least_steps + 10)));
         let annex = later.chance(EDITED_SHARE).then(|| site.into_annex()).transpose().map_err(no_world)?;
         let run = Run::new(setting, &mut plans, &mut self.totals, rng, &mut habits);
-        Run { verbose: self.verbose, breakdown, annex: annex.as_ref(), ..run }.run(habits)
+        Run { verbose: self.verbose, time_limit_ms, breakdown, annex: annex.as_ref(), ..run }.run(habits)
     }
 }
 
@@ -263,6 +284,9 @@ struct Run<'a> {
     totals: &'a mut Totals,
     verbose: bool,
     bug: Option<SeededBug>,
+    rule: AllocationRule,
+    /// In the place of the scenario's.
+    time_limit_ms: Option<u64>,
     rng: Rng,
     faults: FaultPlan,
     operator: Operator,
@@ -313,6 +337,8 @@ impl<'a> Run<'a> {
             totals,
             verbose: false,
             bug: None,
+            rule: AllocationRule::Shortest,
+            time_limit_ms: None,
             has_ledger: rng.chance(0.7),
             routine: None,
             rng,
@@ -420,7 +446,7 @@ impl<'a> Run<'a> {
         let steps = self.executors.starts.len();
         self.totals.steps += steps - steps_before;
         if let (Some(breakdown), Some(team)) = (&self.breakdown, &self.team) {
-            self.totals.obstructed_missions += breakdown.judge(team, &self.executors.truth, steps)?;
+            self.totals.obstructed_missions += breakdown.judge(team, &self.executors, steps)?;
         }
         Ok(())
     }
@@ -537,7 +563,10 @@ impl<'a> Run<'a> {
             }
             Node::Coordinator | Node::Supervisor => {
                 self.long_plans.clear();
-                let core = self.scenario.new_coordinator().with_timing(self.timing.clone());
+                let core = self
+                    .scenario
+                    .new_coordinator(self.rule, self.time_limit_ms)
+                    .with_timing(self.timing.clone());
                 self.team = Some(Standing::resume(core, records, self.now).map_err(|e| e.to_string())?);
                 if let Some(model) = &mut self.model {
                     self.team = self.team.take().map(|team| model.serve(team));
@@ -924,6 +953,9 @@ impl<'a> Run<'a> {
         requests.extend(self.rules.requests(self.now));
         requests.extend(self.routine.iter_mut().flat_map(|routine| routine.requests(self.now)));
         requests.extend(self.broken().into_iter().flat_map(|breakdown| breakdown.requests(team)));
+        if let Some(breakdown) = &mut self.breakdown {
+            breakdown.judge_pause(team, &self.executors, self.now, self.executors.starts.len());
+        }
         let is_over = match self.broken() {
             Some(breakdown) => breakdown.is_over(team, self.now, self.executors.starts.len()),
             None => served && settled,

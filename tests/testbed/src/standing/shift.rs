@@ -14,6 +14,8 @@ use crate::sites::Site;
 
 const ADD_RULE: Ticket = Ticket(4_000);
 const STEPS_PER_PLANNED_STEP: usize = 3;
+/// A team that has finished is compared with a full plan only if it has taken so many times the steps of a hasty one.
+const STEPS_PER_HASTY_STEP: usize = 2;
 /// With so many times the least steps for the late orders, a team is taken to go round in circles.
 const HOPELESS: usize = 50;
 
@@ -86,6 +88,10 @@ impl Shift {
         let taken = steps - steps_before;
         // Planning takes longer than the whole shift, so it is left out where no plan could be short enough.
         if unfinished.is_none() && taken <= STEPS_PER_PLANNED_STEP * self.least_steps {
+            return Ok(());
+        }
+        let may_be_short_enough = |hasty: usize| taken > STEPS_PER_HASTY_STEP * hasty;
+        if unfinished.is_none() && !missions.in_haste().planned_steps().is_some_and(may_be_short_enough) {
             return Ok(());
         }
         match (missions.planned_steps(), unfinished) {
