@@ -325,17 +325,17 @@ impl ProjectedFloor<'_> {
         self.can_take_up_again(trial, robot, &put_down, &objects).then_some(())
     }
 
-    /// What would hold of a load after the robot has put it down at a place, if it could take it up there again. `carrying`
+    /// What would hold of a load after the robot has put it down at the place of these objects, if it could take it up there again. `carrying`
     /// is the fact that says that it carries the load.
     pub fn resting_place(
         &mut self,
         robot: RobotId,
         carrying: &GroundAtom,
         load: &Name,
-        cell: dispatch::Place,
+        place: &[&Name],
     ) -> Option<Vec<GroundAtom>> {
         let others = carrying.args.iter().filter(|arg| *arg != self.site.name(robot));
-        let objects = Vec::from_iter(others.chain(self.site.map().objects(Place(cell))).cloned());
+        let objects = Vec::from_iter(others.chain(place.iter().copied()).cloned());
         let loads = BTreeSet::from([load.clone()]);
         self.acts_with(robot, &objects).into_iter().find_map(|act| {
             let action = self.action(robot, &act)?;

@@ -26,7 +26,7 @@ mod whole_plan;
 pub(crate) use floor::Availability;
 pub(crate) use lamma_dispatch::{Duty, Urgency};
 pub(crate) use outage::{FailingStep, Outage};
-pub(crate) use projection::{Committed, Kind, Semantics};
+pub(crate) use projection::{Committed, Kind, Semantics, Unended};
 pub(crate) use rolling::{Outlook, RollingPlan, Situation};
 pub(crate) use rules::Restraints;
 pub(crate) use whole_plan::{Misfit, Ordering, WholePlan};

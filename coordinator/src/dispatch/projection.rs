@@ -69,6 +69,11 @@ impl<'a> Semantics<'a> {
     }
 }
 
+/// The open steps of a robot that hangs, whose effects the projection has. For each, the last first: the literals that hold
+/// until it has ended.
+#[derive(Debug)]
+pub(crate) struct Unended(pub Vec<Vec<Literal>>);
+
 /// A step that a robot is given.
 #[derive(Clone, Debug)]
 pub(crate) struct Committed {
@@ -141,8 +146,7 @@ pub(super) struct Projection {
     pub reserved: Footprint,
     /// The steps that are in doubt. The state does not have their effects.
     pub in_doubt: Vec<GroundAct>,
-    /// For each step that hangs, and whose effects the state has: the literals that hold until it has ended.
-    pub unended: Vec<Vec<Literal>>,
+    pub unended: Vec<Unended>,
     /// The predicates and functions that actions change.
     changing: BTreeSet<Name>,
     /// For each fact that timed literals will change: when the first does. Until then it counts as fixed.
@@ -296,30 +300,31 @@ impl Projection {
 
     /// The projection if steps in doubt have ended after all, or hanging ones never do. The rules have to hold there too.
     pub fn states_in_doubt(&self, semantics: Semantics<'_>) -> Vec<WorldState> {
-        let mut states: Vec<WorldState> = Vec::new();
-        let mut vary = |change: &dyn Fn(&mut WorldState)| {
-            // Each step doubles the combinations. Past the limit, it is tried alone and with all the others.
+        // Each step multiplies the combinations. Past the limit, it is tried alone and with all the others.
+        let bases = |states: &[WorldState]| {
             let skipped = if states.len() < MOST_COMBINATIONS { 0 } else { states.len() - 1 };
-            let mut further = Vec::from_iter([&self.state].into_iter().chain(&states[skipped..]).cloned());
-            further.iter_mut().for_each(change);
-            states.append(&mut further);
+            Vec::from_iter([&self.state].into_iter().chain(&states[skipped..]).cloned())
         };
         let is_read = |act: &&GroundAct| {
             self.footprint(semantics, act).is_some_and(|it| self.writes_what_rules_read(&it))
         };
+        let mut states = Vec::new();
         for act in self.in_doubt.iter().filter(is_read) {
-            vary(&|state| drop(semantics.force(state, act, 0.0)));
+            for mut state in bases(&states) {
+                semantics.force(&mut state, act, 0.0);
+                states.push(state);
+            }
         }
-        for literals in self.unended.iter().filter(|own| self.is_watched(own.iter().map(|it| &it.atom))) {
-            vary(&|state| {
-                for Literal { atom, holds } in literals {
-                    if *holds {
-                        state.facts.insert(atom.clone());
-                    } else {
-                        state.facts.remove(atom);
-                    }
+        for Unended(steps) in &self.unended {
+            let watched = steps.iter().filter(|literals| self.is_watched(literals.iter().map(|it| &it.atom)));
+            let watched = Vec::from_iter(watched);
+            for mut state in if watched.is_empty() { Vec::new() } else { bases(&states) } {
+                for literals in &watched {
+                    state.facts.retain(|fact| literals.iter().all(|it| it.holds || it.atom != *fact));
+                    state.facts.extend(literals.iter().filter(|it| it.holds).map(|it| it.atom.clone()));
+                    states.push(state.clone());
                 }
-            });
+            }
         }
         states
     }

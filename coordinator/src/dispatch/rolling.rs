@@ -14,15 +14,16 @@ use lamma_dispatch::{
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::internal::Monitors;
-use lamma_planner::{GroundAct, Literal, WorldState};
+use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::{AgentId, StepIndex};
+use lamma_structure::Place;
 
 use super::closures::ClosedWays;
 use super::floor::{Availability, Begun, Job, Outcome, Partner, ProjectedFloor};
 use super::interludes;
 use super::obstacles::Obstacles;
 use super::outage::Outage;
-use super::projection::{Committed, Kind, Projection, Semantics, Trial};
+use super::projection::{Committed, Kind, Projection, Semantics, Trial, Unended};
 use super::rules::Restraints;
 use super::site::Site;
 use super::stays::Stays;
@@ -90,8 +91,7 @@ pub(crate) struct Situation {
     /// By member.
     pub availability: Vec<Availability>,
     pub outages: Vec<Outage>,
-    /// See [`Projection::unended`].
-    pub unended: Vec<Vec<Literal>>,
+    pub unended: Vec<Unended>,
     /// In logical time: robots do not wait for a longer step of the equipment.
     pub long_step: Option<f64>,
     /// The robots and places that are kept for whole plans which are being made.
@@ -675,8 +675,15 @@ impl RollingPlan {
         self.apply_duties(semantics, &self.waiters());
         let nobody = BTreeSet::new();
         let (dispatcher, mut floor) = self.floor(semantics, &nobody);
-        let mut places = dispatcher.places_near(robot, MOST_RESTING_PLACES).into_iter();
-        places.find_map(|place| floor.resting_place(robot, carrying, load, place))
+        let map = floor.site.map();
+        let places: Vec<Vec<&Name>> = if dispatcher.place(robot).is_some() {
+            let near = dispatcher.places_near(robot, MOST_RESTING_PLACES);
+            near.into_iter().map(|cell| map.objects(Place(cell)).collect()).collect()
+        } else {
+            // Any object may be a shelf that a fixed robot reaches.
+            semantics.team.objects.iter().map(|object| vec![&object.name]).collect()
+        };
+        places.iter().find_map(|place| floor.resting_place(robot, carrying, load, place))
     }
 
     /// The state once the robots have also finished the jobs that they have begun, but stand where they are. Bids for

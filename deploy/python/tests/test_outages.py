@@ -271,6 +271,18 @@ class OtherOutages(OnFloor):
         self.repaired.set()
         self.done_within(0, first)
 
+    def test_an_arm_without_a_map_sets_down_a_load_that_it_cannot_deliver(self):
+        actions = [
+            action("load", HANDLING, 2, (), (), ["(tote-at ?t ?p)", "(empty ?r)"], ["(carries ?r ?t)"]),
+            action("unload", HANDLING, 2, ["(station ?p)"], (), ["(carries ?r ?t)"], ["(tote-at ?t ?p)", "(empty ?r)"]),
+        ]
+        objects = {"r1": "robot", "crate": "tote"} | dict.fromkeys(["far", "near"], "place")
+        write_world(actions, objects, ["(carries r1 crate) (station near)"])
+        self.start()
+        self.assertEqual(self.team.submit(goal="(tote-at crate far)").wait(HANG).state, "blocked")
+        self.within(1, lambda: self.steps and not self.loads())
+        self.assertEqual(self.steps, [("unload", "r1", "crate", "near")])
+
     def test_no_mission_fails_for_lack_of_equipment_channels(self):
         slot, reach = "?r - robot ?t - tote ?m - machine", ["(reach ?r ?m)"]
         actions = [

@@ -175,6 +175,11 @@ impl Dispatcher {
     /// Adds a job, or replaces it. One that a robot has begun stays with it.
     pub fn insert(&mut self, id: JobId, job: Job, begun: Option<Begun>) {
         self.remove(id);
+        // Without a map, work gives the scale of time that a typical move gives otherwise.
+        let shortest = job.recipes.iter().flatten().map(|stop| stop.duration).reduce(Time::min);
+        if let Some(duration) = shortest.filter(|it| *it > 0.0 && self.roadmap.places() == 0) {
+            self.roadmap.step = duration;
+        }
         let entry = Entry {
             job,
             robot: begun.map(|begun| begun.robot),

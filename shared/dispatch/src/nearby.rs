@@ -17,7 +17,7 @@ pub(crate) const NEAREST: usize = 32;
 #[derive(Default)]
 pub(crate) struct JobsByPlace {
     placed: BTreeMap<Place, Vec<JobId>>,
-    /// Those that are offered to a robot wherever it is: jobs without a place, for one robot, or due first.
+    /// Those that are offered to a robot wherever it is: jobs for one robot, due first, or without a place.
     always: Vec<JobId>,
 }
 
@@ -31,14 +31,15 @@ impl Dispatcher {
 
     pub(crate) fn by_place(&self, jobs: &[JobId]) -> JobsByPlace {
         let mut index = JobsByPlace::default();
-        let mut due = Vec::new();
+        let (mut due, mut anywhere) = (Vec::new(), Vec::new());
         for &job in jobs {
             let entry = &self.jobs[&job];
             let is_personal = entry.job.robots.as_ref().is_some_and(|robots| robots.len() == 1);
-            if jobs.len() <= NEAREST || is_personal || self.first_places(job).next().is_none() {
+            if jobs.len() <= NEAREST || is_personal {
                 index.always.push(job);
                 continue;
             }
+            anywhere.extend(self.first_places(job).next().is_none().then_some(job));
             self.first_places(job).for_each(|place| index.placed.entry(place).or_default().push(job));
             due.extend(
                 entry.job.urgency.time_left.filter(|_| entry.tier().is_pressed).map(|time| (time, job)),
@@ -46,6 +47,7 @@ impl Dispatcher {
         }
         due.sort_by(|a, b| a.0.total_cmp(&b.0));
         index.always.extend(due.into_iter().take(NEAREST).map(|(_, job)| job));
+        index.always.extend(anywhere);
         index
     }
 

@@ -1,11 +1,14 @@
 //! Collects what the dispatcher's plan has to know before it commits steps: each member's duty and pace, what is unavailable,
 //! and the *horizon*, which is how many steps a robot is given ahead.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use lamma_planner::Literal;
 use lamma_protocol::AgentId;
 use lamma_structure::requirements;
 
-use crate::dispatch::{Availability, Duty, Outage, RollingPlan, Situation};
+use crate::dispatch::{Availability, Duty, RollingPlan, Situation, Unended};
+use crate::plan::team_plan::ground_act;
 use crate::standing::context::Context;
 use crate::standing::missions::Mission;
 use crate::standing::unavailable::Sources;
@@ -39,19 +42,24 @@ pub(super) fn situation(cx: &Context, plan: &RollingPlan) -> Situation {
     }
 }
 
-/// For each step that hangs or is held, and so counts as done in the plan: the literals that hold until it has ended.
-fn unended(cx: &Context) -> Vec<Vec<Literal>> {
+/// The steps that hang or are held, and so count as done in the plan.
+fn unended(cx: &Context) -> Vec<Unended> {
+    let stuck = BTreeSet::from_iter(cx.unavailable.stuck_steps());
+    if stuck.is_empty() {
+        return Vec::new();
+    }
     let present = cx.core.view().last_known_facts();
-    let undone = |outage: &Outage| {
-        let (Outage::Hung(act) | Outage::Held(act)) = outage else { return None };
-        let action = cx.core.interpreter().instantiate(act).ok()?;
+    let mut by_robot: BTreeMap<AgentId, Vec<Vec<Literal>>> = BTreeMap::new();
+    for attempt in cx.core.running_attempts() {
+        let act = Some(ground_act(&attempt.act)).filter(|act| stuck.contains(act));
+        let Some(action) = act.and_then(|act| cx.core.interpreter().instantiate(&act).ok()) else { continue };
         let required = requirements(&action.precondition);
         let opposites = action.literal_effects().map(|(_, it)| Literal { holds: !it.holds, ..it.clone() });
         // A robot that has only begun to leave a place may still be there.
         let may_hold = |it: &Literal| present.contains(&it.atom) == it.holds || required.contains(&it);
-        Some(opposites.filter(may_hold).collect())
-    };
-    cx.unavailable.in_force().filter_map(undone).collect()
+        by_robot.entry(attempt.agent).or_default().insert(0, opposites.filter(may_hold).collect());
+    }
+    by_robot.into_values().map(Unended).collect()
 }
 
 /// The availability of each member.
