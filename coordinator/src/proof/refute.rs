@@ -50,10 +50,6 @@ pub(crate) enum Proof {
 impl Proof {
     /// Whether it refutes the final goal of a request. Finding the reason would take several times as long.
     pub fn refutes(self, request: &Request, cancel: &AtomicBool) -> bool {
-        // A sequential search proves nothing in a temporal task.
-        if matches!(self, Proof::Search) && !request.timing.is_empty() {
-            return false;
-        }
         let holds = |prover: &Prover<'_>| {
             let mut lots = prover.task.lasting().map(|lot| &prover.task.lots[lot]);
             match self {
@@ -61,7 +57,7 @@ impl Proof {
                 Proof::Search => prover.search(&Lot::all(lots).goal).is_some(),
             }
         };
-        refute_by(request, cancel, |prover| holds(prover).then(String::new)).is_some()
+        with_prover(request, cancel, holds) == Some(true)
     }
 }
 
@@ -70,6 +66,14 @@ fn refute_by(
     cancel: &AtomicBool,
     proof: impl Fn(&Prover<'_>) -> Option<String>,
 ) -> Option<String> {
+    with_prover(request, cancel, |prover| {
+        let why = proof(prover)?;
+        Some(prover.task.request.hinted.as_ref().map_or_else(|| why.clone(), |hinted| hinted.explain(&why)))
+    })?
+}
+
+/// `None` if the request cannot be turned into a task.
+fn with_prover<T>(request: &Request, cancel: &AtomicBool, work: impl Fn(&Prover<'_>) -> T) -> Option<T> {
     let mut request = super::optimism::best_case(request.written())?.with_invariants_monitored().ok()?;
     if !request.constraints.monitors.is_empty() {
         request = request.with_hints(Hints::Necessary).ok()?;
@@ -79,8 +83,7 @@ fn refute_by(
     let task =
         DecomposedTask::new(request, &model, lots(&model, &request.subgoals, request.cut).ok()?, cancel);
     let prover = Prover { task: &task, focus: &Focus::new(&model), expansions: request.expansions };
-    let why = proof(&prover)?;
-    Some(request.hinted.as_ref().map_or_else(|| why.clone(), |hinted| hinted.explain(&why)))
+    Some(work(&prover))
 }
 
 /// Looks for proofs about the lots of a task.

@@ -167,7 +167,11 @@ async fn allocate<'a>(
                 attempts.exchange.stage_log().add(entry);
                 declined.push(Declined::new(allocator.name(), reason));
                 if attempts.is_out_of_time() && attempts.partial.is_none() {
-                    return Err(NoAllocation::GaveUp(OUT_OF_TIME.into()));
+                    if !attempts.why.contains(OUT_OF_TIME) {
+                        let separator = if attempts.why.is_empty() { "" } else { ": " };
+                        attempts.why = format!("{OUT_OF_TIME}{separator}{}", attempts.why);
+                    }
+                    break;
                 }
             }
             Err(Failure::Final(end)) => return Err(end),

@@ -100,13 +100,14 @@ impl<'a> Attempts<'a> {
         self.request.available.len() * self.lots.len() <= SMALL
     }
 
-    /// Whether half of the time is used up, and there is a plan for a part of the goal. The caller then tries no more.
+    /// Whether the caller should try no more: half of the time is used up and there is a plan for a part of the goal, or
+    /// all of it is.
     pub fn is_late(&self) -> bool {
         let is_half_over = self.countdown.left().is_some_and(|left| left < self.request.time / 2);
         self.request.cut_short.set_if(self.partial.is_some() && is_half_over) || self.is_out_of_time()
     }
 
-    /// Whether a standing team's search has used up its time. Unlike a run, it has no deadline that would end it.
+    /// Whether an online search has used up its time. A standing team has no deadline that would end it.
     pub fn is_out_of_time(&self) -> bool {
         self.request.cut_short.set_if(self.request.is_online && self.countdown.left() == Some(Duration::ZERO))
     }

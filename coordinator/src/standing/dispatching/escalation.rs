@@ -109,10 +109,10 @@ impl Dispatching {
         let restarts = cx.missions.get(key).filter(|it| !it.is_chore()).map(|it| it.escalation.restarts);
         let Some(restarts) = restarts.filter(|restarts| *restarts < MOST_RESTARTS) else { return false };
         let others = self.eligible.iter().filter_map(|other| cx.missions.get(*other));
-        let others = others
-            .filter(|it| it.key != key && !it.is_chore() && cx.missions.ahead_of(it).is_none())
-            .map(|it| it.key)
-            .collect();
+        // Waiting only for missions that wait for none rules out a circle, also after a repair.
+        let waits = |it: &Mission| it.behind.iter().any(|other| cx.missions.is(*other, Mission::competes));
+        let others =
+            others.filter(|it| it.key != key && !it.is_chore() && !waits(it)).map(|it| it.key).collect();
         cx.missions.set_approach(key, Approach::WholePlan);
         cx.missions.edit(key, |mission| {
             mission.escalation.restarts = restarts + 1;

@@ -212,7 +212,7 @@ fn follow_failures(cx: &mut Context) {
             cx.request_epoch(Cause::Outcome);
         }
         if !attempt.stop {
-            let failed = cx.streaks.failed(&attempt.act);
+            let failed = cx.streaks.failed(&attempt.act, cx.core.now());
             if !failed.is_empty() {
                 cx.core.avoid(failed);
                 cx.list_outages();

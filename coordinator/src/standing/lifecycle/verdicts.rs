@@ -93,13 +93,11 @@ pub(crate) fn hindered(
         cx.missions.apply(key, Event::Released);
     } else if culprits.iter().any(|it| matches!(it, Outage::Closed(_)) || it.absent_robot().is_some()) {
         let why = format!("it has no way while this lasts: {words}");
-        let verdict = Verdict { generation, ..verdict(cx, OutcomeKind::Infeasible, why) };
-        block_naming(cx, plan, key, verdict, &[]);
+        block(cx, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::Infeasible, why) });
     } else if culprits.contains(&Outage::Equipment) && cx.core.roster().available_channels().is_empty() {
         // Absent equipment blocks the mission, as an absent robot does. Equipment that only hangs may go on at any
         // moment.
-        let verdict = Verdict { generation, ..verdict(cx, OutcomeKind::GaveUp, words) };
-        block_naming(cx, plan, key, verdict, &[]);
+        block(cx, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::GaveUp, words) });
     } else if is_failing && cx.missions.is(key, |mission| mission.history.failures >= MOST_TRIES) {
         fail(cx, key, OutcomeKind::GaveUp, format!("{words}, and there is no way without it"));
     } else {
@@ -130,12 +128,6 @@ pub(crate) fn obstruct(cx: &mut Context, key: Key, culprits: Vec<Outage>) {
 
 /// A mission has no plan as things are.
 pub(crate) fn block(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verdict: Verdict) {
-    let rules = unnamed_rules(cx, &verdict.why);
-    block_naming(cx, plan, key, verdict, &rules);
-}
-
-/// As [`block`], with these `rules` as possible causes. Where the culprits are known, rules would only distract from them.
-fn block_naming(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verdict: Verdict, rules: &[String]) {
     let Verdict { kind, why, generation, .. } = verdict;
     if Chore::of(key).is_some() {
         return fail(cx, key, kind, why);
@@ -152,7 +144,7 @@ fn block_naming(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verdict:
         return;
     }
     let Some(mission) = cx.missions.get(key) else { return };
-    let why = Reason::NoPlan(in_full(cx, plan, mission, why, rules));
+    let why = Reason::NoPlan(in_full(cx, plan, mission, why));
     let outcome = is_settled.then_some(kind);
     cx.missions.note(key, |mission| {
         mission.history.failed_rounds = 1;
@@ -162,13 +154,7 @@ fn block_naming(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, verdict:
 }
 
 /// The reason why a mission has no plan, with the robots and rules that may be the cause.
-fn in_full(
-    cx: &Context,
-    plan: Option<&RollingPlan>,
-    mission: &Mission,
-    mut why: String,
-    rules: &[String],
-) -> String {
+fn in_full(cx: &Context, plan: Option<&RollingPlan>, mission: &Mission, mut why: String) -> String {
     let roster = cx.core.roster();
     let is_named = |outage: &&Outage| why.contains(&cx.unavailable.describe(std::slice::from_ref(outage)));
     let absences = cx.unavailable.in_force().filter(|outage| outage.absent_robot().is_some());
@@ -182,6 +168,7 @@ fn in_full(
     if roster.available().is_empty() {
         return with_obstruction(mission, why);
     }
+    let rules = unnamed_rules(cx, &why);
     if !rules.is_empty() {
         why = format!("{why} (in force: {})", rules.join("; "));
     }
@@ -209,10 +196,12 @@ fn with_obstruction(mission: &Mission, why: String) -> String {
 /// The rules that a reason does not name yet.
 fn unnamed_rules(cx: &Context, why: &str) -> Vec<String> {
     let unnamed = cx.core.rules().filter(|rule| !why.contains(&format!("rule {}:", rule.id)));
-    let describe = |rule: &MonitorRecord| {
-        Some(format!("rule {}: {}", rule.id, rule.source.as_ref().or(rule.constraint.as_ref())?))
+    // A formula would bury the rest of the reason.
+    let describe = |rule: &MonitorRecord| match &rule.source {
+        Some(words) => format!("rule {}: {words}", rule.id),
+        None => format!("rule {}", rule.id),
     };
-    let mut rules = Vec::from_iter(unnamed.filter_map(describe));
+    let mut rules = Vec::from_iter(unnamed.map(describe));
     if rules.len() > MOST_RULES {
         let more = format!("{} more in `lamma rule list`", rules.len() - MOST_RULES);
         rules.splice(MOST_RULES.., [more]);

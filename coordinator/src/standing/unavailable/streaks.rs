@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use lamma_protocol::Tick;
 use lamma_protocol::message::Act;
 
 use crate::dispatch::FailingStep;
@@ -12,25 +13,34 @@ use crate::plan::team_plan::ground_act;
 
 /// After so many failures in a row by several robots, a step is taken to fail for all.
 const FAILURES: usize = 3;
-/// The most steps that are remembered. One that nobody tries again would stay for ever.
-const MOST_STEPS: usize = 4096;
+/// How long a failure counts.
+const MEMORY_MS: u64 = 60_000;
 
 #[derive(Debug, Default)]
-pub(crate) struct Streaks(BTreeMap<FailingStep, Vec<Act>>);
+pub(crate) struct Streaks(BTreeMap<FailingStep, Streak>);
+
+#[derive(Debug, Default)]
+struct Streak {
+    acts: Vec<Act>,
+    last_at: Tick,
+}
 
 impl Streaks {
     /// Counts a failure. Gives the last failed steps if they show that the step fails for all, and else none.
-    pub fn failed(&mut self, act: &Act) -> Vec<Act> {
-        if self.0.len() >= MOST_STEPS {
-            self.0.clear();
+    pub fn failed(&mut self, act: &Act, now: Tick) -> Vec<Act> {
+        self.0.retain(|_, streak| now < streak.last_at.after_ms(MEMORY_MS));
+        // A step that names nothing but its robot says nothing about the others.
+        if act.args.len() < 2 {
+            return Vec::new();
         }
-        let streak = self.0.entry(FailingStep::by_anyone(&ground_act(act))).or_default();
-        streak.push(act.clone());
-        if streak.len() > FAILURES {
-            streak.remove(0);
+        let Streak { acts, last_at } = self.0.entry(FailingStep::by_anyone(&ground_act(act))).or_default();
+        *last_at = now;
+        acts.push(act.clone());
+        if acts.len() > FAILURES {
+            acts.remove(0);
         }
-        let fails_for_all = streak.len() == FAILURES && streak.iter().any(|other| other != act);
-        if fails_for_all { std::mem::take(streak) } else { Vec::new() }
+        let fails_for_all = acts.len() == FAILURES && acts.iter().any(|other| other != act);
+        if fails_for_all { std::mem::take(acts) } else { Vec::new() }
     }
 
     pub fn succeeded(&mut self, act: &Act) {
@@ -51,17 +61,28 @@ mod tests {
     #[test]
     fn one_robot_alone_says_nothing_about_the_others() {
         let mut streaks = Streaks::default();
-        assert!((0..5).all(|_| streaks.failed(&open("r1")).is_empty()));
-        assert_eq!(streaks.failed(&open("r2")), ["r1", "r1", "r2"].map(open));
+        assert!((0..5).all(|_| streaks.failed(&open("r1"), Tick(0)).is_empty()));
+        assert_eq!(streaks.failed(&open("r2"), Tick(0)), ["r1", "r1", "r2"].map(open));
+    }
+
+    #[test]
+    fn neither_old_failures_count_nor_those_of_a_robot_by_itself() {
+        let mut streaks = Streaks::default();
+        for (robot, ms) in [("r1", 0), ("r1", 1), ("r2", 1 + MEMORY_MS)] {
+            assert!(streaks.failed(&open(robot), Tick(0).after_ms(ms)).is_empty());
+        }
+        for robot in ["r1", "r2", "r3"] {
+            assert!(streaks.failed(&Act::new("calibrate", [robot]), Tick(0)).is_empty());
+        }
     }
 
     #[test]
     fn a_success_of_any_robot_ends_the_streak() {
         let mut streaks = Streaks::default();
-        assert!(["r1", "r2"].iter().all(|robot| streaks.failed(&open(robot)).is_empty()));
+        assert!(["r1", "r2"].iter().all(|robot| streaks.failed(&open(robot), Tick(0)).is_empty()));
         streaks.succeeded(&open("r3"));
-        assert!(["r1", "r2"].iter().all(|robot| streaks.failed(&open(robot)).is_empty()));
-        assert!(streaks.failed(&Act::new("open", ["r3", "hatch"])).is_empty());
-        assert_eq!(streaks.failed(&open("r3")), ["r1", "r2", "r3"].map(open));
+        assert!(["r1", "r2"].iter().all(|robot| streaks.failed(&open(robot), Tick(0)).is_empty()));
+        assert!(streaks.failed(&Act::new("open", ["r3", "hatch"]), Tick(0)).is_empty());
+        assert_eq!(streaks.failed(&open("r3"), Tick(0)), ["r1", "r2", "r3"].map(open));
     }
 }
