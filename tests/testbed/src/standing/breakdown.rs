@@ -152,7 +152,10 @@ impl Breakdown {
             };
             let reason = mission.reason.as_deref().unwrap_or_default();
             let status = format!("{} is {:?} ({reason})", id(number), mission.state);
-            if let Some(planned) = plan(&truth.state, &unusable) {
+            // A hung step may still end, and take its robot to where a rule counts it.
+            let planned = plan(&truth.state, &unusable);
+            if let Some(planned) = planned.and_then(|_| plan(&executors.state_after_open_steps(), &unusable))
+            {
                 return violation(format!("{status}, although a plan has {planned} steps"));
             }
             if !self.is_named_in(reason) && plan(&repaired, &[]).is_some() {

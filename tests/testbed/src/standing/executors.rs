@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_planner::GroundAct;
+use lamma_planner::{GroundAct, WorldState};
 use lamma_robot::executor::wire::{Assignment, FromExecutor};
 
 use super::invariants::{Invariant, Violation};
@@ -35,6 +35,10 @@ pub(super) struct Executors<'a> {
     pub queued: BTreeMap<String, Assignment>,
 }
 
+fn act_of(step: &Assignment) -> GroundAct {
+    GroundAct::new(step.action.as_str(), std::iter::once(&step.robot).chain(&step.args).map(String::as_str))
+}
+
 impl Executors<'_> {
     /// A `start` has arrived.
     pub fn receive(&mut self, step: &Assignment) -> Result<(), Violation> {
@@ -48,13 +52,26 @@ impl Executors<'_> {
         self.truth.running.contains_key(id) || self.queued.values().any(|step| step.id == id)
     }
 
+    /// The true state if all open steps succeeded.
+    pub fn state_after_open_steps(&self) -> WorldState {
+        let Truth { interpreter, state, running } = &self.truth;
+        let mut state = state.clone();
+        for (id, first) in running {
+            let queue = std::iter::successors(self.queued.get(id), |step| self.queued.get(&step.id));
+            let queued = queue.filter_map(|step| interpreter.instantiate(&act_of(step)).ok());
+            for action in std::iter::once(first.clone()).chain(queued) {
+                interpreter.apply(&mut state, &action).ok();
+            }
+        }
+        state
+    }
+
     pub fn has_succeeded(&self, id: &str) -> bool {
         self.outcomes.get(id).is_some_and(|outcome| outcome.ok)
     }
 
     pub fn begin(&mut self, step: &Assignment) -> Result<(), Violation> {
-        let args = std::iter::once(&step.robot).chain(&step.args).map(String::as_str);
-        self.truth.start(&step.id, &GroundAct::new(step.action.as_str(), args))
+        self.truth.start(&step.id, &act_of(step))
     }
 
     pub fn finish(&mut self, id: &str, ok: bool, forgotten: bool) -> Result<Outcome, Violation> {
