@@ -48,7 +48,7 @@ pub(crate) enum Proof {
 }
 
 impl Proof {
-    /// Whether it refutes the final goal of a request. Finding the reason would take several times as long.
+    /// Whether it refutes the final goal of a request. This spares the further searches for a reason.
     pub fn refutes(self, request: &Request, cancel: &AtomicBool) -> bool {
         let holds = |prover: &Prover<'_>| {
             let mut lots = prover.task.lasting().map(|lot| &prover.task.lots[lot]);
