@@ -123,12 +123,14 @@ pub(super) struct Outcome {
     pub changes_map: bool,
     /// A move has been refused.
     pub has_refused_move: bool,
-    /// Some work has been put off until a step has ended.
+    /// Some work or move has been put off until a step has ended.
     pub has_early_work: bool,
 }
 
 /// Why steps cannot be committed.
 enum Obstacle {
+    /// A step of an earlier epoch has to end first.
+    CarriedStep,
     Rule,
     Other,
 }
@@ -519,6 +521,11 @@ impl ProjectedFloor<'_> {
             self.projection.take_back(trial);
             return Err(obstacle);
         }
+        if trial.is_early {
+            self.projection.take_back(trial);
+            self.outcome.has_early_work = true;
+            return Err(Obstacle::CarriedStep);
+        }
         let is_of_map = |atom: &GroundAtom| {
             self.site.survey.watched.contains(&atom.predicate) && !atom.args.contains(self.site.name(robot))
         };
@@ -611,9 +618,10 @@ impl Floor for ProjectedFloor<'_> {
             trial.bans = floor.bans(robot, cause.job);
             edge.acts().try_for_each(|act| floor.prepare_and_apply(trial, robot, act))
         });
-        self.outcome.has_refused_move |= time.is_err();
+        self.outcome.has_refused_move |= matches!(time, Err(Obstacle::Rule | Obstacle::Other));
         let probe = Probe { semantics: self.semantics, site: self.site, projection: self.projection };
         time.map_err(|obstacle| match obstacle {
+            Obstacle::CarriedStep => Refusal::NotYet,
             Obstacle::Rule => probe.explain(robot, edge),
             Obstacle::Other => Refusal::Impossible,
         })
@@ -627,7 +635,10 @@ impl Floor for ProjectedFloor<'_> {
         let time = self.commit(robot, Some(visit.job), Kind::Work, |floor, trial| {
             floor.apply_visit(trial, robot, visit, Mode::Real)
         });
-        let time = time.map_err(|_| Refusal::Impossible)?;
+        let time = time.map_err(|obstacle| match obstacle {
+            Obstacle::CarriedStep => Refusal::NotYet,
+            Obstacle::Rule | Obstacle::Other => Refusal::Impossible,
+        })?;
         self.note_work(robot, visit);
         Ok(time)
     }

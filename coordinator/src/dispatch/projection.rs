@@ -109,6 +109,8 @@ pub(super) struct Trial {
     pub bans: Vec<Ban>,
     /// A step has been refused for a rule.
     pub has_breach: bool,
+    /// It must not be committed before a step of an earlier epoch has ended.
+    pub is_early: bool,
     /// Its steps are a plan to the end, so one may ask for something that a later one does.
     is_whole_plan: bool,
     /// If a time bound that counts steps runs during them: how many other steps it has room for.
@@ -140,7 +142,7 @@ pub(super) struct Projection {
     clocked: u32,
     pub clocked_until: f64,
     /// The ends of the steps that were running when the epoch began.
-    pub carried: Vec<f64>,
+    pub carried_ends: Vec<f64>,
     pub time_bounds: TimeBounds,
     /// What steps use that hang or are in doubt. A step that clashed with it would only wait at the arbiter.
     pub reserved: Footprint,
@@ -361,8 +363,38 @@ impl Projection {
             return None;
         }
         self.suppose(semantics, trial, action, &[], |_, _| false)?;
+        trial.is_early |= self.awaits_carried_step(semantics.team, &action.act, &footprint);
         trial.steps.push((action.act.clone(), footprint, duration));
         Some(())
+    }
+
+    /// Takes note of the steps of earlier epochs that later ones may have to wait for.
+    pub fn set_carried_steps(&mut self, semantics: Semantics<'_>, steps: &[(AgentId, GroundAct)]) {
+        let watched = steps.iter().filter(|_| self.rules.has_monitors()).filter_map(|(agent, act)| {
+            let footprint = self.footprint(semantics, act)?;
+            // The state is past the step, so it no longer tells which of its conditional effects happen.
+            let action = semantics.interpreter.instantiate(act).ok()?;
+            let targets = action.effects.iter().map(|effect| match &effect.outcome {
+                Outcome::Literal(literal) => &literal.atom,
+                Outcome::Assign(_, function, _) => function,
+            });
+            let atoms = BTreeSet::from_iter(written(&footprint).chain(targets));
+            let occurrences = self.rules.occurrences(atoms.into_iter(), &self.state);
+            (!occurrences.is_empty()).then_some((*agent, occurrences))
+        });
+        self.rules.carried = watched.collect();
+    }
+
+    /// Whether a step must not overlap with one of an earlier epoch, since a rule reads what both change. No gate can say
+    /// so. A robot's own steps keep their order without one.
+    pub fn awaits_carried_step(&self, team: &Team, act: &GroundAct, footprint: &Footprint) -> bool {
+        if self.rules.carried.is_empty() {
+            return false;
+        }
+        let robot = act.args.iter().find_map(|arg| team.member(arg));
+        let own = robot.filter(|_| !team.is_equipment_action(&act.action));
+        let occurrences = self.rules.occurrences(written(footprint), &self.state);
+        self.rules.related_carried(&occurrences, &self.state).iter().any(|agent| Some(agent.index()) != own)
     }
 
     fn writes_what_rules_read(&self, footprint: &Footprint) -> bool {
@@ -485,7 +517,7 @@ impl Projection {
         // The first waits for all pending steps if the bound has no room for them.
         let mut before = Vec::new();
         let room = trial.spare_steps.map(|spare| {
-            let spare = spare.saturating_sub(self.carried.len());
+            let spare = spare.saturating_sub(self.carried_ends.len());
             spare.checked_sub(self.pending.len()).unwrap_or_else(|| {
                 before.extend((0..self.ends.len()).map(|member| self.last_step(AgentId(member as u16))));
                 spare
@@ -595,7 +627,7 @@ impl Projection {
     /// The logical time at which the last step ends that has not ended.
     pub fn latest_end(&self) -> f64 {
         let pending = self.pending.iter().map(|step| self.end_of_step(step));
-        pending.chain(self.carried.iter().copied()).fold(0.0, f64::max)
+        pending.chain(self.carried_ends.iter().copied()).fold(0.0, f64::max)
     }
 
     pub fn end_of_step(&self, step: &Committed) -> f64 {

@@ -92,6 +92,8 @@ pub(crate) struct Situation {
     pub availability: Vec<Availability>,
     pub outages: Vec<Outage>,
     pub unended: Vec<Unended>,
+    /// The steps of earlier epochs that still run and do not hang, each with its member.
+    pub carried: Vec<(AgentId, GroundAct)>,
     /// In logical time: robots do not wait for a longer step of the equipment.
     pub long_step: Option<f64>,
     /// The robots and places that are kept for whole plans which are being made.
@@ -702,7 +704,8 @@ impl RollingPlan {
     }
 
     pub fn set_situation(&mut self, semantics: Semantics<'_>, situation: Situation) {
-        let Situation { mut availability, mut outages, unended, long_step, reserved, staying } = situation;
+        let Situation { mut availability, mut outages, unended, carried, long_step, reserved, staying } =
+            situation;
         let is_forgotten =
             |step: &&Committed| self.forgotten.get(&step.agent.index()) > Some(&step.index.index());
         for step in self.projection.pending.iter().filter(is_forgotten) {
@@ -718,6 +721,7 @@ impl RollingPlan {
             _ => None,
         }));
         self.projection.unended = unended;
+        self.projection.set_carried_steps(semantics, &carried);
         self.stays.missions = staying;
         // The duties close the place of a robot that stands.
         outages.retain(|it| !matches!(it, Outage::Halted(_)));
@@ -856,7 +860,7 @@ impl RollingPlan {
     ) -> BTreeSet<Name> {
         let has_same_rules = self.projection.rules.are_those_of(&restraints);
         let old = std::mem::replace(&mut self.projection, Projection::new(semantics, state, restraints));
-        self.projection.carried =
+        self.projection.carried_ends =
             old.pending.iter().filter(|it| begun(it)).map(|it| old.end_of_step(it)).collect();
         self.dispatcher.forget_steps();
         self.forgotten.clear();

@@ -8,6 +8,7 @@ use lamma_pddl::internal::{Constraint, Formula, Phase};
 use lamma_planner::internal::{Monitor, Monitors, Snapshot};
 use lamma_planner::interpreter::Change;
 use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::AgentId;
 use lamma_protocol::message::{Act, Gate};
 
 use super::scope::{Occurrence, Scope};
@@ -64,6 +65,8 @@ pub(super) struct Rules {
     scope: Scope,
     /// The steps that have not ended and that change what a rule reads, each as the gate that it opens.
     pending: Vec<(Gate, Vec<Occurrence>)>,
+    /// The same for the steps that run on from earlier epochs, each as its member. No gate can name them.
+    pub carried: Vec<(AgentId, Vec<Occurrence>)>,
 }
 
 fn has_time_bound(formula: &Formula) -> bool {
@@ -79,7 +82,7 @@ impl Rules {
         let scope = Scope::new(restraints.monitors.iter().flat_map(Monitor::formulas), domain, changing);
         let may_oblige = !restraints.monitors.iter().flat_map(Monitor::formulas).all(only_forbids);
         let has_time_bound = restraints.monitors.iter().flat_map(Monitor::formulas).any(has_time_bound);
-        Rules { restraints, may_oblige, has_time_bound, scope, pending: Vec::new() }
+        Rules { restraints, may_oblige, has_time_bound, scope, ..Rules::default() }
     }
 
     pub fn obligations(&self) -> Obligations {
@@ -136,12 +139,22 @@ impl Rules {
         let mut gates: Vec<Gate> = Vec::new();
         for (gate, earlier) in self.pending.iter().rev().filter(|_| !occurrences.is_empty()) {
             let is_covered = gates.iter().any(|later| later.agent == gate.agent);
-            let is_related = |a: &Occurrence| occurrences.iter().any(|b| self.scope.are_related(a, b, state));
-            if !is_covered && earlier.iter().any(is_related) {
+            if !is_covered && self.are_related(earlier, occurrences, state) {
                 gates.push(*gate);
             }
         }
         gates
+    }
+
+    /// The members with a step of an earlier epoch that one with these occurrences must not overlap with.
+    pub fn related_carried(&self, occurrences: &[Occurrence], state: &WorldState) -> Vec<AgentId> {
+        let related =
+            self.carried.iter().filter(|(_, earlier)| self.are_related(earlier, occurrences, state));
+        related.map(|(agent, _)| *agent).collect()
+    }
+
+    fn are_related(&self, first: &[Occurrence], second: &[Occurrence], state: &WorldState) -> bool {
+        first.iter().any(|a| second.iter().any(|b| self.scope.are_related(a, b, state)))
     }
 
     /// Appends a step, which opens this gate.

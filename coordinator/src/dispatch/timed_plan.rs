@@ -235,6 +235,10 @@ impl<'a> TimedPlan<'a> {
             Err(Invalid::Constraint(..)) => return Err(Misfit::Breach),
             Err(_) => return Err(Misfit::Outdated),
         }
+        if self.steps.iter().any(|it| projection.awaits_carried_step(semantics.team, &it.act, &it.footprint))
+        {
+            return Err(Misfit::NotYet);
+        }
         let end = self.steps.iter().map(Scheduled::end).fold(self.now, f64::max);
         projection.go_on_from(judgement.end.ok_or(Misfit::Outdated)?, end, judgement.monitors);
         Ok(())

@@ -40,7 +40,7 @@ pub(crate) enum Ordering {
 /// Why a whole plan is not committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Misfit {
-    /// One of its robots cannot be given steps at this moment.
+    /// One of its robots cannot be given steps at this moment, or a step of an earlier epoch has to end first.
     NotYet,
     /// A step would break a constraint.
     Breach,
@@ -117,6 +117,10 @@ impl WholePlan {
             };
             left.remove(position);
         }
+        if trial.is_early {
+            projection.take_back(trial);
+            return Err(Misfit::NotYet);
+        }
         Ok(trial)
     }
 
@@ -130,5 +134,66 @@ impl WholePlan {
             Some(actor) if !workers.is_empty() && !workers.contains(actor) => Kind::MakingWay,
             _ => Kind::Travel,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use lamma_pddl::internal::parse_constraint;
+    use lamma_pddl::{Source, Timing, parse_domain, parse_problem};
+    use lamma_planner::timed::TimedInterpreter;
+    use lamma_protocol::AgentId;
+
+    use super::*;
+    use crate::team::Member;
+
+    const DOMAIN: &str = "(define (domain d) (:predicates (at ?r ?p) (ward ?p) (inside ?r))
+      (:action go :parameters (?r ?from ?to) :precondition (at ?r ?from)
+        :effect (and (not (at ?r ?from)) (at ?r ?to)
+          (when (ward ?to) (inside ?r)) (when (inside ?r) (not (inside ?r))))))";
+    /// The state after `r1` has left the ward.
+    const PROBLEM: &str = "(define (problem p) (:domain d) (:objects r1 r2 ward hall dock)
+      (:init (ward ward) (at r1 hall) (at r2 hall)) (:goal (and)))";
+    const ABOUT_PLACES: &str = "(always (not (and (at r1 ward) (at r2 ward))))";
+    const ABOUT_CONDITIONAL_EFFECTS: &str = "(always (not (and (inside r1) (inside r2))))";
+
+    /// Why a robot's move from the hall is not committed under a rule, while `r1` is leaving the ward or has left it.
+    fn misfit(rule: &str, is_leaving: bool, robot: &str, to: &str) -> Option<Misfit> {
+        let domain = Arc::new(parse_domain(&Source::new("d", DOMAIN)).unwrap().value);
+        let problem = parse_problem(&Source::new("p", PROBLEM)).unwrap().value;
+        let members = ["r1", "r2"].map(|name| Member { name: Name::new(name), domain: domain.clone() });
+        let team = &Team { members: members.into(), domain, objects: problem.objects, ..Team::of_names([]) };
+        let (interpreter, timing) = (&team.interpreter().unwrap(), &Timing::default());
+        let timed = &TimedInterpreter::new(&team.domain, &team.objects, timing).unwrap();
+        let semantics = Semantics { team, timing, interpreter, timed, now: 0.0 };
+        let state = interpreter.initial(&problem.init).unwrap();
+        let rules = [parse_constraint(rule).unwrap()];
+        let restraints = Restraints::default().with_invariants(&rules, semantics.snapshot(&state));
+        let mut projection = Projection::new(semantics, state.clone(), restraints);
+        let carried = is_leaving.then(|| (AgentId(0), GroundAct::new("go", ["r1", "ward", "hall"])));
+        projection.set_carried_steps(semantics, carried.as_slice());
+
+        let acts = vec![GroundAct::new("go", [robot, "hall", to])];
+        let plan =
+            WholePlan { mission: 0, acts, steps: Vec::new(), is_search: false, named: BTreeSet::new() };
+        let misfit = plan.apply(semantics, &mut projection, &Bans::new()).err();
+        assert_eq!(projection.state.facts == state.facts, misfit.is_some());
+        misfit
+    }
+
+    #[test]
+    fn a_step_waits_for_one_of_an_earlier_epoch_that_changes_what_the_same_rule_reads() {
+        for rule in [ABOUT_PLACES, ABOUT_CONDITIONAL_EFFECTS] {
+            assert_eq!(misfit(rule, true, "r2", "ward"), Some(Misfit::NotYet), "{rule}");
+            assert_eq!(misfit(rule, false, "r2", "ward"), None, "{rule}");
+        }
+    }
+
+    #[test]
+    fn unrelated_steps_and_those_of_the_same_robot_do_not_wait() {
+        assert_eq!(misfit(ABOUT_PLACES, true, "r2", "dock"), None);
+        assert_eq!(misfit(ABOUT_PLACES, true, "r1", "ward"), None);
     }
 }

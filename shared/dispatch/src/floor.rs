@@ -34,7 +34,7 @@ pub struct Cause {
 /// Why a step is not committed.
 #[derive(Clone, Debug)]
 pub enum Refusal {
-    /// The step can be committed once the robot's other steps have ended.
+    /// The step can be committed once other steps have ended.
     NotYet,
     /// A rule lets only so many robots be in these places.
     Crowded(Zone),
@@ -52,7 +52,7 @@ pub trait Floor {
     /// Whether a robot can be given steps at this moment.
     fn takes_steps(&self, robot: RobotId) -> bool;
 
-    /// Whether work has been refused with [`Refusal::NotYet`]. The step that it waits for may be unknown to the dispatcher.
+    /// Whether a step has been refused with [`Refusal::NotYet`]. The step that it waits for may be unknown to the dispatcher.
     fn has_early_work(&self) -> bool {
         false
     }

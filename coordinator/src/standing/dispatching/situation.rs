@@ -3,8 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_planner::Literal;
+use lamma_planner::{GroundAct, Literal};
 use lamma_protocol::AgentId;
+use lamma_protocol::internal::Stage;
+use lamma_protocol::status::Attempt;
 use lamma_structure::requirements;
 
 use crate::dispatch::{Availability, Duty, RollingPlan, Situation, Unended};
@@ -36,10 +38,23 @@ pub(super) fn situation(cx: &Context, plan: &RollingPlan) -> Situation {
         availability: availability(cx, plan),
         outages: cx.unavailable.in_force().cloned().collect(),
         unended: unended(cx),
+        carried: carried(cx),
         long_step: Sources::long_step(&cx.core),
         staying: cx.missions.keys(|it| it.stays() && !it.has_later_stage()).into_iter().collect(),
         reserved: active.flat_map(|mission| &mission.escalation.reserved).cloned().collect(),
     }
+}
+
+fn carried_attempts(cx: &Context) -> impl Iterator<Item = &Attempt> {
+    cx.core.running_attempts().filter(|attempt| attempt.epoch < cx.core.epoch())
+}
+
+/// The steps of earlier epochs that can be waited for. A void one has no effects, and never becomes overdue.
+fn carried(cx: &Context) -> Vec<(AgentId, GroundAct)> {
+    let stuck = BTreeSet::from_iter(cx.unavailable.stuck_steps());
+    let valid = carried_attempts(cx).filter(|attempt| cx.core.view().status().stage(attempt) != Stage::Void);
+    let steps = valid.map(|attempt| (attempt.agent, ground_act(&attempt.act)));
+    steps.filter(|(_, act)| !stuck.contains(act)).collect()
 }
 
 /// The steps that hang or are held, and so count as done in the plan.
@@ -74,7 +89,7 @@ fn availability(cx: &Context, plan: &RollingPlan) -> Vec<Availability> {
     for channel in cx.core.roster().available_channels() {
         all[channel].duty = Duty::Working;
     }
-    for attempt in cx.core.running_attempts().filter(|attempt| attempt.epoch < cx.core.epoch()) {
+    for attempt in carried_attempts(cx) {
         let own = &mut all[attempt.agent.index()];
         own.busy_for = tempo.time_left(attempt.agent, now).unwrap_or(0.0);
         own.has_carried_step = true;
