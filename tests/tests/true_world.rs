@@ -31,6 +31,12 @@ fn a_site_with_a_charger_in_a_long_dead_end_is_served_in_few_steps() {
     assert_eq!(Schedules::default().run(70120, None), Ok(()));
 }
 
+/// The coordinator restarts after an added robot is removed, whose executor has said that it is not available.
+#[test]
+fn a_removed_robot_is_not_among_the_unavailable_ones() {
+    assert_eq!(Schedules::default().run(34513, None), Ok(()));
+}
+
 /// In 342 and 391 a mission has to wait for one that needs the robot. In 422 its only step is granted behind the one that
 /// hangs. In 537 and 775 the robot hangs as it leaves a place that a rule is about.
 #[test]
@@ -39,6 +45,12 @@ fn sites_on_which_a_robot_hangs_at_an_awkward_moment_are_served() {
     for number in [342, 391, 422, 537, 775] {
         assert_eq!(schedules.run_site(number), Ok(()), "LAMMA_SITES={number}..{}", number + 1);
     }
+}
+
+/// A new epoch opens as a robot leaves a place that a rule is about, and another is about to enter one.
+#[test]
+fn a_rule_orders_the_steps_of_two_epochs() {
+    assert_eq!(Schedules::default().run_site(2303), Ok(()));
 }
 
 #[test]

@@ -90,14 +90,16 @@ impl Roster {
         self.joining.extend(new.chain(self.vacant.iter().copied()));
         self.joining.retain(|agent| !vacant.contains(agent));
         self.reports.resize(places, None);
-        self.losses.lost.retain(|agent, _| !vacant.contains(agent));
-        self.off_duty.retain(|agent| !vacant.contains(agent));
-        self.unavailable.retain(|agent, _| !vacant.contains(agent));
+        let is_taken = |agent: &AgentId| agent.index() < places && !vacant.contains(agent);
+        self.losses.lost.retain(|agent, _| is_taken(agent));
+        self.off_duty.retain(is_taken);
+        self.unavailable.retain(|agent, _| is_taken(agent));
         self.vacant = vacant;
     }
 
+    /// After a restart, the place of a robot that was added and removed again may lie beyond the roster's end.
     pub fn is_vacant(&self, agent: AgentId) -> bool {
-        self.vacant.contains(&agent)
+        agent.index() >= self.reports.len() || self.vacant.contains(&agent)
     }
 
     pub fn is_joining(&self, agent: AgentId) -> bool {
@@ -111,7 +113,7 @@ impl Roster {
     }
 
     fn is_member(&self, agent: AgentId) -> bool {
-        agent.index() < self.reports.len() && !self.vacant.contains(&agent) && !self.joining.contains(&agent)
+        !self.is_vacant(agent) && !self.joining.contains(&agent)
     }
 
     pub fn losses(&self) -> Losses {
@@ -290,6 +292,18 @@ mod tests {
         hear(&mut roster, slow, 1);
         assert_eq!(roster.take_returned(), [slow]);
         assert!(roster.lost().is_empty());
+    }
+
+    #[test]
+    fn what_a_journal_says_of_a_place_beyond_the_end_is_forgotten() {
+        let removed = AgentId(2);
+        let mut before = Roster::new(3);
+        assert!(before.lose(removed, "has died"));
+        let mut roster = Roster::new(2);
+        roster.remember(before.losses());
+        roster.off_duty.insert(removed);
+        roster.reseat(2, BTreeSet::new());
+        assert!(roster.is_vacant(removed) && roster.lost().is_empty() && roster.off_duty.is_empty());
     }
 
     #[test]

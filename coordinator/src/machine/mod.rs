@@ -250,6 +250,8 @@ impl Coordinator {
             Payload::FactTable { facts, numbering, objects } => {
                 if self.fleet.view.learn(facts, numbering, objects) {
                     self.follow_objects();
+                    // The last frame may speak of an added robot that was not known then.
+                    self.follow_availability();
                 }
             }
             _ => {

@@ -20,7 +20,9 @@ pub(super) fn follow_objects(cx: &mut Context) {
     if before == generation {
         return;
     }
-    for agent in (0..cx.core.team().members.len() as u16).map(AgentId) {
+    // The journal may name a robot whose place the team no longer has.
+    let remembered = [&cx.robots.paused, &cx.robots.held, &cx.robots.leaving].into_iter().flatten().copied();
+    for agent in Vec::from_iter((0..cx.core.team().members.len() as u16).map(AgentId).chain(remembered)) {
         if cx.core.roster().is_vacant(agent) {
             forget_robot(cx, agent);
         }
