@@ -809,10 +809,10 @@ impl<'a> Run<'a> {
     /// A held executor goes on with its step.
     fn proceed(&mut self, agent: AgentId) -> Result<(), Violation> {
         let Some(routine) = &mut self.routine else { return Ok(()) };
-        if routine.keeps(agent) {
+        // A restarted robot sends `proceed` to be sure, which lets nobody go if no `hold` has come before it.
+        if routine.holding.remove(&agent) && routine.keeps(agent) {
             return Err((Invariant::PauseKept, format!("the robot {} is let go during its hold", agent.0)));
         }
-        routine.holding.remove(&agent);
         for (agent, id) in std::mem::take(&mut routine.frozen) {
             self.after(1_000, Event::StepEnds(agent, id));
         }
