@@ -43,7 +43,7 @@ pub(crate) fn no_plan(cx: &mut Context, plan: Option<&RollingPlan>, key: Key, ve
     if verdict.kind == OutcomeKind::GaveUp && reallocate(cx, key, &verdict.why) {
         return;
     }
-    if Chore::of(key).is_none() && cx.unavailable.suspects().next().is_some() {
+    if Chore::of(key).is_none() && cx.unavailable.suspects_of(key).next().is_some() {
         cx.missions.apply(key, Event::Suspected(Some(verdict)));
     } else {
         settle(cx, plan, key, verdict);
@@ -84,7 +84,7 @@ pub(crate) fn hindered(
     cx: &mut Context,
     plan: Option<&RollingPlan>,
     key: Key,
-    culprits: Vec<Outage>,
+    mut culprits: Vec<Outage>,
     generation: u64,
 ) {
     let words = cx.unavailable.describe(&culprits);
@@ -104,6 +104,11 @@ pub(crate) fn hindered(
         // The mission goes back to plain bids, unless a constraint waits for its whole plan.
         if !plan.is_some_and(RollingPlan::has_obligations) {
             forget_escalation(cx, key);
+        }
+        // Its trial has only led to further failing steps. The next has to allow them all, or it would never try one.
+        if culprits.iter().all(|outage| matches!(outage, Outage::Failing(_))) {
+            let tried = cx.unavailable.tried_by(key).iter().filter(|it| cx.unavailable.lists(it));
+            culprits = Vec::from_iter(BTreeSet::from_iter(tried.cloned().chain(culprits)));
         }
         obstruct(cx, key, culprits);
     }

@@ -69,7 +69,7 @@ impl Checks {
         }
         let key = mission.key;
         let request = cx.core.request_for(mission.understanding.as_ref()?, &mission.reached)?;
-        let suspects = Vec::from_iter(cx.unavailable.suspects().cloned());
+        let suspects = Vec::from_iter(cx.unavailable.suspects_of(key).cloned());
         let hindrances = suspects
             .iter()
             .map(|outage| lasting_hindrance(cx, dispatching, outage, &request.state))

@@ -40,6 +40,10 @@ pub(crate) struct Unavailable {
     has_repair: bool,
 }
 
+fn is_suspect(outage: &Outage) -> bool {
+    outage.is_fault() || outage.absent_robot().is_some() || matches!(outage, Outage::Closed(_))
+}
+
 impl Unavailable {
     /// Takes what is unavailable now. `words` is asked only for what is new.
     pub fn update(&mut self, found: BTreeSet<Outage>, now: Tick, words: impl Fn(&Outage) -> String) {
@@ -91,8 +95,18 @@ impl Unavailable {
 
     /// What may be the cause if a search finds no plan, beside the robots that are lost.
     pub fn suspects(&self) -> impl Iterator<Item = &Outage> {
-        self.in_force()
-            .filter(|it| it.is_fault() || it.absent_robot().is_some() || matches!(it, Outage::Closed(_)))
+        self.in_force().filter(|outage| is_suspect(outage))
+    }
+
+    /// The same for one mission. Another's trial clears no step: it may have begun after the search, and may fail.
+    pub fn suspects_of(&self, mission: u64) -> impl Iterator<Item = &Outage> {
+        let tried = self.tried_by(mission);
+        self.entries.keys().filter(move |outage| is_suspect(outage) && !tried.contains(outage))
+    }
+
+    /// The failing steps that this mission has on trial.
+    pub fn tried_by(&self, mission: u64) -> &[Outage] {
+        self.trial.as_ref().filter(|trial| trial.mission == mission).map_or(&[], |trial| &trial.steps)
     }
 
     /// The open steps that hang or are in doubt.
@@ -168,6 +182,16 @@ mod tests {
 
     fn door() -> GroundAct {
         GroundAct::new("open", ["r1", "gate"])
+    }
+
+    #[test]
+    fn a_step_on_trial_is_a_suspect_for_the_other_missions() {
+        let mut table = Unavailable::default();
+        let failing = Outage::Failing(FailingStep::by_anyone(&door()));
+        table.update([failing.clone()].into(), Tick(1), |_| "the gate keeps failing".into());
+        table.begin_trial(7, vec![failing.clone()]);
+        assert_eq!([7, 8].map(|mission| table.suspects_of(mission).next()), [None, Some(&failing)]);
+        assert_eq!([7, 8].map(|mission| table.tried_by(mission).len()), [1, 0]);
     }
 
     #[test]
