@@ -91,7 +91,7 @@ impl Dispatching {
             Approach::WholePlan | Approach::Round if self.plan_after_others(cx, key) => {}
             Approach::WholePlan | Approach::Round => {
                 let why = "its plans keep coming to nothing".to_owned();
-                if cx.unavailable.suspects().next().is_some() {
+                if cx.unavailable.suspects_of(key).next().is_some() {
                     let verdict = verdict(cx, OutcomeKind::GaveUp, why);
                     no_plan(cx, self.plan(), key, verdict);
                 } else {
