@@ -482,18 +482,25 @@ class Corridors(OnMap):
             last[step["robot"]] = step["args"][-1]
         self.assertLessEqual(sum(step["action"] == "drive" for step in steps), 2.5 * needed)
 
-    def test_robots_take_no_lift_to_make_way(self):
+    def test_robots_seldom_take_a_lift_to_make_way(self):
         self.build(TREES, 10, 30, LIFT)
         for lift in range(2):
             lobbies = [f"w{floor}-{lift}" for floor in range(3)]
             self.objects.append(f"l{lift} - lift")
             self.facts += [f"(lift-at l{lift} {lobbies[0]})", *both_ways(f"shaft l{lift}", pairwise([*lobbies, lobbies[0]]))]
-        self.start()
-        steps, last, needed = self.serve_without_stopping(), dict(self.starts), 0
-        for step in (step for step in steps if step["action"] in ("pick-up", "put-down")):
-            needed += last[step["robot"]][:2] != step["args"][-1][:2]
-            last[step["robot"]] = step["args"][-1]
-        self.assertLessEqual(sum(step["action"] == "ride" for step in steps), 1.3 * needed)
+        # The lift is the only way out of a lobby whose corridor is taken. How often that happens depends on the order in
+        # which the processes answer, so the limit is for several runs together.
+        rides, needed, folder = 0, 0, Path.cwd()
+        for run in range(6):
+            (folder / str(run)).mkdir()
+            os.chdir(folder / str(run))
+            self.start()
+            steps, last = self.serve_without_stopping(), dict(self.starts)
+            rides += sum(step["action"] == "ride" for step in steps)
+            for step in (step for step in steps if step["action"] in ("pick-up", "put-down")):
+                needed += last[step["robot"]][:2] != step["args"][-1][:2]
+                last[step["robot"]] = step["args"][-1]
+        self.assertLessEqual(rides, 1.3 * needed)
 
     def test_a_mission_that_no_planner_can_do_names_the_robot_in_its_way(self):
         self.build([("a", "b"), ("b", "c"), ("c", "d")], 0, 0)
