@@ -207,6 +207,11 @@ impl Service {
         self.core.running_attempts()
     }
 
+    /// The running attempts that began in an earlier epoch.
+    pub fn carried_attempts(&self) -> impl Iterator<Item = &Attempt> {
+        self.running_attempts().filter(|attempt| attempt.epoch < self.epoch())
+    }
+
     /// Describes the first of the `wanted` attempts that is in doubt.
     pub fn doubt(&self, wanted: impl Fn(&Attempt) -> bool) -> Option<String> {
         self.core.doubt(wanted)

@@ -42,7 +42,7 @@ impl Dispatching {
         }
         complete_reached(cx, ended);
         // A step that was carried over without a mission may be about to reach the goal.
-        let is_settled = cx.core.running_attempts().all(|attempt| attempt.epoch == cx.core.epoch());
+        let is_settled = cx.core.carried_attempts().next().is_none();
         for key in spent {
             let Some(plan) = &mut self.plan else { return };
             match cx.missions.get(key).filter(|mission| !matches!(mission.phase(), Phase::Staying(_))) {

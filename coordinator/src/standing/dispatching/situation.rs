@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_planner::{GroundAct, Literal};
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::Stage;
-use lamma_protocol::status::Attempt;
 use lamma_structure::requirements;
 
 use crate::dispatch::{Availability, Duty, RollingPlan, Situation, Unended};
@@ -45,14 +44,11 @@ pub(super) fn situation(cx: &Context, plan: &RollingPlan) -> Situation {
     }
 }
 
-fn carried_attempts(cx: &Context) -> impl Iterator<Item = &Attempt> {
-    cx.core.running_attempts().filter(|attempt| attempt.epoch < cx.core.epoch())
-}
-
 /// The steps of earlier epochs that can be waited for. A void one has no effects, and never becomes overdue.
 fn carried(cx: &Context) -> Vec<(AgentId, GroundAct)> {
     let stuck = BTreeSet::from_iter(cx.unavailable.stuck_steps());
-    let valid = carried_attempts(cx).filter(|attempt| cx.core.view().status().stage(attempt) != Stage::Void);
+    let valid =
+        cx.core.carried_attempts().filter(|attempt| cx.core.view().status().stage(attempt) != Stage::Void);
     let steps = valid.map(|attempt| (attempt.agent, ground_act(&attempt.act)));
     steps.filter(|(_, act)| !stuck.contains(act)).collect()
 }
@@ -89,7 +85,7 @@ fn availability(cx: &Context, plan: &RollingPlan) -> Vec<Availability> {
     for channel in cx.core.roster().available_channels() {
         all[channel].duty = Duty::Working;
     }
-    for attempt in carried_attempts(cx) {
+    for attempt in cx.core.carried_attempts() {
         let own = &mut all[attempt.agent.index()];
         own.busy_for = tempo.time_left(attempt.agent, now).unwrap_or(0.0);
         own.has_carried_step = true;
