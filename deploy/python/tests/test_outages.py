@@ -95,11 +95,11 @@ class OnFloor(InFolder):
         for name in re.findall(r"\(:(?:durative-)?action (\S+)", Path("world/domain.pddl").read_text()):
             self.executor.action(name)(self.perform)
 
-    def start(self, has_equipment=False):
+    def start(self, *options, has_equipment=False):
         self.executor = Executor()
         self.learn_actions()
         link = serve(self.executor)
-        self.team = self.up("world", f"--executor={link}", *[f"--equipment={link}"] * has_equipment)
+        self.team = self.up("world", f"--executor={link}", *[f"--equipment={link}"] * has_equipment, *options)
         self.addCleanup(self.repaired.set)
 
     def draw(self, plan, actions=(), objects=None, facts=()):
@@ -206,6 +206,27 @@ class OtherOutages(OnFloor):
         self.assertRegex(crate.reason, r"^[^(]*lane between (p8-4 and porch|porch and p8-4)[^(]*$")
         self.team.observe("(lane p8-4 porch)")
         self.done_within(60, crate)
+
+    def test_a_return_without_a_plan_is_not_searched_for_again_and_again(self):
+        # With the robots in the hall, there are too many states to prove that r1 cannot pass another in its corridor.
+        self.draw(["s.h..s", "", ".........", ".h.h.h.h.", ".........", ".h.h.h.h."])
+        self.hangs = lambda step: step[0] == "drive" and step[3] == "p4-0"
+        self.start("--time-limit=0.1")
+        self.order("crate", *self.stations)
+        eventually(lambda: self.hung)
+        self.team.cancel("crate")
+        self.team.observe("(not (robot-at r2 p1-3))", "(free p1-3)", "(robot-at r2 p0-0)", "(not (free p0-0))")
+        self.repaired.set()
+        eventually(lambda: len(self.team.status().missions) == 2)
+
+        def stays_blocked():
+            before = self.team.mission("crate/return").state
+            time.sleep(REST)
+            return before == self.team.mission("crate/return").state == "blocked"
+
+        eventually(stays_blocked)
+        self.team.observe("(not (robot-at r2 p0-0))", "(free p0-0)", "(robot-at r2 p1-3)", "(not (free p1-3))")
+        self.done_within(10, self.team.mission("crate/return"))
 
     def test_robots_do_other_work_during_a_cycle(self):
         self.draw([" s s s   m ", "...........", ". h h     .", ".         .", "...........", " s s s   m "], MACHINE)

@@ -130,11 +130,14 @@ fn elsewhere(cx: &Context, fact: &GroundAtom, revoked: &[GroundAtom]) -> Conditi
 
 /// Keeps other missions from unloading a load that cannot go back at its revoked destination, just to free its robot.
 /// A diverted return that is blocked ends once the operator has dealt with its load.
+///
+/// The guard stays when the return is tried again. Setting it changes the circumstances, which is a reason for the next
+/// try, so a guard that came and went with each try would open epochs without end.
 pub(crate) fn guard_diverted_loads(cx: &mut Context) {
     let mut bans = Vec::new();
-    let is_guarded =
-        |it: &Mission| it.is_diverted || !it.revoked.is_empty() && !it.is_active() && !it.is_withdrawing();
-    for key in cx.missions.keys(is_guarded) {
+    let is_held_up = |it: &Mission| !it.revoked.is_empty() && (!it.is_active() || it.history.is_guarded);
+    for key in cx.missions.keys(|it| it.is_diverted || is_held_up(it) && !it.is_withdrawing()) {
+        cx.missions.note(key, |mission| mission.history.is_guarded = true);
         let Some(mission) = cx.missions.get(key) else { continue };
         let loads = cx.loads(cx.core.view().last_known_facts());
         let load = loads.iter().map(|load| &load.object).find(|load| mission.names(load));

@@ -152,6 +152,8 @@ pub(crate) struct History {
     pub failed_allocations: Vec<String>,
     pub has_had_plan: bool,
     pub has_had_jobs: bool,
+    /// It is the return of a load, and has been unable to go on.
+    pub is_guarded: bool,
     /// The robots that were in the way when it last stalled.
     pub obstruction: Option<String>,
 }
