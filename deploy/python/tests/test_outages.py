@@ -220,13 +220,31 @@ class OtherOutages(OnFloor):
         eventually(lambda: len(self.team.status().missions) == 2)
 
         def stays_blocked():
-            before = self.team.mission("crate/return").state
-            time.sleep(REST)
-            return before == self.team.mission("crate/return").state == "blocked"
+            for _ in range(10 * REST):
+                if self.team.mission("crate/return").state != "blocked":
+                    return False
+                time.sleep(0.1)
+            return True
 
         eventually(stays_blocked)
-        self.team.observe("(not (robot-at r2 p0-0))", "(free p0-0)", "(robot-at r2 p1-3)", "(not (free p1-3))")
-        self.done_within(10, self.team.mission("crate/return"))
+        self.assertIn("past r2", self.team.mission("crate/return").reason)
+
+    def test_the_load_of_a_cancelled_round_trip_goes_back_after_a_pause(self):
+        self.draw(["s.h..s.m"], MACHINE)
+        self.hangs = lambda step: step[0] == "drive" and step[3] == "p3-0"
+        self.start(has_equipment=True)
+        self.team.add("part", "tote", "(tote-at part p0-0)")
+        self.team.submit(goal="(and (machined part) (tote-at part p0-0))", id="trip")
+        eventually(lambda: self.hung)
+        self.team.pause("r1")
+        self.team.cancel("trip")
+        self.repaired.set()
+        eventually(lambda: len(self.team.status().missions) == 2)
+        back = self.team.mission("trip/return")
+        eventually(lambda: "r1 is paused" in self.reason(back))
+        self.team.resume("r1")
+        self.done_within(20, back)
+        self.assertEqual([step[2:] for step in self.steps if step[0] == "unload"], [("part", "p0-0")])
 
     def test_robots_do_other_work_during_a_cycle(self):
         self.draw([" s s s   m ", "...........", ". h h     .", ".         .", "...........", " s s s   m "], MACHINE)

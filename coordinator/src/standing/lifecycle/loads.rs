@@ -131,8 +131,8 @@ fn elsewhere(cx: &Context, fact: &GroundAtom, revoked: &[GroundAtom]) -> Conditi
 /// Keeps other missions from unloading a load that cannot go back at its revoked destination, just to free its robot.
 /// A diverted return that is blocked ends once the operator has dealt with its load.
 ///
-/// The guard stays when the return is tried again. Setting it changes the circumstances, which is a reason for the next
-/// try, so a guard that came and went with each try would open epochs without end.
+/// While the load is aboard, the guard stays when the return is tried again. Setting it changes the circumstances, which
+/// is a reason for the next try, so a guard that came and went with each try would open epochs without end.
 pub(crate) fn guard_diverted_loads(cx: &mut Context) {
     let mut bans = Vec::new();
     let is_held_up = |it: &Mission| !it.revoked.is_empty() && (!it.is_active() || it.history.is_guarded);
@@ -144,7 +144,7 @@ pub(crate) fn guard_diverted_loads(cx: &mut Context) {
         let successor =
             load.and_then(|load| cx.missions.submitted().find(|it| it.key != key && it.names(load)));
         if load.is_some() && successor.is_none() {
-            for atom in mission.revoked_facts() {
+            for atom in facts_to_prevent(cx, mission) {
                 let condition = condition_of(&Literal { atom, holds: false });
                 bans.push(Ban::from(MissionConstraint::Always { condition }));
             }
@@ -163,4 +163,12 @@ pub(crate) fn guard_diverted_loads(cx: &mut Context) {
         cx.request_epoch(Cause::Rules);
         cx.generation += 1;
     }
+}
+
+/// The revoked facts of a return, but for those that hold already and those that it has to restore, as after a round trip.
+fn facts_to_prevent(cx: &Context, mission: &Mission) -> Vec<GroundAtom> {
+    let goals = cx.ground_goals(mission).unwrap_or_default();
+    let wanted = BTreeSet::from_iter(goals.iter().flat_map(|goal| goal.literals()).map(|it| &it.atom));
+    let present = cx.core.view().last_known_facts();
+    mission.revoked_facts().filter(|fact| !wanted.contains(fact) && !present.contains(fact)).collect()
 }
