@@ -114,7 +114,7 @@ def parse_arguments() -> tuple[argparse.Namespace, list[str]]:
         "--each", metavar="ROW,...", help="give the script one of these at a time, and compare all so far after each"
     )
     parser.add_argument("--without", metavar="STAGE,...", default="", help="switch off these stages of planning")
-    parser.add_argument("--store", action="store_true", help="store the results, and write the manual's tables")
+    parser.add_argument("--store", action="store_true", help="store the results in results/")
     split = sys.argv.index("--") if "--" in sys.argv else len(sys.argv)
     args, arguments = parser.parse_intermixed_args(sys.argv[1:split]), sys.argv[split + 1 :]
     if args.store and args.without:

@@ -1,4 +1,4 @@
-"""Loads and stores the results of benchmarks for `run.py`, and copies their tables into the manual and DECISIONS.md."""
+"""Loads and stores the results of benchmarks for `run.py`."""
 
 import os
 import re
@@ -10,11 +10,6 @@ from markdown import Table, tables_in
 ROOT = Path(__file__).resolve().parents[2]
 DATA = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")).resolve()
 RESULTS = Path(__file__).resolve().with_name("results")
-PAGES = [ROOT / "docs/benchmarks.md", ROOT / "DECISIONS.md"]
-# On a page, the tables of a benchmark stand between these two comments.
-PLACE = re.compile(r"(<!-- results: (\S+) -->\n).*?(<!-- end of results -->)", re.DOTALL)
-# The pages state this setting once, for all their tables.
-USUAL_SETTING = "Measured with a release build on 2 cores (AMD EPYC)."
 
 
 @dataclass(frozen=True)
@@ -25,16 +20,6 @@ class Result:
 
     def __str__(self) -> str:
         return "\n\n".join([*map(str, self.tables), self.setting]) + "\n"
-
-    def on_page(self) -> str:
-        setting = [] if self.setting == USUAL_SETTING else [self.setting]
-        return "\n\n".join([*(str(without_empty_columns(table)) for table in self.tables), *setting]) + "\n"
-
-
-def without_empty_columns(table: Table) -> Table:
-    """A column has only dashes if it is for another planner that was not installed."""
-    kept = [index for index in range(len(table.head)) if any(row[index] != "-" for row in table.rows)]
-    return Table([table.head[index] for index in kept], [[row[index] for index in kept] for row in table.rows])
 
 
 def setting(lamma: str) -> str:
@@ -53,17 +38,5 @@ def load(name: str) -> Result | None:
     return Result(text.splitlines()[-1], tables_in(text))
 
 
-def with_results(page: str) -> str:
-    """A table without a stored result stays as it is."""
-
-    def filled(place: re.Match[str]) -> str:
-        result = load(place[2])
-        return f"{place[1]}\n{result.on_page()}\n{place[3]}" if result else place[0]
-
-    return PLACE.sub(filled, page)
-
-
 def store(name: str, result: Result) -> None:
     (RESULTS / f"{name}.md").write_text(str(result))
-    for page in PAGES:
-        page.write_text(with_results(page.read_text()))

@@ -1,4 +1,4 @@
-"""The runner's reading of tables, its verdicts, and the agreement of the pages with the stored results."""
+"""The runner's reading of tables, its verdicts, and the stored results."""
 
 import unittest
 from dataclasses import replace
@@ -55,11 +55,10 @@ class Pages(unittest.TestCase):
         for name, benchmark in BENCHMARKS.items():
             self.assertTrue((stored.ROOT / benchmark.command.split()[0]).is_file(), name)
 
-    def test_the_pages_show_the_stored_results(self):
-        for page in stored.PAGES:
-            text = page.read_text()
-            self.assertLessEqual({place[2] for place in stored.PLACE.finditer(text)}, set(BENCHMARKS))
-            self.assertEqual(stored.with_results(text), text)
+    def test_the_readme_links_every_stored_result(self):
+        readme = stored.RESULTS.with_name("README.md").read_text()
+        for file in stored.RESULTS.iterdir():
+            self.assertTrue(f"](results/{file.name})" in readme, file.name)
 
     def test_stored_results_have_the_columns_that_are_compared(self):
         for file in stored.RESULTS.iterdir():
