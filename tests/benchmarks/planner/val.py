@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Gives random timed plans to `lamma validate` and to VAL, and fails if they disagree on one.
 
-The tasks avoid the differences that docs/pddl.md names.
+The tasks avoid the differences that shared/planner/README.md names.
 """
 
 import argparse

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Gives random plans with PDDL 3 constraints to `lamma validate` and to VAL, and fails if verdict or metric differ.
 
-All robots begin at once, so that steps often start and end together. The tasks avoid the differences that docs/constraints.md names.
+All robots begin at once, so that steps often start and end together.
+The tasks avoid the differences that shared/planner/README.md names.
 """
 
 import argparse
