@@ -9,7 +9,6 @@ use crate::language::question::Reply;
 use crate::machine::work::{Done, Work, WorkDone, WorkKind};
 use crate::mission::result::Origin;
 use crate::plan::allocation::NoAllocation;
-use crate::plan::award::MODELS_CHOICE;
 use crate::plan::team_plan::TeamPlan;
 
 /// What a job of planning has produced.
@@ -47,12 +46,13 @@ pub struct Allocated<'a> {
     pub allocator: &'static str,
     /// Who has made the plan as it is now.
     pub origin: Origin,
+    is_by_model: bool,
 }
 
 impl Allocated<'_> {
     /// Whether a chat model has chosen robots.
     pub fn is_by_model(&self) -> bool {
-        self.awards.iter().any(|award| award.why == MODELS_CHOICE)
+        self.is_by_model
     }
 }
 
@@ -75,6 +75,7 @@ pub fn product(done: &WorkDone) -> Option<Product<'_>> {
             is_whole: planned.left_out.is_empty(),
             allocator: planned.allocator,
             origin: planned.origin,
+            is_by_model: planned.is_by_model,
         }),
         Done::Resumed(Progress::Done(Err(NoAllocation::Infeasible(why)))) => Product::Infeasible(why),
         Done::Resumed(Progress::Done(Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)))) => {

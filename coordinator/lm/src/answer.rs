@@ -1,6 +1,6 @@
 //! What a language model answers to an instruction in the household, once it has been checked against the
-//! scene: sub-tasks, a question or an error. Also here are the prefixes that classify assumptions, and the
-//! extraction of the JSON object from a chat model's text.
+//! scene: sub-tasks, a question or an error. Also here is the extraction of the JSON
+//! object from a chat model's text.
 
 use lamma_domains::goal::GoalEntry;
 use serde::de::IgnoredAny;
@@ -9,29 +9,6 @@ use thiserror::Error;
 
 /// Begins each assumption that records a part of the instruction as ignored.
 pub const LEFT_OUT: &str = "this can be left out: ";
-
-/// Begins each assumption that records a choice among objects which the instruction has left open. What is proved of
-/// such a mission holds for that choice only.
-#[doc(hidden)]
-pub const OPEN_CHOICE: &str = "the choice was left open: ";
-
-/// Begins each assumption that an action is forbidden as a whole, because of an effect that it may have.
-#[doc(hidden)]
-pub const WIDENED: &str = "more is forbidden than was said: ";
-
-/// Begins each assumption about a restriction that the words may not mean.
-#[doc(hidden)]
-pub const GUESSED: &str = "this is a guess: ";
-
-/// Begins each assumption about goals that the instruction only hints at.
-#[doc(hidden)]
-pub const HINT: &str = "the instruction is a hint: ";
-
-/// Whether an assumption says that the mission may be narrower than its instruction.
-#[doc(hidden)]
-pub fn narrows(assumption: &str) -> bool {
-    [OPEN_CHOICE, WIDENED, GUESSED, HINT].iter().any(|prefix| assumption.starts_with(prefix))
-}
 
 /// The longest instruction that is read without a chat model, in bytes.
 const LONGEST_INSTRUCTION: usize = 16 * 1024;

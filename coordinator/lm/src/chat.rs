@@ -12,7 +12,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
-use crate::answer::{LEFT_OUT, json_part, without_thoughts};
+use crate::answer::{json_part, without_thoughts};
+use crate::assumption::Assumption;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::modules::format::Format;
 use crate::modules::order_of_plans;
@@ -21,6 +22,7 @@ use crate::modules::prompts::Prompts;
 use crate::modules::scene;
 use crate::offline::parsed::Constraints;
 use crate::setting::Setting;
+use crate::stand_in::StandIn;
 use crate::transcript::{Event, Exchange, Observer, Verdict};
 pub use crate::transport::{Reply, Transport, TransportError};
 pub use crate::usage::Usage;
@@ -98,6 +100,8 @@ pub struct ChatModel<T> {
     pub(crate) reasoning_effort: Option<String>,
     /// Whether `longest` may still be raised to [`LONGEST_WITH_THOUGHTS`].
     may_lengthen: bool,
+    /// The grammar's part in the last reading.
+    stand_in: Option<StandIn>,
     /// Whether it is told the robots' skills, payloads and preconditions.
     pub(crate) knows_domains: bool,
     observers: Vec<Observer>,
@@ -164,6 +168,7 @@ impl<T: Transport> ChatModel<T> {
             cut: None,
             reasoning_effort: None,
             may_lengthen: false,
+            stand_in: None,
             knows_domains: true,
             observers: Vec::new(),
         }
@@ -528,7 +533,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             && (supplement.has_deadline() || !supplement.prohibitions.is_empty())
         {
             let why = "a decomposition has no place for a deadline, or for a prohibition on single robots";
-            reading.assumptions.push(format!("{LEFT_OUT}{why}"));
+            reading.assumptions.push(Assumption::LeftOut.encode(why));
         }
         Ok(answer)
     }
@@ -540,6 +545,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
     ) -> Result<HouseholdAnswer, LmError> {
         let (request, deadline) = (asked.request, Deadline::within(asked.request.deadline));
         self.cut = None;
+        self.stand_in = None;
         let said = match self.prompts.clone() {
             Some(prompts) => self.by_modules(&prompts, asked, deadline, cancel)?,
             None => {
@@ -560,6 +566,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             Answer::Understood(decomposition) => decomposition.assumptions.extend(self.cut.take()),
             Answer::Clarify(question) => question.not_understood.extend(self.cut.take()),
         }
+        self.stand_in = supplement.is_completed_by_grammar.then_some(StandIn::Restriction);
         Ok((answer, supplement))
     }
 
@@ -606,6 +613,10 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             Said::Answer(tables) => Ok(tables),
             Said::No(words) => Err(refused(&words)),
         }
+    }
+
+    fn stand_in(&self) -> Option<StandIn> {
+        self.stand_in.clone()
     }
 
     fn adjust(&mut self, setting: Setting) {

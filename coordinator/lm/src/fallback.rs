@@ -6,34 +6,28 @@ use std::time::Duration;
 
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::setting::Setting;
+use crate::stand_in::StandIn;
 use crate::usage::{Ledger, Usage};
 use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
 use crate::{Answer, LanguageModel, LmError, Offline, Request, Script, ScriptRequest};
 
-/// The note, among a reading's assumptions or a question's remarks, that says why the built-in model has stepped in.
-#[doc(hidden)]
-pub fn model_failure(notes: &[String]) -> Option<&str> {
-    notes
-        .iter()
-        .map(String::as_str)
-        .find(|note| note.contains(" failed (") && note.contains("); the built-in "))
-}
-
 /// A model with the built-in model behind it.
 pub struct Fallback<M> {
     model: M,
     offline: Offline,
+    /// The note on the last reading, if the built-in model has made it.
+    failure: Option<String>,
 }
 
 impl<M: LanguageModel> Fallback<M> {
     /// Puts the built-in model behind a model.
     pub fn new(model: M, offline: Offline) -> Self {
-        Self { model, offline }
+        Self { model, offline, failure: None }
     }
 
     /// The built-in model's answer, after the model has failed.
-    fn instead(&self, request: &Request, error: LmError) -> Result<Answer, LmError> {
+    fn instead(&mut self, request: &Request, error: LmError) -> Result<Answer, LmError> {
         // A cancellation or a wrong setting must reach the user, so there is no fallback for them.
         if matches!(error, LmError::Cancelled | LmError::Configuration(_)) {
             return Err(error);
@@ -44,12 +38,14 @@ impl<M: LanguageModel> Fallback<M> {
         );
         Ok(match self.offline.read(request) {
             Answer::Understood(mut decomposition) => {
+                self.failure = Some(note.clone());
                 decomposition.assumptions.insert(0, note);
                 Answer::Understood(decomposition)
             }
             Answer::Clarify(mut clarification) => {
                 let note =
                     format!("{} failed ({}); the built-in model asks", self.model.name(), error.briefly());
+                self.failure = Some(note.clone());
                 clarification.not_understood.insert(0, note);
                 Answer::Clarify(clarification)
             }
@@ -63,6 +59,7 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
     }
 
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
+        self.failure = None;
         self.model.decompose(request, cancel).or_else(|error| self.instead(request, error))
     }
 
@@ -71,6 +68,7 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         asked: &HouseholdRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<HouseholdAnswer, LmError> {
+        self.failure = None;
         let answer = self.model.read_household(asked, cancel);
         answer.or_else(|error| Ok((self.instead(asked.request, error)?, Supplement::of(asked.constraints))))
     }
@@ -84,12 +82,14 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
     }
 
     fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
+        self.failure = None;
         let error = match self.model.rank(request, cancel) {
             Err(error) if !matches!(error, LmError::Cancelled | LmError::Configuration(_)) => error,
             result => return result,
         };
         let note = format!("{} failed ({error}); the built-in matcher was used", self.model.name());
         let mut answer = self.offline.rank(request, cancel)?;
+        self.failure = Some(note.clone());
         answer.note(note);
         Ok(answer)
     }
@@ -101,6 +101,10 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         cancel: &AtomicBool,
     ) -> Result<String, LmError> {
         self.model.glossary(vocabulary, time, cancel)
+    }
+
+    fn stand_in(&self) -> Option<StandIn> {
+        self.failure.clone().map(StandIn::Reading).or_else(|| self.model.stand_in())
     }
 
     fn adjust(&mut self, setting: Setting) {

@@ -56,6 +56,8 @@ pub struct Supplement {
     pub deadlines: BTreeMap<String, f64>,
     /// What a chat model says leads to no goal.
     pub unused: Vec<String>,
+    /// The grammar has added a restriction that a chat model's answer lacks.
+    pub is_completed_by_grammar: bool,
 }
 
 impl Supplement {

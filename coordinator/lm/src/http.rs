@@ -11,6 +11,7 @@ use serde::de::IgnoredAny;
 use serde_json::Value;
 
 use crate::answer::json_part;
+use crate::secret::Secret;
 use crate::transport::{Reply, Transport, TransportError};
 use crate::{endpoint, order, retry_after};
 
@@ -30,8 +31,9 @@ const MEANT_WAIT: Duration = Duration::from_secs(1);
 
 /// An endpoint.
 pub struct Http {
-    url: String,
-    key: Option<String>,
+    /// It may have a login.
+    url: Secret,
+    key: Option<Secret>,
     retries: u32,
     random: Seed,
     pause: (Duration, Duration),
@@ -55,9 +57,9 @@ impl Http {
     pub fn new(base_url: &str, key: Option<String>, retries: u32, seed: u64) -> Self {
         let config = endpoint::config(base_url).build();
         Self {
-            url: endpoint::url(base_url, "chat/completions"),
+            url: Secret::new(endpoint::url(base_url, "chat/completions")),
             // A key that was read from a file may end in a line break.
-            key: key.map(|key| key.trim().to_owned()),
+            key: key.map(|key| Secret::new(key.trim())),
             retries,
             random: seed.into(),
             pause: PAUSE,
@@ -85,7 +87,13 @@ impl Http {
             .name("lm-request".to_owned())
             .spawn(move || {
                 // The receiver may be gone by then; the answer is of no use to anyone.
-                let _ = sender.send(exchange(&agent, &url, key.as_deref(), &body, left));
+                let _ = sender.send(exchange(
+                    &agent,
+                    url.expose(),
+                    key.as_ref().map(Secret::expose),
+                    &body,
+                    left,
+                ));
             })
             .map_err(|error| {
                 last(TransportError::Connection(format!("no thread for the request: {error}")))
@@ -265,6 +273,8 @@ fn connection(error: &ureq::Error) -> Failure {
         ureq::Error::BodyExceedsLimit(limit) => {
             last(TransportError::Connection(format!("the response is longer than {limit} bytes")))
         }
+        // This error repeats the URL.
+        ureq::Error::BadUri(_) => last(TransportError::Connection("the base URL is malformed".into())),
         other => passing(TransportError::Connection(other.to_string())),
     }
 }

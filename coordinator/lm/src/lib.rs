@@ -24,6 +24,7 @@
 //! ```
 
 pub mod answer;
+mod assumption;
 pub mod cassette;
 pub mod chat;
 pub mod decode;
@@ -47,8 +48,10 @@ pub mod request;
 mod retry_after;
 mod schema;
 pub mod script;
+mod secret;
 mod setting;
 pub mod spec;
+mod stand_in;
 mod transcript;
 mod transport;
 mod truncation;
@@ -74,12 +77,14 @@ pub use usage::{Ledger, Spent, Usage};
 /// For the other crates of the workspace; no part of the API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::assumption::Assumption;
     pub use crate::chat::FAILED_ALLOCATION;
-    pub use crate::fallback::model_failure;
     pub use crate::household::{HouseholdAnswer, HouseholdRequest, Needs, SubtaskPlanner, Supplement};
     pub use crate::offline::parsed::{Constraints, Prohibition};
     pub use crate::offline::robots::named_robots;
+    pub use crate::secret::{has_secret, without_secrets};
     pub use crate::setting::Setting;
+    pub use crate::stand_in::StandIn;
     pub use crate::transcript::{Event, Exchange, Observer, ReadSubtask, Reading, Verdict};
     pub use crate::world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};
     pub use crate::world::dialogue::correction::{corrected, may_correct};
@@ -148,6 +153,12 @@ pub trait LanguageModel: Send {
             "{} drafts no phrases: name a model with --lm openai, record:FILE or replay:FILE",
             self.name()
         )))
+    }
+
+    /// What the built-in model has done in this model's place, in the last reading.
+    #[doc(hidden)]
+    fn stand_in(&self) -> Option<internal::StandIn> {
+        None
     }
 
     /// Changes how a chat model is asked.

@@ -4,10 +4,10 @@
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-use crate::fallback::model_failure;
 use crate::household::{HouseholdAnswer, HouseholdRequest};
 use crate::offline::subtasks::entry_in_short;
 use crate::setting::Setting;
+use crate::stand_in::StandIn;
 use crate::transcript::{Event, Observer, ReadSubtask, Reading};
 use crate::usage::{Ledger, Usage};
 use crate::world::dialogue::Ranked;
@@ -55,7 +55,8 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> Overheard<F> {
     ) {
         let Some(observer) = &self.observer else { return };
         let name = self.model.name();
-        let chat_model = name.strip_prefix("openai ").filter(|_| model_failure(notes).is_none());
+        let is_replaced = matches!(self.model.stand_in(), Some(StandIn::Reading(_)));
+        let chat_model = name.strip_prefix("openai ").filter(|_| !is_replaced);
         observer(&Event::Reading(&Reading {
             chat_model: chat_model.map(String::from),
             instruction: instruction.to_owned(),
@@ -149,6 +150,10 @@ impl<F: FnMut(&dyn LanguageModel, Call) + Send> LanguageModel for Overheard<F> {
         cancel: &AtomicBool,
     ) -> Result<String, LmError> {
         self.model.glossary(vocabulary, time, cancel)
+    }
+
+    fn stand_in(&self) -> Option<StandIn> {
+        self.model.stand_in()
     }
 
     fn adjust(&mut self, setting: Setting) {

@@ -8,6 +8,7 @@ use crate::cassette::{Record, Replay};
 use crate::chat::{ChatModel, LONGEST};
 use crate::http::Http;
 use crate::modules::format::Format;
+use crate::secret::without_secrets;
 use crate::{Fallback, LanguageModel, LmError, Offline, Prompts, Wording};
 
 /// Settings from flags; what is missing is looked up in the environment.
@@ -150,6 +151,7 @@ fn variable(name: &str) -> Option<String> {
 pub(crate) fn http(options: &Options) -> Result<Http, LmError> {
     let base = options.endpoint();
     if !base.starts_with("http://") && !base.starts_with("https://") {
+        let base = without_secrets(&base);
         return Err(LmError::Configuration(format!(
             "the language model's base URL {base:?} is none; give one like http://127.0.0.1:8080/v1"
         )));

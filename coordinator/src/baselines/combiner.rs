@@ -36,6 +36,11 @@ pub(crate) struct Combination {
     pub note: Option<String>,
 }
 
+/// The remark on plans that the coordinator has ordered in the model's place.
+pub(crate) fn combined_without_model(why: &str) -> String {
+    format!("the plans are combined without the language model: {why}")
+}
+
 /// For each plan those that it waits for.
 type Waits = Vec<Vec<usize>>;
 
@@ -51,7 +56,7 @@ impl Plans {
         let told = (plans.len() > 1).then(|| self.with_waits(&model, &ask(&plans, &check)?));
         let note = match told {
             Some(Ok(combination)) => return Ok(combination),
-            Some(Err(why)) => Some(format!("the plans are combined without the language model: {why}")),
+            Some(Err(why)) => Some(why),
             None => None,
         };
         Ok(Combination { plan: self.side_by_side(&model)?, end: self.merger.state.clone(), note })

@@ -14,7 +14,7 @@ use super::combine::combine;
 use super::joint::{JointInput, JointPlan, plan_jointly};
 use super::shorten::{Combined, Shorten, shorten};
 use super::team_plan::TeamPlan;
-use crate::baselines::combiner::{Combination, Plans};
+use crate::baselines::combiner::{Combination, Plans, combined_without_model};
 use crate::baselines::merge::Merger;
 use crate::baselines::written::{NotWritten, WriteInput, WrittenPlan};
 use crate::language::author::Author;
@@ -116,7 +116,7 @@ impl CombineInput {
                 end,
                 packages,
                 bound: how.bound,
-                note,
+                note: note.as_deref().map(combined_without_model),
             }));
         }
         let interpreter = team.interpreter().map_err(|e| e.to_string())?;

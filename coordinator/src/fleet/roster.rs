@@ -149,6 +149,11 @@ impl Roster {
         self.paused.difference(&before).copied().collect()
     }
 
+    /// Whether the supervisor has seen the member's process end or stop.
+    pub fn is_down(&self, agent: AgentId) -> bool {
+        self.dead.contains(&agent) || self.paused.contains(&agent)
+    }
+
     /// Lost members whose process may still be alive, and that have not been waited for in vain.
     pub fn absent(&self) -> Vec<AgentId> {
         let awaited = self.losses.lost.iter().filter(|(_, loss)| loss.awaited.is_some());

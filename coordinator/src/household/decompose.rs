@@ -9,7 +9,7 @@ use std::sync::atomic::AtomicBool;
 use lamma_domains::condition::condition as goal;
 use lamma_domains::view::views;
 use lamma_domains::world::WorldSetup;
-use lamma_lm::answer::LEFT_OUT;
+use lamma_lm::internal::Assumption;
 use lamma_lm::internal::{Constraints, HouseholdRequest, Supplement, completions, named_robots, split};
 use lamma_lm::{
     Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
@@ -52,7 +52,8 @@ pub fn interpret_in_household(
     if model.name() != "offline" {
         let mut request = request(world, &knowledge.known(), instruction);
         knowledge.label(&mut request.objects);
-        return read(model, world, &knowledge.believed, request, instruction, cancel);
+        let interpreted = read(model, world, &knowledge.believed, request, instruction, cancel);
+        return Interpreted { stand_in: model.stand_in(), ..interpreted };
     }
     // The built-in model takes every place for certain, so its reading must be the same wherever the unseen items are.
     let mut read_in =
@@ -229,7 +230,7 @@ fn drop_unfit(world: &WorldSetup, decomposition: &mut Decomposition) {
         subtasks.iter().enumerate().find_map(|(at, s)| Some((at, goal(&s.goal, world).err()?)))
     {
         let dropped = subtasks.remove(at);
-        assumptions.push(format!("{LEFT_OUT}\"{}\" ({})", dropped.text, error.in_words()));
+        assumptions.push(Assumption::LeftOut.encode(format!("\"{}\" ({})", dropped.text, error.in_words())));
         for later in subtasks.iter_mut().filter(|later| later.after.contains(&dropped.id)) {
             later.after.extend(dropped.after.iter().cloned());
         }

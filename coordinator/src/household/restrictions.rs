@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_bidding::schema::{atoms, named_objects};
 use lamma_domains::world::WorldSetup;
-use lamma_lm::answer::WIDENED;
+use lamma_lm::internal::Assumption;
 use lamma_lm::internal::{Prohibition, Supplement};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
@@ -69,6 +69,8 @@ pub(super) fn keep_states(mission: &mut MissionSpec, supplement: &Supplement, fa
     }
     let mut forbidden = mission.bans.iter().filter_map(Ban::action);
     if supplement.is_widened && forbidden.any(|ban| ban.skill.starts_with("Pickup")) {
-        mission.assumptions.push(format!("{WIDENED}taking what must not be cooked, heated or chilled"));
+        mission
+            .assumptions
+            .push(Assumption::Widened.encode("taking what must not be cooked, heated or chilled"));
     }
 }

@@ -4,7 +4,7 @@
 //! to check. The readers of instructions return an `Interpreted`, and the coordinator acts on it or asks the user.
 
 use lamma_lm::Clarification;
-use lamma_lm::internal::{MOST_READINGS, model_failure};
+use lamma_lm::internal::{MOST_READINGS, StandIn};
 
 use crate::mission::reading::{Choice, Reading};
 use crate::mission::released::Understood;
@@ -15,10 +15,10 @@ pub(crate) const CONFIRMATION: &str = "Shall this be done?";
 
 /// A question as a standing team's operator gets it. If a chat model has failed, that is the cause to mend, and not the
 /// words that the built-in model then stumbles over.
-pub(crate) fn for_operator(asked: Clarification) -> String {
-    match model_failure(&asked.not_understood) {
-        Some(failure) => format!("{failure}. {}", asked.question),
-        None => asked.question,
+pub(crate) fn for_operator(asked: Clarification, stand_in: Option<StandIn>) -> String {
+    match stand_in {
+        Some(StandIn::Reading(failure)) => format!("{failure}. {}", asked.question),
+        Some(StandIn::Restriction) | None => asked.question,
     }
 }
 
@@ -56,6 +56,8 @@ pub struct Interpreted {
     pub(crate) candidates: Vec<Candidate>,
     /// The mission is the reading with this number, which the user has chosen.
     pub(crate) chosen: Option<usize>,
+    /// What the built-in model has done in a chat model's place.
+    pub(crate) stand_in: Option<StandIn>,
 }
 
 #[doc(hidden)]
@@ -67,6 +69,7 @@ impl From<Understood> for Interpreted {
             extent: Extent::default(),
             candidates: Vec::new(),
             chosen: None,
+            stand_in: None,
         }
     }
 }

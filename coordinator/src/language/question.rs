@@ -35,8 +35,9 @@ impl Question {
         match self {
             Question::Understand { facts, choice, confirm } => {
                 let read = author.interpret(facts, None, cancel);
+                let stand_in = read.stand_in.clone();
                 let read = if confirm { read.unconfirmed() } else { read };
-                Reply::Understood(Box::new(read.choose(choice.as_ref())))
+                Reply::Understood(Box::new(Interpreted { stand_in, ..read.choose(choice.as_ref()) }))
             }
             Question::UnderstandAnew { facts, why } => {
                 Reply::Understood(Box::new(author.interpret(facts, Some(&why), cancel)))

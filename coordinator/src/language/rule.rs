@@ -102,7 +102,7 @@ impl RuleReading {
                     self.meaning(&read, &vocabulary.objects_named(&self.state.facts, &self.text))?;
                 Ok((meaning, interpreted.read_back.unwrap_or_default()))
             }
-            Understood::Ask(ask) => Err(NoRule::Unread(for_operator(ask))),
+            Understood::Ask(ask) => Err(NoRule::Unread(for_operator(ask, interpreted.stand_in))),
             Understood::NoAnswer(why) | Understood::Failed(why) => Err(NoRule::Unread(why)),
         }
     }

@@ -131,7 +131,7 @@ impl Verdict {
 }
 
 impl From<Interpreted> for Verdict {
-    fn from(Interpreted { understood, read_back, extent, candidates, .. }: Interpreted) -> Self {
+    fn from(Interpreted { understood, read_back, extent, candidates, stand_in, .. }: Interpreted) -> Self {
         match understood {
             Understood::Yes(mission) => {
                 let read_back = read_back.unwrap_or_default();
@@ -139,7 +139,7 @@ impl From<Interpreted> for Verdict {
                 Verdict::Act(Box::new(Candidate { read_back, mission }.into()))
             }
             Understood::Ask(asked) => {
-                Verdict::Ask(for_operator(asked), candidates.into_iter().map(Into::into).collect())
+                Verdict::Ask(for_operator(asked, stand_in), candidates.into_iter().map(Into::into).collect())
             }
             Understood::NoAnswer(why) => Verdict::Fail(OutcomeKind::GaveUp, why),
             Understood::Failed(why) => Verdict::Fail(OutcomeKind::Error, why),

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
-use lamma_lm::answer::narrows;
+use lamma_lm::internal::Assumption;
 use lamma_lm::internal::{self, Ranked};
 use lamma_lm::world::{Meaning, Vocabulary, WorldRequest};
 use lamma_lm::{LanguageModel, Script};
@@ -45,7 +45,10 @@ pub fn interpret(
     let Instruction { text, assume, deadline } = instruction;
     let request = WorldRequest { vocabulary, facts, instruction: text, assume: *assume, deadline: *deadline };
     match model.rank(&request, cancel) {
-        Ok(ranked) => interpreted(ranked.extended(&request), vocabulary, facts),
+        Ok(ranked) => Interpreted {
+            stand_in: model.stand_in(),
+            ..interpreted(ranked.extended(&request), vocabulary, facts)
+        },
         Err(error) => Understood::from(error).into(),
     }
 }
@@ -72,7 +75,13 @@ pub(super) fn interpreted(
 /// search from being a proof.
 pub(super) fn meaning_of(mission: &MissionSpec) -> Meaning {
     let mut meaning = Meaning::default();
-    meaning.assumptions.extend(mission.assumptions.iter().filter(|note| narrows(note)).cloned());
+    meaning.assumptions.extend(
+        mission
+            .assumptions
+            .iter()
+            .filter(|note| Assumption::of(note).is_some_and(Assumption::narrows))
+            .cloned(),
+    );
     meaning.extent = mission.extent;
     let deadlines = deadlines(&mission.bans);
     for subgoal in &mission.subgoals {

@@ -14,7 +14,7 @@ use lamma_protocol::status::Attempt;
 
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
-use crate::mission::result::OutcomeKind;
+use crate::mission::result::{Deviation, MemberLoss, OutcomeKind};
 use crate::plan::team_plan::ground_act;
 use crate::team::equipment::Channels;
 
@@ -101,10 +101,12 @@ impl Coordinator {
             return;
         }
         let attempts = self.fleet.view.status().attempts.iter();
-        let doubts =
-            Vec::from_iter(attempts.filter_map(|open| Some((open.id.clone(), self.describe_doubt(open)?))));
-        for (id, text) in doubts {
+        let doubts = Vec::from_iter(
+            attempts.filter_map(|open| Some((open.id.clone(), open.agent, self.describe_doubt(open)?))),
+        );
+        for (id, agent, text) in doubts {
             if self.fleet.told_doubts.insert(id) {
+                self.add_deviation(Deviation::of_loss(MemberLoss::Silence(self.name_of(agent)), &text));
                 self.fault(text);
             }
         }

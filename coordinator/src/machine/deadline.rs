@@ -8,13 +8,15 @@ use lamma_protocol::{AgentId, Tick};
 
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
-use crate::mission::result::OutcomeKind;
+use crate::mission::result::{DeviationCode, OutcomeKind};
 
 /// How long the arbiter may take to open an epoch. The supervisor reports a dead arbiter at once, so this only catches
 /// a hung arbiter. It is long, so that a busy host is not mistaken for a hang.
 const GRANT_MS: u64 = 30_000;
 /// The silence after which a robot is suspect. A live robot reports at least every two seconds.
 const SILENT_MS: u64 = 2_500;
+/// How long the simulator may hold back the steps of robots that all report. It does so from a kill until that is known.
+const HELD_MS: u64 = 30_000;
 /// A coordinator that wakes this much later than it has asked to has stood still itself.
 const OWN_STALL_US: u64 = 1_000_000;
 
@@ -92,6 +94,7 @@ impl Coordinator {
         if self.time_limit().is_some_and(|limit| self.now >= limit) {
             let awaited = self.awaited_attempt().map(|attempt| format!(": {attempt}")).unwrap_or_default();
             let reason = format!("out of time while {}{awaited}", self.phase.label());
+            self.deviate(DeviationCode::CutShort, &reason);
             return self.finish(OutcomeKind::GaveUp, Some(reason));
         }
         if self.phase_deadline().is_some_and(|deadline| self.now >= deadline) {
@@ -128,17 +131,24 @@ impl Coordinator {
         if self.has_hidden_state() && !silent.is_empty() { silent } else { stuck }
     }
 
+    /// Those of `stuck` that have stopped reporting, or else any that have: a robot may be killed while it has no step.
+    fn silent_members(&self, stuck: &[AgentId]) -> Vec<AgentId> {
+        let silent_ms = self.config.patience.stall_ms.max(SILENT_MS).max(self.repeat_pause_ms() * 5 / 4);
+        let is_silent = |agent: &AgentId| {
+            self.fleet.heard_at.get(agent).is_none_or(|heard| heard.after_ms(silent_ms) <= self.now)
+        };
+        let (ready, others): (Vec<_>, Vec<_>) =
+            self.fleet.roster.alive().filter(is_silent).partition(|agent| stuck.contains(agent));
+        if ready.is_empty() { others } else { ready }
+    }
+
     pub(crate) fn overdue(&mut self) {
         let late: Vec<AgentId> = match &self.phase {
             Phase::Waiting => return self.give_up_absent(),
-            Phase::Granting => {
-                let reason = "the simulator does not answer".into();
-                return self.finish(OutcomeKind::Error, Some(reason));
-            }
+            Phase::Granting => return self.finish_without_simulator("the simulator does not answer"),
             Phase::Joining => {
                 if self.fleet.view.state().is_none() {
-                    let reason = "no world: the simulator has not joined".into();
-                    return self.finish(OutcomeKind::Error, Some(reason));
+                    return self.finish_without_simulator("no world: the simulator has not joined");
                 }
                 self.fleet.roster.alive().filter(|a| self.fleet.roster.report(*a).is_none()).collect()
             }
@@ -148,6 +158,15 @@ impl Coordinator {
             }
             Phase::Executing(_) if self.fleet.view.has_open_attempts() => {
                 return self.finish(OutcomeKind::GaveUp, self.doubt(|_| true));
+            }
+            Phase::Executing(following) if self.options.is_sequenced => {
+                let stuck = self.stuck(&following.plan.steps);
+                let silent = self.silent_members(&stuck);
+                if silent.is_empty() && self.now < following.last_progress.after_ms(HELD_MS) {
+                    self.fleet.active_at = self.now;
+                    return;
+                }
+                if silent.is_empty() { stuck } else { silent }
             }
             Phase::Executing(following) => self.silent_or_all(self.stuck(&following.plan.steps)),
             Phase::Dispatching(handed_out) => self.stuck(&handed_out.steps),
@@ -159,7 +178,7 @@ impl Coordinator {
         };
         if late.is_empty() {
             let reason = format!("no progress while {}, and no robot is overdue", self.phase.label());
-            return self.finish(OutcomeKind::Error, Some(reason));
+            return self.finish_without_simulator(&reason);
         }
         for agent in late {
             self.lose(agent, format!("does not answer while {}", self.phase.label()));

@@ -5,6 +5,7 @@ use lamma_protocol::record::Entry;
 
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
+use crate::mission::result::{Deviation, MemberLoss};
 
 impl Coordinator {
     /// Counts a member as lost; true if that is news. After the end it never is: all were told to leave then.
@@ -15,8 +16,16 @@ impl Coordinator {
         let reason = reason.into();
         let new = self.fleet.roster.lose(agent, reason.clone());
         if new && !self.fleet.roster.is_further_channel(agent) {
-            self.write(Entry::Lost { robot: self.name_of(agent), why: reason.clone() });
-            self.fault(format!("{} {reason}", self.name_of(agent)));
+            let name = self.name_of(agent);
+            let text = format!("{name} {reason}");
+            self.write(Entry::Lost { robot: name.clone(), why: reason });
+            let loss = if self.fleet.roster.is_down(agent) {
+                MemberLoss::Process(name)
+            } else {
+                MemberLoss::Silence(name)
+            };
+            self.add_deviation(Deviation::of_loss(loss, &text));
+            self.fault(text);
         }
         new
     }

@@ -10,6 +10,7 @@ mod attempts;
 mod constraints;
 mod deadline;
 mod delays;
+mod deviations;
 mod discoveries;
 mod drive;
 mod loss;

@@ -58,6 +58,18 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub withholds_domains: bool,
+    /// The user has asked that the built-in model stand in for a chat model even in an experiment.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub falls_back: bool,
+    /// The run fails if the chat model cannot order the robots' plans.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_model_alone: bool,
+    /// The simulator holds requests back for faults at logical times, so a robot that waits may not be to blame.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_sequenced: bool,
 }
 
 fn is_normal(effort: &Effort) -> bool {
@@ -101,6 +113,9 @@ impl Default for Options {
             effort: Effort::Normal,
             own_methods: OwnMethods::default(),
             withholds_domains: false,
+            falls_back: false,
+            is_model_alone: false,
+            is_sequenced: false,
         }
     }
 }

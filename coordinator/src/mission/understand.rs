@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::answer::{LEFT_OUT, narrows};
+use lamma_lm::internal::Assumption;
 pub(crate) use lamma_lm::internal::Extent;
 use lamma_pddl::ast::Condition;
 use serde::{Deserialize, Serialize};
@@ -108,7 +108,8 @@ pub(crate) struct MissionSpec {
 
 /// The parts of an instruction that led to nothing, each with the reason. They are stored among the assumptions.
 pub fn ignored(assumptions: &[String]) -> Vec<String> {
-    assumptions.iter().filter_map(|text| text.strip_prefix(LEFT_OUT)).map(str::to_owned).collect()
+    let decoded = assumptions.iter().filter_map(|stored| Assumption::decode(stored));
+    decoded.filter(|(kind, _)| *kind == Assumption::LeftOut).map(|(_, text)| text.to_owned()).collect()
 }
 
 impl Reading {
@@ -127,7 +128,8 @@ impl MissionSpec {
     /// The reason to give up, if `proof` shows the mission impossible but not its instruction: the mission is narrower
     /// than the instruction, by a choice of objects, a wider prohibition or a guess.
     pub(crate) fn unproved(&self, proof: &str) -> Option<String> {
-        let note = self.assumptions.iter().find(|note| narrows(note))?;
+        let note =
+            self.assumptions.iter().find(|note| Assumption::of(note).is_some_and(Assumption::narrows))?;
         Some(format!(
             "{note}. Nothing else was tried, so name the objects or actions that are meant. As it is, {proof}"
         ))

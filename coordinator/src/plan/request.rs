@@ -254,6 +254,8 @@ pub(crate) struct Planned {
     pub end: WorldState,
     pub allocation: Allocation,
     pub awards: Vec<Awarded>,
+    /// Whether a chat model has chosen robots.
+    pub is_by_model: bool,
     pub origin: Origin,
     pub left_out: Vec<LeftOut>,
     /// Whether robots can be in each other's way, and were routed.

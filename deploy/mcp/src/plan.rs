@@ -185,6 +185,9 @@ fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
         "ignored": understood.ignored,
         "goal": first(goals.map(|goal| json!(goal)).collect(), NAMED),
     });
+    if !result.details.deviations.is_empty() {
+        answer["deviations"] = json!(result.details.deviations);
+    }
     answer["next"] = json!(match outcome {
         OutcomeKind::Success => "Nothing has been carried out.",
         OutcomeKind::NeedsClarification if understood.readings.is_empty() => {

@@ -4,7 +4,7 @@ use lamma_coordinator::result::{OutcomeKind, RunResult};
 use serde_json::{Value, json};
 
 use crate::Transport;
-use crate::error::Failure;
+use crate::error::{DEVIATION, Failure};
 use crate::launch::Launched;
 use crate::run::account::Account;
 
@@ -39,8 +39,11 @@ pub fn save(launched: &Launched, bus: Transport, seed: u64, lm: &str) -> Result<
 /// A failure, with what is known of its places.
 pub fn failure(failure: &Failure) -> Value {
     let mut value = error(&failure.text);
-    if let (Value::Object(object), false) = (&mut value, failure.diagnostics.is_empty()) {
-        object.insert("diagnostics".into(), json!(failure.diagnostics));
+    value["deviations"] = json!(failure.deviations());
+    let findings =
+        Vec::from_iter(failure.diagnostics.iter().filter(|finding| finding.get(DEVIATION).is_none()));
+    if !findings.is_empty() {
+        value["diagnostics"] = json!(findings);
     }
     value
 }

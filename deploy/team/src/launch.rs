@@ -8,13 +8,14 @@ use std::time::{Duration, Instant};
 use lamma_bus::Bus;
 use lamma_bus::driver::birth_by_clock;
 use lamma_bus::internal::Arrival;
-use lamma_coordinator::result::{FullResult, OutcomeKind, RunResult};
+use lamma_coordinator::result::{Deviation, DeviationCode, FullResult, MemberLoss, OutcomeKind, RunResult};
 use lamma_protocol::internal::{Packet, Payload};
 use lamma_protocol::liveness::Liveness;
 use lamma_protocol::message::Outcome;
 use lamma_protocol::{Node, Revision, Topic};
 
 use crate::Transport;
+use crate::deviations;
 use crate::error::Failure;
 use crate::inject::evidence::{Evidence, injected};
 use crate::inject::stage::comebacks;
@@ -37,6 +38,9 @@ const PULSE: Duration = Duration::from_millis(50);
 
 /// How long the coordinator has for its last word after an interrupt.
 const LAST_WORD: Duration = Duration::from_millis(500);
+
+/// A wait for one pulse that takes this long shows that the launcher has not been running.
+const SUSPENDED: Duration = Duration::from_secs(10);
 
 /// A team of more robots than this repeats its messages less often, where none gets lost.
 const LARGE_TEAM: u16 = 100;
@@ -70,7 +74,6 @@ pub fn launch(
     spec.lm.account = Some(Account::begin(folder));
     spec.options.repeat_ms = repeat_ms(&spec, bus);
     spec.write(folder, &world)?;
-    let limit = limit(&spec);
     let spec = Arc::new(spec);
     put_aside(folder);
     let chronicle = Chronicle::begin(&spec, &world, bus.name(), folder);
@@ -85,7 +88,7 @@ pub fn launch(
         host.bring_back(node, Some(after))?;
     }
     let waking = Waking::start(&spec, folder)?;
-    let (mut result, processes) = supervise(host, limit, watcher, &chronicle)?;
+    let (mut result, processes) = supervise_run(host, &spec, watcher, &chronicle)?;
     drop(waking);
     spec.source.unveil(&mut result)?;
     let injected = injected(&spec, folder, &chronicle)?;
@@ -103,23 +106,56 @@ fn repeat_ms(spec: &RunSpec, bus: Transport) -> Option<u64> {
 
 /// Watches over a run that has been started, to its end, and ends everything whatever comes of it.
 pub fn supervise(
-    mut host: Box<dyn Host>,
+    host: Box<dyn Host>,
     limit: Duration,
     watcher: &mut dyn Watcher,
     chronicle: &Chronicle,
 ) -> Result<(FullResult, Vec<ProcessRecord>), Failure> {
+    supervise_with(host, limit, watcher, chronicle, &|noted, _| noted)
+}
+
+/// As [`supervise`], and completes the run's deviations.
+#[doc(hidden)]
+pub fn supervise_run(
+    host: Box<dyn Host>,
+    spec: &RunSpec,
+    watcher: &mut dyn Watcher,
+    chronicle: &Chronicle,
+) -> Result<(FullResult, Vec<ProcessRecord>), Failure> {
+    supervise_with(host, limit(spec), watcher, chronicle, &|noted, processes| {
+        let all = deviations::complete(noted, spec, chronicle.folder(), processes);
+        all.iter().for_each(|deviation| chronicle.deviation(deviation));
+        all
+    })
+}
+
+fn supervise_with(
+    mut host: Box<dyn Host>,
+    limit: Duration,
+    watcher: &mut dyn Watcher,
+    chronicle: &Chronicle,
+    complete: &dyn Fn(Vec<Deviation>, &[ProcessRecord]) -> Vec<Deviation>,
+) -> Result<(FullResult, Vec<ProcessRecord>), Failure> {
     let started = host.processes();
     chronicle.started(&started);
     watcher.started(&started);
-    let watched = Conversation::new(limit).watch(host.as_mut(), watcher, chronicle);
+    let mut conversation = Conversation::new(limit);
+    let watched = conversation.watch(host.as_mut(), watcher, chronicle);
     let processes = host.processes();
     let ended = host.end();
+    let mut noted =
+        watched.as_ref().map_or_else(Failure::deviations, |result| result.details.deviations.clone());
+    noted.extend(conversation.suspension);
+    let deviations = complete(noted, &processes);
     match &watched {
         Ok(result) => chronicle.end(result),
         Err(failure) => chronicle.end(&RunResult::unfinished(OutcomeKind::Error, &failure.text)),
     }
-    let result = watched?;
-    ended?;
+    let mut result = watched
+        .and_then(|result| ended.map(|()| result))
+        .map_err(|failure| failure.with_deviations(&deviations))?;
+    result.details.deviations = deviations;
+    result.details.is_interrupted = conversation.interrupted.is_some();
     Ok((result, processes))
 }
 
@@ -138,6 +174,8 @@ struct Conversation {
     outcome: Option<(Revision, Outcome)>,
     next_event: u64,
     interrupted: Option<Instant>,
+    /// Set if the launcher has stood still, which makes the run's times wrong.
+    suspension: Option<Deviation>,
 }
 
 impl Conversation {
@@ -152,6 +190,7 @@ impl Conversation {
             outcome: None,
             next_event: 0,
             interrupted: None,
+            suspension: None,
         }
     }
 
@@ -202,13 +241,19 @@ impl Conversation {
                 return Ok(RunResult::unfinished(OutcomeKind::GaveUp, "interrupted").into());
             }
             if self.started.elapsed() > self.limit {
-                return Err(Failure::fault(
+                return Err(Failure::of(Deviation::of_loss(
+                    MemberLoss::Silence(Node::Coordinator.to_string()),
                     "the coordinator has not answered within the time limit; see its log in the run's folder",
-                ));
+                )));
             }
             if !received {
                 watcher.pulse();
+                let before = Instant::now();
                 host.bus().wait(Some(PULSE)).map_err(Failure::fault)?;
+                if before.elapsed() > SUSPENDED {
+                    let text = format!("the launcher did not run for {} s", before.elapsed().as_secs());
+                    self.suspension = Some(Deviation::new(DeviationCode::Host, text));
+                }
             }
         }
     }
@@ -219,8 +264,9 @@ impl Conversation {
                 self.liveness.dead.insert(agent);
                 Ok(())
             }
-            Node::Coordinator | Node::Simulator | Node::Supervisor => Err(Failure::fault(format!(
-                "the {node} has ended unexpectedly ({how}); see its log in the run's folder"
+            Node::Coordinator | Node::Simulator | Node::Supervisor => Err(Failure::of(Deviation::of_loss(
+                MemberLoss::Process(node.to_string()),
+                format!("the {node} has ended unexpectedly ({how}); see its log in the run's folder"),
             ))),
         }
     }

@@ -7,7 +7,8 @@ use std::collections::BTreeSet;
 use super::facts::Facts;
 use super::format::Format;
 use super::{coverage, v4};
-use crate::answer::{GUESSED, LEFT_OUT, incomplete};
+use crate::answer::incomplete;
+use crate::assumption::Assumption;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::answer::{UNUSED, answer};
 use crate::offline::parsed::Constraints;
@@ -63,9 +64,10 @@ fn checked(mut answer: Answer, facts: &Facts, asked: &HouseholdRequest<'_>) -> C
     let mut omissions = coverage::omissions(asked.request, reading, facts, &mut supplement);
     let grammar = asked.constraints.without(&supplement.unused, asked.request);
     if add_missing(&mut supplement, &grammar, facts, asked.request) {
+        supplement.is_completed_by_grammar = true;
         reading
             .assumptions
-            .push(format!("{GUESSED}a prohibition or deadline that only the grammar has read"));
+            .push(Assumption::Guessed.encode("a prohibition or deadline that only the grammar has read"));
         omissions = coverage::omissions(asked.request, reading, facts, &mut supplement);
     }
     Checked { answer: (answer, supplement), omissions }
@@ -124,7 +126,7 @@ fn add_missing(own: &mut Supplement, grammar: &Constraints, facts: &Facts, reque
 /// Turns a reading with omissions into a question that offers it, unless the request says to assume.
 pub fn offered(mut reading: Decomposition, omissions: Vec<String>, request: &Request) -> Answer {
     reading.assumptions.retain(|note| !omissions.contains(note));
-    reading.assumptions.extend(omissions.iter().map(|omission| format!("{LEFT_OUT}{omission}")));
+    reading.assumptions.extend(omissions.iter().map(|omission| Assumption::LeftOut.encode(omission)));
     if omissions.is_empty() || request.assume {
         return Answer::Understood(reading);
     }

@@ -4,7 +4,7 @@
 
 use super::format::Format;
 use crate::Ban;
-use crate::answer::WIDENED;
+use crate::assumption::Assumption;
 use crate::offline::parsed::{FORBIDDEN_STATES, Prohibition};
 use crate::offline::room::Room;
 use crate::offline::states::FORBIDDEN;
@@ -123,10 +123,10 @@ impl Never {
     pub fn widening(&self) -> Option<String> {
         let object = self.object.as_deref().unwrap_or(ANYTHING);
         if self.state().is_some() {
-            return (!self.robots.is_empty()).then(|| format!("{WIDENED}taking {object}"));
+            return (!self.robots.is_empty()).then(|| Assumption::Widened.encode(format!("taking {object}")));
         }
         let item = self.item.as_ref().filter(|_| self.verb != "put")?;
-        Some(format!("{WIDENED}\"{}\" for {object}, and not only with {item}", self.verb))
+        Some(Assumption::Widened.encode(format!("\"{}\" for {object}, and not only with {item}", self.verb)))
     }
 }
 

@@ -9,7 +9,7 @@ use super::reading::{Count, Reading, THRESHOLD, Wish};
 use super::room::{Room, spaced};
 use super::subtasks::{in_short, subtasks};
 use super::text::shortened;
-use crate::answer::{HINT, LEFT_OUT, OPEN_CHOICE};
+use crate::assumption::Assumption;
 use crate::{Answer, Clarification, Decomposition, Request, Subtask};
 
 /// Begins the assumption about objects that are named and in no goal.
@@ -33,7 +33,7 @@ pub fn answer(
         let mut all = others.iter().map(|other| decomposed(Reading { hint: true, ..other.clone() }));
         best = all.find(|other| !other.subtasks.is_empty()).unwrap_or(best);
     }
-    best.assumptions.extend(gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
+    best.assumptions.extend(gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
     if !best.subtasks.is_empty() && (best.confidence >= THRESHOLD && gaps.is_empty() || request.assume) {
         return Answer::Understood(best);
     }
@@ -89,7 +89,7 @@ fn decomposed(
     }
     assumptions.extend(open_choice(&reading, &subtasks, room));
     if reading.hint && !subtasks.is_empty() {
-        assumptions.push(format!("{HINT}took it as {}", in_short(&subtasks)));
+        assumptions.push(Assumption::Hint.encode(format!("took it as {}", in_short(&subtasks))));
     }
     if !left.is_empty() && !subtasks.is_empty() {
         assumptions.push(format!("{UNUSED}{}", left.join(" and the ")));
@@ -111,7 +111,7 @@ fn open_choice(reading: &Reading, subtasks: &[Subtask], room: &Room<'_>) -> Opti
     };
     let objects = subtasks.iter().flat_map(|subtask| &subtask.goal).map(|entry| entry.object.as_str());
     let chosen = Vec::from_iter(BTreeSet::from_iter(objects.filter(is_chosen)));
-    (!chosen.is_empty()).then(|| format!("{OPEN_CHOICE}{} taken", chosen.join(", ")))
+    (!chosen.is_empty()).then(|| Assumption::OpenChoice.encode(format!("{} taken", chosen.join(", "))))
 }
 
 /// The note on the places of a reading that `said` does not name: "put it away" would accept others.
@@ -129,7 +129,7 @@ pub fn chosen_places(reading: &Reading, said: &str, room: &Room<'_>) -> Option<S
     // What is thrown away has no other place.
     let chosen = BTreeSet::from_iter(places.filter(|place| *place != "GarbageCan" && !is_named(place)));
     (!chosen.is_empty() && !reading.hint)
-        .then(|| format!("{OPEN_CHOICE}{} taken", Vec::from_iter(chosen).join(", ")))
+        .then(|| Assumption::OpenChoice.encode(format!("{} taken", Vec::from_iter(chosen).join(", "))))
 }
 
 /// Whether a text has the name of a type in it.

@@ -9,7 +9,7 @@ use super::clauses::{is_remark, segments};
 use super::nouns::nouns;
 use super::reading::Reading;
 use super::text::{blank, has_word};
-use crate::answer::LEFT_OUT;
+use crate::assumption::Assumption;
 use crate::world::grammar::caveats::{Caveat, caveats};
 use crate::world::grammar::modifiers::{Modifier, Said, modifiers};
 
@@ -73,7 +73,7 @@ impl Caveats {
                 Modifier::Times(Some(1.0)) => {}
                 Modifier::Times(_) | Modifier::Endless | Modifier::Period => found.repetitions.push(quoted),
                 Modifier::Lasting(_) | Modifier::Stay | Modifier::Forever => {
-                    found.shortfalls.push(format!("{LEFT_OUT}{quoted}"));
+                    found.shortfalls.push(Assumption::LeftOut.encode(quoted));
                 }
                 // A goal that holds already is reported as such, and `audit` sees to what must stay.
                 Modifier::Anew | Modifier::Kept | Modifier::Round | Modifier::Manner => {}

@@ -8,7 +8,7 @@ use lamma_domains::goal::PropertyValue;
 use super::reading::{Count, Reading, Wish};
 use super::room::{Room, spaced};
 use super::states::{REACHED, States, holds};
-use crate::answer::OPEN_CHOICE;
+use crate::assumption::Assumption;
 
 /// A clause's reading and its place in the order.
 pub struct Stage {
@@ -146,7 +146,9 @@ fn choose_instances(reading: &mut Reading, room: &Room<'_>) {
         origins.resize(reading.wishes.len(), at);
     }
     if !open_choices.is_empty() {
-        reading.notes.push(format!("{OPEN_CHOICE}{} taken", Vec::from_iter(open_choices).join(", ")));
+        reading.notes.push(
+            Assumption::OpenChoice.encode(format!("{} taken", Vec::from_iter(open_choices).join(", "))),
+        );
     }
     reading.renumber(&origins);
 }

@@ -14,7 +14,8 @@ use super::effects::{Literal, is_position, is_used_up, literals, undoes};
 use super::extent::Extent;
 use super::forbidden::Forbidden;
 use super::vocabulary::Vocabulary;
-use crate::answer::{Clarification, LEFT_OUT, WIDENED};
+use crate::answer::Clarification;
+use crate::assumption::Assumption;
 
 /// An instruction may expand to this many sub-goals.
 pub const MOST_GOALS: usize = 4096;
@@ -205,13 +206,13 @@ impl Draft {
         let problem = if self.meaning.steps.len() > MOST_GOALS {
             format!("That makes more than {MOST_GOALS} sub-goals: split the instruction.")
         } else if says_something && (request.assume || self.gaps.is_empty()) {
-            self.meaning.assumptions.extend(self.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
+            self.meaning.assumptions.extend(self.gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
             self.meaning.drop_repeated_prohibitions();
             if let Some(Forbidden { action, .. }) = self.meaning.forbidden.iter().find(|ban| ban.is_too_wide)
             {
-                self.meaning
-                    .assumptions
-                    .push(format!("{WIDENED}{action}, also where it would not have that effect"));
+                self.meaning.assumptions.push(
+                    Assumption::Widened.encode(format!("{action}, also where it would not have that effect")),
+                );
             }
             return Interpretation::Understood(self.meaning);
         } else if self.gaps.is_empty() {

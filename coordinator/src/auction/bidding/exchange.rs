@@ -46,7 +46,6 @@ struct Shared {
     assigned: BTreeMap<(usize, String), usize>,
     /// For each member of the auction, its number in the team. Empty if they are the same.
     addresses: Vec<usize>,
-    failure: Option<String>,
     stage_log: StageLog,
 }
 
@@ -78,11 +77,11 @@ impl Exchange {
 
     /// Notes that a command of the user's has failed. Nobody is asked any more, and the first such reason is the outcome.
     pub fn fail(&self, why: String) {
-        self.shared().failure.get_or_insert(why);
+        self.shared().stage_log.method_failure.get_or_init(|| why);
     }
 
     pub fn failure(&self) -> Option<String> {
-        self.shared().failure.clone()
+        self.shared().stage_log.method_failure.get().cloned()
     }
 
     pub fn stage_log(&self) -> StageLog {

@@ -24,6 +24,7 @@ impl Market<'_> {
             lots.iter().for_each(|&lot| steps_of.entry(lot).or_default().push(at));
         }
         let (mut awards, mut told) = (Vec::new(), Vec::new());
+        let mut is_by_model = false;
         for (lot, steps) in steps_of {
             let (record, subgoal) = (&self.bid_records[lot], self.task.lots[lot].subgoal);
             if record.winners.is_empty() && plan.origin == Origin::Robots {
@@ -51,6 +52,7 @@ impl Market<'_> {
                 if let Some(why) = self.why(lot, winner, &members, plan.origin).filter(|_| !award.named) {
                     entry.why = why.into();
                 }
+                is_by_model |= !award.named && self.is_models_choice(lot, winner);
                 told.push(entry);
                 awards.push(award);
             }
@@ -76,6 +78,7 @@ impl Market<'_> {
             end,
             allocation,
             awards: told,
+            is_by_model,
             origin,
             left_out,
             has_traffic: self.has_traffic,

@@ -1,6 +1,6 @@
 //! What each stage of planning has gained and cost, on its way into the event log.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use lamma_planner::Countdown;
@@ -36,6 +36,8 @@ pub(crate) struct StageLog {
     entries: Arc<Mutex<Vec<StageEntry>>>,
     /// Whether a time limit has ended a search in any stage so far.
     pub cut_short: CutShort,
+    /// The first failure of the user's allocator or planner.
+    pub method_failure: Arc<OnceLock<String>>,
 }
 
 impl StageLog {

@@ -273,6 +273,7 @@ impl Search<'_> {
         Some(Planned {
             allocation: Allocation::default(),
             awards: Vec::new(),
+            is_by_model: false,
             left_out: Vec::new(),
             ..planned
         })

@@ -10,13 +10,14 @@ use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
 
 use crate::auction::{Planned, Request, Scope};
+use crate::baselines::combiner::combined_without_model;
 use crate::language::question::Question;
 use crate::machine::phase::Phase;
 use crate::machine::state::ConstraintOutcome;
 use crate::machine::{Coordinator, Recovery};
 use crate::mission::Mission;
 use crate::mission::bans::{Ban, preferences};
-use crate::mission::result::OutcomeKind;
+use crate::mission::result::{DeviationCode, OutcomeKind};
 use crate::mission::understand::MissionSpec;
 use crate::plan::allocation::{AllocationRule, Cut, NoAllocation};
 
@@ -141,12 +142,13 @@ impl Coordinator {
             self.mission.ignores_preferences = true;
             return self.allocate();
         }
-        let Planned { plan, end, allocation, awards, origin, left_out, has_traffic, allocator, declined } =
-            match planned {
-                Ok(planned) => *planned,
-                Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
-                Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => return self.unplanned(why),
-            };
+        let Planned {
+            plan, end, allocation, awards, origin, left_out, has_traffic, allocator, declined, ..
+        } = match planned {
+            Ok(planned) => *planned,
+            Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
+            Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => return self.unplanned(why),
+        };
         self.mission.allowance.has_traffic |= has_traffic;
         awards.into_iter().for_each(|award| self.write(Entry::Awarded(award)));
         allocation.notes.iter().for_each(|note| self.remark(note.clone()));
@@ -164,6 +166,7 @@ impl Coordinator {
             details.planners.clone_from(&own.planners);
             details.declined = Some(declined);
         }
+        self.note_unadvised();
         if self.config.method.model_combines
             && whole
             && self.timing.is_empty()
@@ -172,8 +175,24 @@ impl Coordinator {
             let job = self.spawn(job);
             return self.enter(Phase::Combining(job, allocation));
         }
+        if self.config.method.model_combines && allocation.packages.len() > 1 {
+            let why = "it orders only plans without durations that reach the whole goal one after the other";
+            self.deviate(DeviationCode::ModelReplaced, combined_without_model(why));
+        }
         self.note_search(&end);
         self.carry_out(plan, &allocation, end, allocation.lower_bound);
+    }
+
+    /// With `--allocator lm`, the auction chooses the robots of a sub-task for which the model has named none.
+    fn note_unadvised(&mut self) {
+        let mut subgoals = self.mission.understanding.iter().flat_map(|mission| &mission.subgoals);
+        if self.config.rule == AllocationRule::AsAdvised
+            && let Some(subgoal) = subgoals.find(|subgoal| subgoal.advice.is_empty())
+        {
+            let text =
+                format!("the auction allocated \"{}\", for which no model had named a robot", subgoal.text);
+            self.deviate(DeviationCode::ModelReplaced, text);
+        }
     }
 
     /// How many facts of the understood goal hold.
@@ -234,6 +253,9 @@ impl Coordinator {
             self.mission.understanding.as_ref().is_some_and(|it| self.may_reallocate(it, tries));
         // The model may take half of the time limit.
         let has_time = self.now < self.mission.began.after_ms(self.config.time_limit_ms / 2);
+        if is_allocated && !has_time {
+            self.deviate(DeviationCode::CutShort, "no time was left to ask the model for other robots");
+        }
         let may_ask = is_allocated && has_time && !self.fleet.standing;
         if !(may_ask && self.ask_again("no plan", &format!("{FAILED_ALLOCATION}{why}"))) {
             self.finish(OutcomeKind::GaveUp, Some(why));

@@ -14,6 +14,7 @@ use crate::auction::{Addressed, Auction, Progress, Request, Stage};
 use crate::machine::phase::{Awaited, Bidding, CancelOnDrop, Phase};
 use crate::machine::work::WorkKind;
 use crate::machine::{Coordinator, Objective};
+use crate::mission::result::DeviationCode;
 
 /// How long a robot may plan for one round, at least.
 const PLAN_MS: u64 = 60_000;
@@ -58,6 +59,9 @@ impl Coordinator {
             other => return self.put_phase(other),
         };
         self.mission.details.plan.cut_short |= bidding.stage_log.cut_short.is_set();
+        if let Some(why) = bidding.stage_log.method_failure.get() {
+            self.deviate(DeviationCode::MethodFailed, why);
+        }
         let stages = bidding.stage_log.take();
         // A standing team plans many times a second, and has no improvers.
         if !self.fleet.standing {

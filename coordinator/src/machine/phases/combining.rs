@@ -2,12 +2,12 @@
 
 use lamma_planner::WorldState;
 
-use crate::baselines::combiner::{Combination, Plans};
+use crate::baselines::combiner::{Combination, Plans, combined_without_model};
 use crate::baselines::merge::Merger;
 use crate::language::question::Question;
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
-use crate::mission::result::OutcomeKind;
+use crate::mission::result::{DeviationCode, OutcomeKind};
 use crate::plan::allocation::Allocation;
 
 impl Coordinator {
@@ -25,8 +25,18 @@ impl Coordinator {
     pub(crate) fn combined(&mut self, combined: Result<Box<Combination>, String>) {
         let Phase::Combining(_, allocation) = self.take_phase() else { return };
         match combined.map(|combined| *combined) {
+            Ok(Combination { note: Some(why), .. }) if self.options.is_model_alone => {
+                self.finish_without_model(
+                    OutcomeKind::GaveUp,
+                    format!("the language model has not combined the plans: {why}"),
+                );
+            }
             Ok(Combination { plan, end, note }) => {
-                note.into_iter().for_each(|note| self.remark(note));
+                if let Some(why) = note {
+                    let text = combined_without_model(&why);
+                    self.deviate(DeviationCode::ModelReplaced, &text);
+                    self.remark(text);
+                }
                 self.carry_out(plan, &allocation, end, allocation.lower_bound);
             }
             Err(why) => self.finish(OutcomeKind::Error, Some(format!("the combined plan fails: {why}"))),

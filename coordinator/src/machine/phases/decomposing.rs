@@ -11,7 +11,7 @@ use crate::mission::Mission;
 use crate::mission::bans::in_words;
 use crate::mission::method::Steps;
 use crate::mission::released::Understood;
-use crate::mission::result::OutcomeKind;
+use crate::mission::result::{DeviationCode, OutcomeKind};
 use crate::mission::understand::MissionSpec;
 use crate::plan::team_plan::world_state;
 
@@ -29,6 +29,9 @@ impl Coordinator {
     pub(crate) fn understood(&mut self, interpreted: Interpreted) {
         if let Some(verdict) = self.mission.verdict.clone() {
             return self.reconsidered(verdict, interpreted);
+        }
+        if let Some(stand_in) = &interpreted.stand_in {
+            self.deviate(DeviationCode::ModelReplaced, stand_in.to_string());
         }
         // The user has chosen the reading, so only the robots of a later answer are taken.
         if self.mission.details.understood.reading.is_some()
@@ -55,8 +58,8 @@ impl Coordinator {
                 let ask = serde_json::to_value(&clarification).ok();
                 self.finish_with(OutcomeKind::NeedsClarification, Some(question), ask);
             }
-            Understood::NoAnswer(why) => self.finish(OutcomeKind::GaveUp, Some(why)),
-            Understood::Failed(why) => self.finish(OutcomeKind::Error, Some(why)),
+            Understood::NoAnswer(why) => self.finish_without_model(OutcomeKind::GaveUp, why),
+            Understood::Failed(why) => self.finish_without_model(OutcomeKind::Error, why),
         }
     }
 

@@ -12,8 +12,8 @@ use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
 use crate::mission::deadlines::late;
 use crate::mission::result::{
-    ActionResult, FullResult, GoalResult, Metrics, OutcomeKind, PlanResult, Reference, RunResult,
-    SubtaskResult, UnderstoodResult,
+    ActionResult, DeviationCode, FullResult, GoalResult, Metrics, OutcomeKind, PlanResult, Reference,
+    RunResult, SubtaskResult, UnderstoodResult,
 };
 use crate::mission::understand::ScoreGoal;
 
@@ -34,6 +34,9 @@ impl Coordinator {
             return self.begin_epoch();
         }
         self.mission.details.plan.cut_short |= self.has_time_limit_ended_planning();
+        if self.mission.details.plan.cut_short {
+            self.deviate(DeviationCode::CutShort, "a time limit ended a search, so the plan depends on the host: raise --time-limit or --makespan-limit");
+        }
         self.record_last_plan();
         let constraints = self.constraint_outcome();
         let given_up = self.given_up(&constraints);

@@ -83,8 +83,8 @@ impl Coordinator {
                 self.mission.written = Some(Written::new(&self.config.team, &script, allocation));
                 self.carry_on_written();
             }
-            Err(NotWritten::Unusable(why)) => self.finish(OutcomeKind::GaveUp, Some(why)),
-            Err(NotWritten::Failed(why)) => self.finish(OutcomeKind::Error, Some(why)),
+            Err(NotWritten::Unusable(why)) => self.finish_without_model(OutcomeKind::GaveUp, why),
+            Err(NotWritten::Failed(why)) => self.finish_without_model(OutcomeKind::Error, why),
         }
     }
 

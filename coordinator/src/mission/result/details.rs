@@ -7,6 +7,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de, ser};
 use serde_json::Value;
 
 use super::RunResult;
+use super::deviation::Deviation;
 use crate::mission::reading::Reading;
 
 /// A [`RunResult`] and its [`Details`], flattened into one JSON object at every level.
@@ -28,6 +29,12 @@ pub struct Details {
     pub plan: PlanDetails,
     /// Under `understood`.
     pub understood: UnderstoodDetails,
+    /// Empty if the run went as it was asked for.
+    pub deviations: Vec<Deviation>,
+    /// A signal to the launcher has ended the run.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_interrupted: bool,
 }
 
 /// See [`Details::plan`].

@@ -1,11 +1,13 @@
 //! The outcome of a run, as the contract prints it.
 
 mod details;
+mod deviation;
 
 use serde::{Deserialize, Serialize};
 
 pub use super::reading::Reading;
 pub use details::{Declined, Details, FullResult, Origin, PlanDetails, UnderstoodDetails};
+pub use deviation::{Deviation, DeviationCode, MemberLoss};
 
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

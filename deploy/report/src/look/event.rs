@@ -1,5 +1,6 @@
 //! A line of the record, including the kinds that [`Entry`] does not cover.
 
+use lamma_coordinator::result::Deviation;
 use lamma_coordinator::standing::{MissionEntry, MissionStatus, State};
 use lamma_protocol::record::{Change, Entry, Line, StepEntry};
 use lamma_team::text::plain;
@@ -65,6 +66,9 @@ impl Event {
                 let values: Vec<String> =
                     values.iter().map(|(name, value)| format!("{name} = {value}")).collect();
                 (Level::Debug, format!("at {time}: {}", values.join(", ")))
+            }
+            _ if self.json["kind"] == "deviation" => {
+                (Level::Warn, format!("deviation: {}", self.extension::<Deviation>()?))
             }
             _ if self.json["kind"] == "removed" => {
                 (Level::Info, format!("{} is removed", self.json["name"].as_str()?))

@@ -111,7 +111,7 @@ impl Run {
             "lost" | "died" | "refused" | "in_doubt" | "injected" | "replanned" => {
                 self.failure(&line.kind, line.parse()?);
             }
-            "awarded" | "model" | "stage" => self.notes.add(&line.kind, line.parse()?),
+            "awarded" | "model" | "stage" | "deviation" => self.notes.add(&line.kind, line.parse()?),
             "begin" | "outcome" | "read_back" | "world_end" | "timed_literals" | "metrics" => {
                 self.notes.replace(&line.kind, line.parse()?)
             }

@@ -87,6 +87,12 @@ pub fn configure(
     Ok(all)
 }
 
+/// Whether a run is sequenced for its faults.
+pub(crate) fn has_timed_faults(spec: &RunSpec) -> Result<bool, Failure> {
+    let is_slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
+    Ok(is_slowed || spec.injected()?.iter().any(|fault| fault.time().is_some()))
+}
+
 /// Whether a run is sequenced for its hidden state: otherwise a robot whose process is quick would act on what another
 /// sees later in logical time. Executors and standing teams keep to the wall clock instead.
 pub(crate) fn orders_discoveries(spec: &RunSpec, folder: &Path) -> Result<bool, Failure> {

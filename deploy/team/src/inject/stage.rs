@@ -15,7 +15,6 @@ use super::schedule::ScheduleTap;
 use super::sequencer::kill_mark;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Nonsense, Point, Weather, Whom};
-use crate::fault::internal::slowdowns;
 use crate::run::spec::RunSpec;
 
 /// Actions after which a robot holds the thing they are done to, and those after which it does not.
@@ -36,8 +35,7 @@ pub fn staged<B: Bus>(
         return Ok(Err(bus));
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
-    let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
-    let sequenced = hides || slowed || faults.iter().any(|fault| fault.time().is_some());
+    let sequenced = hides || super::sequencer::has_timed_faults(spec)?;
     let traps = traps(spec, &faults, bus.node());
     let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
     let tell = move |landing: &Landing| {

@@ -4,7 +4,7 @@ use std::fs::{File, OpenOptions};
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 
-use lamma_coordinator::result::RunResult;
+use lamma_coordinator::result::{Deviation, RunResult};
 use lamma_protocol::record::Entry;
 use serde::Serialize;
 
@@ -89,6 +89,10 @@ impl Chronicle {
     /// A robot is no longer part of a standing team.
     pub(crate) fn removed(&self, name: &str) {
         self.write(&Entry::extension(&serde_json::json!({"kind": "removed", "name": name})));
+    }
+
+    pub(crate) fn deviation(&self, Deviation { code, text, .. }: &Deviation) {
+        self.write(&Entry::extension(&serde_json::json!({"kind": "deviation", "code": code, "text": text})));
     }
 
     /// The run is over.

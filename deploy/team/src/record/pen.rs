@@ -15,6 +15,7 @@ use serde::Serialize;
 use super::clock;
 use super::modules::folder::remove_calls;
 use crate::run::spec::RunSpec;
+use crate::run::storage::note_failed_write;
 
 /// The record's name in the folder of a run.
 pub const FILE: &str = "record.jsonl";
@@ -56,6 +57,9 @@ impl Pen {
     /// that cannot be written.
     pub fn open(folder: &Path, run: &str) -> Option<Pen> {
         let pen = Pen::try_open(&folder.join(FILE), run);
+        if pen.is_err() {
+            note_failed_write(folder);
+        }
         pen.inspect_err(|e| tracing::warn!("this run has no event log: {}: {e}", folder.join(FILE).display()))
             .ok()
     }
@@ -118,6 +122,7 @@ impl Pen {
         if !self.failed.swap(written.is_err(), Ordering::Relaxed)
             && let Err(error) = written
         {
+            note_failed_write(self.folder());
             tracing::warn!("event log lines were lost: {error}");
         }
     }

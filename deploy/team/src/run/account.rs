@@ -10,6 +10,8 @@ use lamma_lm::{LanguageModel, Ledger, Overheard, Usage};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use super::storage::note_failed_write;
+
 const FILE: &str = "model.json";
 
 /// A chat model's part in a run.
@@ -161,6 +163,7 @@ impl JointAccount {
             let mut sum = Account { name, price, ..Account::default() };
             parts.iter().for_each(|part| sum.add(part));
             if let Err(error) = std::fs::write(&file, serde_json::to_string(&sum).unwrap_or_default()) {
+                file.parent().into_iter().for_each(note_failed_write);
                 tracing::warn!("cannot write {}: {error}", file.display());
             }
         }))

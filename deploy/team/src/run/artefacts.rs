@@ -8,6 +8,8 @@ use lamma_protocol::Node;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::storage::note_failed_write;
+
 const MISSION: &str = "mission.json";
 
 /// Stores the mission as the coordinator understands it.
@@ -46,9 +48,10 @@ impl Usage {
     }
 }
 
-/// The run does not depend on these files, so a failure only warns.
+/// The run does not depend on these files, so it goes on after a failure.
 fn write(path: &Path, value: &impl Serialize) {
     if let Err(error) = std::fs::write(path, serde_json::to_vec(value).unwrap_or_default()) {
+        path.parent().into_iter().for_each(note_failed_write);
         tracing::warn!("cannot write {}: {error}", path.display());
     }
 }

@@ -13,6 +13,7 @@ pub mod members;
 pub mod plan_file;
 pub(crate) mod reading;
 pub mod spec;
+pub(crate) mod storage;
 pub mod user_world;
 #[doc(hidden)]
 pub mod vehicles;

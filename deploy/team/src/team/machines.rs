@@ -318,7 +318,10 @@ pub fn coordinator_parts(
         Some(kept) => Coordinator::resume(config, kept.lines(), kept.now()),
         None => Coordinator::new(config),
     };
-    let machine = machine.map_err(Failure::fault)?.with_options(spec.options.clone()).with_metric(metric);
+    let mut options = spec.options.clone();
+    options.is_model_alone = spec.lm.alone;
+    options.is_sequenced = sequencer::has_timed_faults(spec)?;
+    let machine = machine.map_err(Failure::fault)?.with_options(options).with_metric(metric);
     let machine = machine.with_allocator(allocator(&spec.options.own_methods));
     let machine = machine.with_read_back(read_back_of_goal(&spec.source)).with_hidden(spec.hidden()?);
     let machine = Responsive(match spec.source {

@@ -29,7 +29,7 @@ impl Meeting {
         match bus {
             #[cfg(feature = "zenoh")]
             Transport::Zenoh => {
-                let router = Router::local().map_err(Failure::fault)?;
+                let router = Router::local().map_err(Failure::host)?;
                 let join = Join {
                     run: RunId::lossy(place.run),
                     agents,
@@ -42,7 +42,7 @@ impl Meeting {
             #[cfg(not(feature = "zenoh"))]
             Transport::Zenoh => Err(Failure::bad_input("this build lacks the `zenoh` feature")),
             Transport::Iceoryx2 | Transport::Inproc => {
-                Run::create_seated(agents, per_seat).map(Meeting::Memory).map_err(Failure::fault)
+                Run::create_seated(agents, per_seat).map(Meeting::Memory).map_err(Failure::host)
             }
         }
     }
@@ -54,13 +54,13 @@ impl Meeting {
             return Meeting::create(bus, place, 1);
         }
         let run = Run::create_growing(first, spec.per_seat(), place.agents - first);
-        run.map(Meeting::Memory).map_err(Failure::fault)
+        run.map(Meeting::Memory).map_err(Failure::host)
     }
 
     /// Prepares for the processes of the robots up to this one.
     pub(crate) fn admit(&mut self, agent: AgentId) -> Result<(), Failure> {
         match self {
-            Meeting::Memory(run) => run.admit(agent).map_err(Failure::fault),
+            Meeting::Memory(run) => run.admit(agent).map_err(Failure::host),
             #[cfg(feature = "zenoh")]
             Meeting::Router(..) => Ok(()),
         }
@@ -78,9 +78,9 @@ impl Meeting {
     /// The endpoint of `node` in this process.
     pub fn open(&self, node: Node) -> Result<Box<dyn Bus>, Failure> {
         match self {
-            Meeting::Memory(run) => Ok(Box::new(run.open(node).map_err(Failure::fault)?)),
+            Meeting::Memory(run) => Ok(Box::new(run.open(node).map_err(Failure::host)?)),
             #[cfg(feature = "zenoh")]
-            Meeting::Router(_, join) => Ok(Box::new(Endpoint::open(join, node).map_err(Failure::fault)?)),
+            Meeting::Router(_, join) => Ok(Box::new(Endpoint::open(join, node).map_err(Failure::host)?)),
         }
     }
 

@@ -84,7 +84,7 @@ impl ProcessHost {
         let join =
             [host.meeting.arguments(), vec!["--host".into(), crate::run::spec::HUB.into()], listen].concat();
         let bridge = member(BRIDGE, BRIDGE, folder, join, None);
-        let pid = host.supervisor.spawn(bridge.clone()).map_err(Failure::fault)?;
+        let pid = host.supervisor.spawn(bridge.clone()).map_err(Failure::host)?;
         host.comebacks.started(bridge, pid, Some(BRIDGE_BACK));
         host.records.push(ProcessRecord { role: BRIDGE, name: BRIDGE.into(), pid, restarts: 0 });
         host.seat(&spec.away.values().flatten().copied().collect())?;
@@ -92,10 +92,10 @@ impl ProcessHost {
     }
 
     fn with_authorities(spec: &Arc<RunSpec>, transport: Transport, folder: &Path) -> Result<Self, Failure> {
-        lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
+        lamma_bus::process::raise_open_files_limit().map_err(Failure::host)?;
         let meeting = renewal::meeting(spec, transport, folder, spec.team_size())?;
         let bus = meeting.open(Node::Supervisor)?;
-        let (supervisor, events) = Supervisor::start(Some(bus.waker())).map_err(Failure::fault)?;
+        let (supervisor, events) = Supervisor::start(Some(bus.waker())).map_err(Failure::host)?;
         let mut host = ProcessHost {
             supervisor,
             events,
@@ -120,7 +120,7 @@ impl ProcessHost {
         host.comebacks.standing = is_standing(folder);
         for (role, node) in [("simulator", Node::Simulator), ("coordinator", Node::Coordinator)] {
             let process = host.process(role, role, None);
-            let pid = host.supervisor.spawn(process.clone()).map_err(Failure::fault)?;
+            let pid = host.supervisor.spawn(process.clone()).map_err(Failure::host)?;
             // They go on from their journals.
             host.comebacks.started(process, pid, Some(Duration::ZERO));
             host.records.push(ProcessRecord { role, name: role.into(), pid, restarts: 0 });
@@ -141,7 +141,7 @@ impl ProcessHost {
                 _ => format!("worker{worker}"),
             };
             let process = self.process("robot", &name, Some(seat[0].0));
-            let pid = self.supervisor.spawn(process.clone()).map_err(Failure::fault)?;
+            let pid = self.supervisor.spawn(process.clone()).map_err(Failure::host)?;
             self.seated(process, pid, seat);
         }
         self.start_equipment()
@@ -152,7 +152,7 @@ impl ProcessHost {
         let Some((_, first)) = self.spec.channels().next() else { return Ok(()) };
         let mut process = self.process("robot", EQUIPMENT, None);
         process.args.push(format!("--name={first}").into());
-        let pid = self.supervisor.spawn(process.clone()).map_err(Failure::fault)?;
+        let pid = self.supervisor.spawn(process.clone()).map_err(Failure::host)?;
         self.nodes
             .insert(EQUIPMENT.into(), self.spec.channels().map(|(agent, _)| Node::Robot(agent)).collect());
         self.comebacks.started(process, pid, self.robots_back.or(Some(Duration::ZERO)));
@@ -199,7 +199,7 @@ impl ProcessHost {
                 // known here yet.
                 Event::Ended { name, how: Ending::Exited(0), .. } if self.is_of_robots(&name) => {}
                 Event::Ended { how, .. } if how.is_memory_fault() => {
-                    self.failure = Some(Failure::fault(lamma_bus::iceoryx::FULL));
+                    self.failure = Some(Failure::host(lamma_bus::iceoryx::FULL));
                 }
                 Event::Ended { name, how, .. } => self.ended(&name, how),
             }

@@ -18,7 +18,7 @@ use super::robots::named_robots;
 use super::room::Room;
 use super::spelling::corrected;
 use super::text::{Reworded, blank, has_word};
-use crate::answer::{GUESSED, WIDENED};
+use crate::assumption::Assumption;
 use crate::world::WorldRequest;
 use crate::world::completeness::occurrences;
 use crate::world::grammar::outline::{Outline, outline};
@@ -149,10 +149,10 @@ impl Constraints {
                     let has_request =
                         requests.iter().any(|it| it.start < clause.end && clause.start < it.end);
                     if !has_request && text[clause].split_whitespace().count() > 1 {
-                        self.guesses.push(format!(
-                            "{GUESSED}\"{}\" is a deadline for the work",
-                            &text[bytes.clone()]
-                        ));
+                        self.guesses.push(
+                            Assumption::Guessed
+                                .encode(format!("\"{}\" is a deadline for the work", &text[bytes.clone()])),
+                        );
                     }
                     self.deadline = *time;
                     continue;
@@ -223,13 +223,13 @@ impl Constraints {
         let guessed = BTreeSet::from_iter(reading.bans.iter().map(|ban| ban.object.as_str()));
         if !guessed.is_empty() {
             let objects = Vec::from_iter(guessed).join(", ");
-            reading.notes.push(format!("{GUESSED}what is forbidden about {objects}"));
+            reading.notes.push(Assumption::Guessed.encode(format!("what is forbidden about {objects}")));
         }
         // Pushing is forbidden along with picking up.
         if reading.wishes.iter().any(|wish| wish.states.contains_key("isMoved"))
             && self.prohibitions.iter().any(|it| it.skill == Some("PushObject"))
         {
-            reading.notes.push(format!("{WIDENED}every way of moving the object"));
+            reading.notes.push(Assumption::Widened.encode("every way of moving the object"));
         }
         self.choose(reading, said, room);
         // The only object of its type goes by the type's name, as in goals.

@@ -3,7 +3,7 @@
 use lamma_domains::goal::PropertyValue;
 
 use super::Constraints;
-use crate::answer::{OPEN_CHOICE, WIDENED, narrows};
+use crate::assumption::Assumption;
 use crate::offline::nouns::nouns;
 use crate::offline::reading::{Count, Reading, Wish};
 use crate::offline::room::{Room, last_word, spaced};
@@ -92,7 +92,9 @@ pub fn prohibitions(forbidden: &[Forbidden], room: &Room<'_>) -> Vec<Prohibition
 /// The assumptions by which a meaning's prohibitions may say more than their words.
 pub fn guesses(meaning: &Meaning, room: &Room<'_>) -> Vec<String> {
     // Open choices are about goals, and the household makes its own.
-    let is_guess = |note: &&String| narrows(note) && !note.starts_with(OPEN_CHOICE);
+    let is_guess = |note: &&String| {
+        Assumption::of(note).is_some_and(|kind| kind.narrows() && kind != Assumption::OpenChoice)
+    };
     let mut found = Vec::from_iter(meaning.assumptions.iter().filter(is_guess).cloned());
     let substitutes = meaning.forbidden.iter().find_map(|ban| {
         let [Some(_), Some(object), ..] = &ban.args[..] else { return None };
@@ -101,7 +103,7 @@ pub fn guesses(meaning: &Meaning, room: &Room<'_>) -> Vec<String> {
         };
         with_substitutes(Some(object.as_str()), "", true, room).into_iter().flatten().find(|it| !is_said(it))
     });
-    found.extend(substitutes.map(|object| format!("{WIDENED}the same with {object}")));
+    found.extend(substitutes.map(|object| Assumption::Widened.encode(format!("the same with {object}"))));
     found
 }
 
@@ -218,7 +220,9 @@ impl Constraints {
                     if each.len() > count {
                         each.truncate(count);
                         let chosen = Vec::from_iter(each.iter().map(|(object, _)| object.name.as_str()));
-                        reading.notes.push(format!("{OPEN_CHOICE}{} taken", chosen.join(", ")));
+                        reading
+                            .notes
+                            .push(Assumption::OpenChoice.encode(format!("{} taken", chosen.join(", "))));
                     }
                     let gap = format!("\"{}\" (too few are left that may be used)", spaced(&wish.kind));
                     reading.gaps.extend((each.len() < count).then_some(gap));

@@ -14,7 +14,8 @@ use serde::Deserialize;
 
 use super::coverage::complete;
 use super::prompt::Prompt;
-use crate::answer::{LEFT_OUT, OPEN_CHOICE, WIDENED, incomplete, json_part};
+use crate::answer::{incomplete, json_part};
+use crate::assumption::Assumption;
 use crate::world::completeness::{Account, Checked, Role, negations};
 use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
@@ -273,7 +274,7 @@ impl Prompt<'_> {
 
     fn conclude(&self, draft: Draft, answer: &Answer) -> Checked<Ranked> {
         let mut partial = draft.meaning.clone();
-        partial.assumptions.extend(draft.gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")));
+        partial.assumptions.extend(draft.gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
         match draft.finish(self.request, String::new).into() {
             Ranked::Understood(mut meaning) => {
                 let account = answer.account(&meaning);
@@ -294,7 +295,7 @@ impl Prompt<'_> {
     /// Turns a meaning with omissions into a question that offers it, unless the request says to assume.
     pub fn offered(&self, Checked { answer, omissions }: Checked<Ranked>) -> Ranked {
         let Ranked::Understood(mut meaning) = answer else { return answer };
-        meaning.assumptions.extend(omissions.iter().map(|omission| format!("{LEFT_OUT}{omission}")));
+        meaning.assumptions.extend(omissions.iter().map(|omission| Assumption::LeftOut.encode(omission)));
         if omissions.is_empty() || self.request.assume {
             return Ranked::Understood(meaning);
         }
@@ -331,7 +332,7 @@ impl Prompt<'_> {
         let goals: Vec<Condition> =
             step.goal.iter().map(|fact| self.condition(fact)).collect::<Result<_, _>>()?;
         for (_, chosen) in step.goal.iter().zip(&goals).filter(|(fact, _)| fact.count.is_some()) {
-            draft.meaning.assumptions.push(format!("{OPEN_CHOICE}{chosen} taken"));
+            draft.meaning.assumptions.push(Assumption::OpenChoice.encode(format!("{chosen} taken")));
         }
         let is_repeated = |(at, goal): &(usize, &Condition)| {
             matches!(goal, Condition::Exists(..)) && goals[..*at].contains(goal)
@@ -430,7 +431,10 @@ impl Prompt<'_> {
                 }
                 _ => {
                     if !robots.is_empty() {
-                        draft.meaning.assumptions.push(format!("{WIDENED}{case}, for all robots"));
+                        draft
+                            .meaning
+                            .assumptions
+                            .push(Assumption::Widened.encode(format!("{case}, for all robots")));
                     }
                     draft.meaning.invariants.push(not(all(fluent.into_iter().cloned())));
                 }

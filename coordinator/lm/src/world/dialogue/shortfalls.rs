@@ -6,7 +6,7 @@ use super::Ranked;
 use super::answers::split;
 use super::reader::understood;
 use crate::Clarification;
-use crate::answer::LEFT_OUT;
+use crate::assumption::Assumption;
 use crate::world::grammar::extent::{Shortfalls, extend};
 use crate::world::{Meaning, WorldRequest};
 
@@ -44,6 +44,6 @@ fn note(meaning: &mut Meaning, request: &WorldRequest<'_>) -> Vec<String> {
     let Shortfalls { mut gaps, notes } = extend(request, meaning);
     meaning.extent.drop_single_turn();
     gaps.retain(|gap| !meaning.assumptions.iter().any(|known| known.ends_with(gap)));
-    meaning.assumptions.extend(gaps.iter().map(|gap| format!("{LEFT_OUT}{gap}")).chain(notes));
+    meaning.assumptions.extend(gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)).chain(notes));
     gaps
 }

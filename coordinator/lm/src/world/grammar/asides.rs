@@ -19,7 +19,7 @@ use super::part::Content;
 use super::scope::{Effects, Goal};
 use super::tree::Node;
 use super::world::Unread;
-use crate::answer::GUESSED;
+use crate::assumption::Assumption;
 use crate::world::effects::{is_feasible, literals, mentions};
 use crate::world::words::Word;
 
@@ -92,9 +92,9 @@ impl Walk<'_> {
             *deadline = Some(deadline.map_or(time, |known| known.min(time)));
             if is_attached && !may_end_it {
                 let text = &clause.text;
-                self.mission
-                    .notes
-                    .push(format!("{GUESSED}the time in \"{text}\" is a deadline for the work"));
+                self.mission.notes.push(
+                    Assumption::Guessed.encode(format!("the time in \"{text}\" is a deadline for the work")),
+                );
             } else {
                 self.doubt(span, TIMED_PROHIBITION, false);
             }

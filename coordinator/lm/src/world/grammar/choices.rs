@@ -16,7 +16,7 @@ use super::group::Count;
 use super::mission::{Clause, Doubt, Mission};
 use super::scope::{Choice, Goal};
 use super::world::World;
-use crate::answer::OPEN_CHOICE;
+use crate::assumption::Assumption;
 use crate::world::words::words;
 
 pub const NEAREST: &str = "I cannot tell which is nearest: name it";
@@ -26,7 +26,7 @@ const MOST_OPTIONS: usize = 256;
 
 /// The note on objects that are taken where others would do.
 pub fn taken_note(objects: &str) -> String {
-    format!("{OPEN_CHOICE}{objects} taken")
+    Assumption::OpenChoice.encode(format!("{objects} taken"))
 }
 
 /// Whether a condition has an object, in a fact or in a number.

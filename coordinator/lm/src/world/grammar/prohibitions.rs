@@ -10,7 +10,7 @@ use super::group::{Count, Group, listed, only};
 use super::numbers::opposite;
 use super::scope::{Effects, Goal, Scope};
 use super::world::{Unread, World};
-use crate::answer::WIDENED;
+use crate::assumption::Assumption;
 use crate::world::effects::{effects, literals};
 use crate::world::forbidden::{Forbidden, against_effects, for_robots};
 use crate::world::meaning::MOST_GOALS;
@@ -32,7 +32,7 @@ fn any_of(action: &Action) -> Forbidden {
 
 /// The assumption about a verb that means only some ways of moving.
 fn any_move(verb: &Word) -> String {
-    format!("{WIDENED}\"{}\" is taken as any move", verb.text)
+    Assumption::Widened.encode(format!("\"{}\" is taken as any move", verb.text))
 }
 
 /// Every object that a phrase can mean under a negation.

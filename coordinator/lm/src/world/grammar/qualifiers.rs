@@ -8,7 +8,7 @@ use std::ops::Range;
 use super::part::Content;
 use super::sentence::Sentence;
 use super::{MOST_WORK, Parsed, Reading};
-use crate::answer::GUESSED;
+use crate::assumption::Assumption;
 
 /// So many words after a prohibition's last name may begin a qualifier. The ones before it belong to the verb.
 const MOST_STARTS: usize = 4;
@@ -35,7 +35,7 @@ impl Parsed<'_> {
             work += parsed.work;
             restricts_alike(reading, &parsed.reading(0))
         })?;
-        Some(format!("{GUESSED}\"{}\" does not limit the prohibition", &self.text[tail]))
+        Some(Assumption::Guessed.encode(format!("\"{}\" does not limit the prohibition", &self.text[tail])))
     }
 }
 

@@ -31,6 +31,8 @@ function verdict(run) {
     run.task.instruction && h('blockquote', {}, own(run.task.instruction)),
     reason && h('p', { class: 'reason' }, own(reason)),
     detail && h('p', {}, detail + '.'),
+    run.of('deviation').length > 0 && folded('ul', { class: 'deviations' },
+      run.of('deviation').map(({ code, text }) => h('li', {}, h('strong', {}, `Deviation (${code}): `), own(text))), 3, 'deviation'),
     run.from > 0 && h('p', {}, `The map, the timeline and the shares begin at time ${run.duration(run.from)}: earlier steps are no longer kept.`),
     h('p', { class: 'facts' }, [run.task.scene, plural(run.robots.filter(run.isRobot).length, 'robot'), plural(run.count('applied'), 'step'), `seed ${run.task.seed ?? 0}`,
       run.task.bus, end && time(end.t), run.begin.clock && new Date(run.begin.clock.unix_us / 1e3).toISOString()

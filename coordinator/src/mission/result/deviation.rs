@@ -1,0 +1,104 @@
+//! The ways in which a run has not gone as it was asked for.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// The kind of a [`Deviation`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum DeviationCode {
+    /// The built-in model or the coordinator did what a chat model was to do.
+    ModelReplaced,
+    /// A limit on the clock ended a search, or the run.
+    CutShort,
+    /// A process was lost or restarted, and no injected fault explains it.
+    MemberLost,
+    /// A user's allocator, planner or chat model crashed, hung or answered nonsense.
+    MethodFailed,
+    /// The host lacked disk, memory or another resource.
+    Host,
+}
+
+impl DeviationCode {
+    /// What it says of a run, as a clause.
+    #[doc(hidden)]
+    pub fn meaning(self) -> &'static str {
+        match self {
+            Self::ModelReplaced => "the built-in model or the coordinator stood in for a chat model",
+            Self::CutShort => "a time limit cut a search or the run short",
+            Self::MemberLost => "a process was lost that no injected fault explains",
+            Self::MethodFailed => "an allocator, planner or chat model crashed, hung or answered nonsense",
+            Self::Host => "the host lacked disk, memory or another resource",
+        }
+    }
+}
+
+impl fmt::Display for DeviationCode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(f)
+    }
+}
+
+/// How a member was lost, with its name.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MemberLoss {
+    /// Its process has ended, or was stopped.
+    Process(String),
+    /// It has not answered, which may be due to a link or to another member.
+    Silence(String),
+}
+
+/// Something that has happened in a run although nobody asked for it, and that may have changed the result.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Deviation {
+    /// Its kind.
+    pub code: DeviationCode,
+    /// What has happened, for people.
+    pub text: String,
+    /// Set until the launcher has compared it with the injected faults, of which the coordinator knows nothing.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loss: Option<MemberLoss>,
+}
+
+impl Deviation {
+    #[doc(hidden)]
+    pub fn new(code: DeviationCode, text: impl Into<String>) -> Self {
+        Deviation { code, text: text.into(), loss: None }
+    }
+
+    /// A loss that an injected fault may yet explain.
+    #[doc(hidden)]
+    pub fn of_loss(loss: MemberLoss, text: impl Into<String>) -> Self {
+        Deviation { loss: Some(loss), ..Deviation::new(DeviationCode::MemberLost, text) }
+    }
+
+    /// Whether it is the host's doing rather than the method's, so that the run is no result of an experiment.
+    #[doc(hidden)]
+    pub fn is_external(&self) -> bool {
+        matches!(self.code, DeviationCode::MemberLost | DeviationCode::Host)
+    }
+}
+
+impl fmt::Display for Deviation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.code, self.text)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn text_and_json_have_the_same_code() {
+        let deviation = Deviation::new(DeviationCode::CutShort, "late");
+        assert_eq!(deviation.to_string(), "cut-short: late");
+        assert_eq!(serde_json::to_string(&deviation).unwrap(), r#"{"code":"cut-short","text":"late"}"#);
+    }
+}

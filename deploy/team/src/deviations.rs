@@ -1,0 +1,115 @@
+//! Completes a run's deviations with what only the launcher knows: restarts, the disk, and the injected faults.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use lamma_coordinator::result::{Deviation, DeviationCode, MemberLoss};
+use lamma_protocol::internal::{EQUIPMENT, is_channel};
+
+use crate::fault::grammar::{Blow, Fault, Whom};
+use crate::inject::evidence::gather;
+use crate::inject::story::Story;
+use crate::record::ProcessRecord;
+use crate::run::spec::RunSpec;
+use crate::run::storage;
+
+/// The deviations of a run that has ended, given those that were `noted` on the way.
+pub fn complete(
+    mut noted: Vec<Deviation>,
+    spec: &RunSpec,
+    folder: &Path,
+    processes: &[ProcessRecord],
+) -> Vec<Deviation> {
+    let expected = ExpectedLosses::of(spec, folder, processes);
+    noted.retain_mut(|deviation| deviation.loss.take().is_none_or(|loss| !expected.explain(&loss)));
+    let restarted =
+        processes.iter().filter(|process| process.restarts as usize > expected.hits(&process.name));
+    noted.extend(
+        restarted.map(|process| {
+            Deviation::new(DeviationCode::MemberLost, format!("{} was restarted", process.name))
+        }),
+    );
+    // A full disk is the likely cause of the others.
+    storage::deviation(folder).into_iter().chain(noted).collect()
+}
+
+/// The losses that follow from the faults that have landed.
+#[derive(Default)]
+struct ExpectedLosses {
+    /// For each kill and pause, the members in the process that it has hit.
+    victims: Vec<BTreeSet<String>>,
+    /// A fault can hold up members that it has not hit, so that they seem silent.
+    may_silence_others: bool,
+}
+
+impl ExpectedLosses {
+    fn of(spec: &RunSpec, folder: &Path, processes: &[ProcessRecord]) -> Self {
+        let mut expected = Self { may_silence_others: spec.fault_bus.is_some(), ..Self::default() };
+        // The faults were checked before the run began.
+        let faults = spec.injected().unwrap_or_default();
+        if faults.is_empty() {
+            return expected;
+        }
+        // Faults of processes and links leave their evidence beside the event log, but only on their own host.
+        let evidence = gather(spec, &faults, folder, &Story::default());
+        for (fault, evidence) in
+            faults.iter().zip(evidence).filter(|(_, it)| it.landed || !spec.away.is_empty())
+        {
+            expected.may_silence_others |= may_silence_others(fault, spec.back_ms.is_some());
+            if let (Fault::Process(..), Some(victim)) = (fault, evidence.who.as_deref().or(fault.robot())) {
+                let own = processes.iter().find(|it| spec.workers.is_some() && it.name == victim);
+                let sharing = processes.iter().filter(|it| own.is_some_and(|own| own.pid == it.pid));
+                let names = sharing.map(|it| it.name.as_str()).chain([process_name(victim)]);
+                expected.victims.push(names.map(String::from).collect());
+            }
+        }
+        expected
+    }
+
+    fn hits(&self, member: &str) -> usize {
+        self.victims.iter().filter(|victims| victims.contains(process_name(member))).count()
+    }
+
+    fn explain(&self, loss: &MemberLoss) -> bool {
+        match loss {
+            MemberLoss::Process(member) => self.hits(member) > 0,
+            MemberLoss::Silence(member) => self.hits(member) > 0 || self.may_silence_others,
+        }
+    }
+}
+
+fn process_name(member: &str) -> &str {
+    if is_channel(member) { EQUIPMENT } else { member }
+}
+
+fn may_silence_others(fault: &Fault, are_robots_restarted: bool) -> bool {
+    match fault {
+        // The launcher reports a robot that stays dead, so nobody waits for it.
+        Fault::Process(Whom::Robot(_) | Whom::Holder(_), Blow::Kill(None), _) => are_robots_restarted,
+        Fault::Process(..) => true,
+        Fault::Link(_, weather, ..) => !weather.is_calm(),
+        Fault::World(..) | Fault::Model(_) => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_kill_explains_only_its_victim_and_a_bad_link_no_death() {
+        let explained = |fault: &str, victims: Vec<BTreeSet<String>>| {
+            let may_silence_others = may_silence_others(&fault.parse().unwrap(), false);
+            let expected = ExpectedLosses { victims, may_silence_others };
+            let losses = [
+                MemberLoss::Process("r1".into()),
+                MemberLoss::Process("r2".into()),
+                MemberLoss::Silence("r2".into()),
+            ];
+            losses.map(|loss| expected.explain(&loss))
+        };
+        assert_eq!(explained("kill r1 at time 1", vec![["r1".into()].into()]), [true, false, false]);
+        assert_eq!(explained("loss 30%", Vec::new()), [false, false, true]);
+        assert_eq!(explained("loss 0%", Vec::new()), [false; 3]);
+    }
+}
