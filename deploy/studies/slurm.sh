@@ -12,20 +12,28 @@ if [ $# -lt 3 ]; then
     echo "usage: $0 STUDY.toml DIR SHARDS [OPTIONS OF SBATCH...]" >&2
     exit 20
 fi
-export LAMMA_STUDY="$1" LAMMA_OUT="$2" LAMMA_SHARDS="$3"
+study=$1 out=$2 shards=$3
 shift 3
 
 # A mistake shows here rather than after the wait in the queue.
-lamma study "$LAMMA_STUDY" --dry-run
+lamma study "$study" --dry-run
 
-array=$(sbatch --parsable --job-name=lamma-study --array="1-$LAMMA_SHARDS" "$@" <<'JOB'
+quoted() {
+    printf "'%s'" "$(printf %s "$1" | sed "s/'/'\\\\''/g")"
+}
+
+# The jobs' scripts hold all that they need, since --export=NONE passes no variable on, not even PATH.
+path="\"\$PATH\":$(quoted "$(dirname "$(command -v lamma)")")"
+command="PATH=$path; exec lamma study $(quoted "$study") --out $(quoted "$out")"
+
+array=$(sbatch --parsable --job-name=lamma-study --array="1-$shards" "$@" <<JOB
 #!/bin/sh
-exec lamma study "$LAMMA_STUDY" --out "$LAMMA_OUT" --shard "$SLURM_ARRAY_TASK_ID/$LAMMA_SHARDS"
+$command --shard "\$SLURM_ARRAY_TASK_ID"/$(quoted "$shards")
 JOB
 )
 
 # `afterany`, since this job also makes the runs of a shard that has failed.
-sbatch --job-name=lamma-summary --dependency="afterany:${array%%;*}" "$@" <<'JOB'
+sbatch --job-name=lamma-summary --dependency="afterany:${array%%;*}" "$@" <<JOB
 #!/bin/sh
-exec lamma study "$LAMMA_STUDY" --out "$LAMMA_OUT"
+$command
 JOB

@@ -8,8 +8,10 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
+use lamma_bus::process::monotonic_us;
+use lamma_coordinator::result::Deviation;
 use lamma_domains::seed::Seed;
-use lamma_team::error::Failure;
+use lamma_team::error::{Failure, is_shortage};
 use lamma_team::run::folder::{RUNS, RunDir};
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
@@ -18,6 +20,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 const FILE: &str = "progress.jsonl";
+const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// Files that several kinds of experiment write.
 const SHARED: [&str; 5] = ["results.json", "results.csv", "runs.csv", "timings.json", FILE];
@@ -25,12 +28,22 @@ const SHARED: [&str; 5] = ["results.json", "results.csv", "runs.csv", "timings.j
 /// The key under which a number is stored as text; see [`protect`].
 const EXACT: &str = "$exact";
 
-#[derive(PartialEq, Serialize, Deserialize)]
+/// Begins the key of an attempt that was disturbed.
+const DISTURBED: &str = "disturbed ";
+
+#[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 enum Line {
     Experiment { lamma: String, fingerprint: String },
     Result { key: String, value: Value },
     Complete {},
+}
+
+/// What a log's first line must say.
+struct Head {
+    fingerprint: String,
+    /// The results name their versions themselves, so another version may go on with them.
+    is_of_any_version: bool,
 }
 
 /// A [`Line`] after the first, without its value.
@@ -57,8 +70,10 @@ pub enum Earlier<'a> {
 pub struct ResultLog {
     folder: PathBuf,
     file: Mutex<File>,
-    head: Line,
+    head: Head,
     stored: Stored,
+    /// Those since it was opened.
+    disturbances: Mutex<Vec<Deviation>>,
     resumed: bool,
     _lock: File,
 }
@@ -91,8 +106,7 @@ impl ResultLog {
     /// Opens the log of the experiment that `identity` describes. Without a folder, it resumes an unfinished log of
     /// that experiment below `.lamma/runs`, or creates a new folder there.
     pub fn open(folder: Option<&Path>, identity: &str, earlier: Earlier<'_>) -> Result<ResultLog, Failure> {
-        let fingerprint = format!("{:016x}", Seed::new(0, &[identity]).next_u64());
-        let head = Line::Experiment { lamma: env!("CARGO_PKG_VERSION").into(), fingerprint };
+        let head = Head { fingerprint: fingerprint(identity), is_of_any_version: false };
         let unfinished = |folder: &PathBuf| {
             read(folder, &head).is_some_and(|(_, complete)| !complete) && lock(folder).is_ok()
         };
@@ -104,7 +118,13 @@ impl ResultLog {
         ResultLog::open_in(&folder, head, earlier).map_err(|e| unwritable(&folder, &e))
     }
 
-    fn open_in(folder: &Path, head: Line, earlier: Earlier<'_>) -> io::Result<ResultLog> {
+    /// Opens the log with this [`fingerprint`], whichever version has begun it.
+    pub(crate) fn open_across_versions(folder: &Path, fingerprint: &str) -> Result<ResultLog, Failure> {
+        let head = Head { fingerprint: fingerprint.into(), is_of_any_version: true };
+        ResultLog::open_in(folder, head, Earlier::Keep(&[])).map_err(|e| unwritable(folder, &e))
+    }
+
+    fn open_in(folder: &Path, head: Head, earlier: Earlier<'_>) -> io::Result<ResultLog> {
         fs::create_dir_all(folder)?;
         let lock = lock(folder)?;
         let (stored, resumed) = match (read(folder, &head), earlier) {
@@ -114,7 +134,8 @@ impl ResultLog {
             }
             _ => {
                 make_room(folder, earlier)?;
-                replace(&folder.join(FILE), format!("{}\n", json!(head)).as_bytes(), None)?;
+                let first = Line::Experiment { lamma: VERSION.into(), fingerprint: head.fingerprint.clone() };
+                replace(&folder.join(FILE), format!("{}\n", json!(first)).as_bytes(), None)?;
                 (BTreeMap::new(), false)
             }
         };
@@ -128,6 +149,7 @@ impl ResultLog {
             file: Mutex::new(file),
             head,
             stored,
+            disturbances: Mutex::default(),
             resumed,
             _lock: lock,
         })
@@ -148,10 +170,30 @@ impl ResultLog {
         let refusal = |why: &str| Failure::bad_input(format!("{}: {why}", shard.display()));
         let _lock = lock(shard).map_err(|_| refusal("this shard is still running: wait for its end"))?;
         if shard.join(FILE).exists() {
-            let other = "this shard ran with other inputs or another version of lamma: choose another folder";
+            let other = "this shard ran with other inputs: choose another folder";
             self.stored.extend(read(shard, &self.head).ok_or_else(|| refusal(other))?.0);
         }
         Ok(())
+    }
+
+    /// Takes in what another process of the same experiment has logged so far, if anything.
+    pub(crate) fn merge_so_far(&mut self, folder: &Path) {
+        self.stored.extend(read(folder, &self.head).into_iter().flat_map(|(stored, _)| stored));
+    }
+
+    /// Notes that an attempt at the result under `key` was disturbed.
+    pub(crate) fn put_disturbance(&self, key: &str, cause: Deviation) -> Result<(), Failure> {
+        // The time only keeps the attempts' keys apart.
+        self.put(&format!("{DISTURBED}{key} at {}", monotonic_us()), &cause)?;
+        self.disturbances.lock().unwrap_or_else(|e| e.into_inner()).push(cause);
+        Ok(())
+    }
+
+    /// The cause of each attempt that was disturbed, also in earlier invocations.
+    pub(crate) fn disturbances(&self) -> Vec<Deviation> {
+        let earlier =
+            self.stored.keys().filter(|key| key.starts_with(DISTURBED)).filter_map(|key| self.get(key));
+        earlier.chain(self.disturbances.lock().unwrap_or_else(|e| e.into_inner()).clone()).collect()
     }
 
     /// Removes the log of an experiment that is refused before its first run.
@@ -190,6 +232,18 @@ impl ResultLog {
         let written = file.write_all(format!("{}\n", json!(line)).as_bytes()).and_then(|()| file.sync_data());
         written.map_err(|e| unwritable(&self.folder, &e))
     }
+}
+
+/// What a log's first line has of the experiment that `identity` describes.
+pub(crate) fn fingerprint(identity: &str) -> String {
+    format!("{:016x}", Seed::new(0, &[identity]).next_u64())
+}
+
+/// The version and the [`fingerprint`] in the first line of a folder's log.
+pub(crate) fn first_line(folder: &Path) -> Option<(String, String)> {
+    let line = BufReader::new(File::open(folder.join(FILE)).ok()?).lines().next()?.ok()?;
+    let Line::Experiment { lamma, fingerprint } = serde_json::from_str(&line).ok()? else { return None };
+    Some((lamma, fingerprint))
 }
 
 /// Writes an output file so that a kill leaves either its old or its new content.
@@ -235,8 +289,13 @@ fn replace(path: &Path, bytes: &[u8], permissions: Option<Permissions>) -> io::R
     Ok(())
 }
 
-fn unwritable(folder: &Path, error: &io::Error) -> Failure {
-    Failure::bad_input(format!("cannot write to {}: {error}", folder.display()))
+pub(crate) fn unwritable(folder: &Path, error: &io::Error) -> Failure {
+    let text = format!("cannot write to {}: {error}", folder.display());
+    if is_shortage(error) {
+        Failure::host(format!("{text}; once there is room, the same command resumes"))
+    } else {
+        Failure::bad_input(text)
+    }
 }
 
 fn lock(folder: &Path) -> io::Result<File> {
@@ -249,9 +308,13 @@ fn lock(folder: &Path) -> io::Result<File> {
 }
 
 /// The stored results and whether they are complete, if the folder's log starts with `head`. Damaged lines run again.
-fn read(folder: &Path, head: &Line) -> Option<(Stored, bool)> {
-    let mut lines = BufReader::new(File::open(folder.join(FILE)).ok()?).split(b'\n').map_while(Result::ok);
-    serde_json::from_slice::<Line>(&lines.next()?).ok().filter(|first| first == head)?;
+fn read(folder: &Path, head: &Head) -> Option<(Stored, bool)> {
+    let (version, fingerprint) = first_line(folder)?;
+    if fingerprint != head.fingerprint || version != VERSION && !head.is_of_any_version {
+        return None;
+    }
+    let lines =
+        BufReader::new(File::open(folder.join(FILE)).ok()?).split(b'\n').map_while(Result::ok).skip(1);
     let (mut stored, mut complete) = (BTreeMap::new(), false);
     for line in lines {
         match serde_json::from_slice(&line) {

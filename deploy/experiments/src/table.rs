@@ -1,13 +1,20 @@
 //! The table type of all experiments, rendered as text, Markdown, LaTeX or HTML, and the writer of their CSV files.
 
+mod latex;
+
 use std::fmt::Write;
 use std::ops::Range;
 
 use lamma_plot::internal::escaped as markup;
 use serde_json::Value;
 
+use self::latex::escaped;
+
 /// LaTeX that typesets box 0, which holds the table, shrunk to the line's width if it is wider.
 const FIT: &str = "\\ifdefined\\resizebox\\ifdim\\wd0>\\linewidth\\sbox0{\\resizebox{\\linewidth}{!}{\\usebox0}}\\fi\\fi\\usebox0\n";
+
+/// LaTeX never breaks a box across pages, so a table with more rows is divided.
+const ROWS_PER_BOX: usize = 40;
 
 /// Rows under their heads.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -95,15 +102,22 @@ impl Table {
 
     /// For a paper: `booktabs` draws the lines, and `graphicx`, if loaded, shrinks a table that is wider than the text.
     pub fn latex(&self) -> String {
+        let notes = String::from_iter(
+            self.notes.iter().map(|note| format!("% {}\n", note.replace(['\n', '\r'], " "))),
+        );
+        let mut parts = self.rows.chunks(ROWS_PER_BOX);
+        let first = self.latex_box(&self.title, parts.next().unwrap_or_default());
+        let continued = format!("{} (continued)", self.title);
+        parts.fold(notes + &first, |out, rows| out + "\n" + &self.latex_box(&continued, rows))
+    }
+
+    fn latex_box(&self, title: &str, rows: &[Vec<String>]) -> String {
         let columns: String =
             (0..self.heads.len()).map(|i| if self.is_figures(i) { 'r' } else { 'l' }).collect();
         let line = |cells: Vec<String>| format!("{} \\\\\n", cells.join(" & "));
         let mut out = String::new();
-        for note in &self.notes {
-            out += &format!("% {}\n", note.replace(['\n', '\r'], " "));
-        }
-        if !self.title.is_empty() {
-            out += &format!("\\noindent{{\\small {}}}\\par\\nobreak\n", escaped(&self.title));
+        if !title.is_empty() {
+            out += &format!("\\noindent{{\\small {}}}\\par\\nobreak\n", escaped(title));
         }
         out += &format!(
             "\\noindent\\sbox0{{\\small\\setlength{{\\tabcolsep}}{{4pt}}%\n\\begin{{tabular}}{{{columns}}}\n\\toprule\n"
@@ -120,7 +134,7 @@ impl Table {
         }
         out += &line(self.heads.iter().map(|head| escaped(head)).collect());
         out += "\\midrule\n";
-        self.rows.iter().for_each(|row| out += &line(row.iter().map(|cell| escaped(cell)).collect()));
+        rows.iter().for_each(|row| out += &line(row.iter().map(|cell| escaped(cell)).collect()));
         out + "\\bottomrule\n\\end{tabular}}%\n" + FIT
     }
 
@@ -177,27 +191,6 @@ fn unmarked(text: &str) -> String {
         match letter {
             '\\' | '|' | '*' | '<' | '[' | '`' => out.extend(['\\', letter]),
             '\n' | '\r' => out.push(' '),
-            _ => out.push(letter),
-        }
-    }
-    out
-}
-
-/// Escapes text for TeX.
-fn escaped(text: &str) -> String {
-    // At the start of a row, these would be read as arguments of the line break or the rule before it.
-    let mut out = String::from(if text.starts_with(['[', '*']) { "{}" } else { "" });
-    for letter in text.chars() {
-        match letter {
-            '&' | '%' | '$' | '#' | '_' | '{' | '}' => out.extend(['\\', letter]),
-            '~' => out += "\\textasciitilde{}",
-            '^' => out += "\\textasciicircum{}",
-            '\\' => out += "\\textbackslash{}",
-            '<' | '>' | '|' => out.extend(['$', letter, '$']),
-            '–' => out += "--",
-            'µ' => out += "$\\mu$",
-            '±' => out += "$\\pm$",
-            '\n' => out.push(' '),
             _ => out.push(letter),
         }
     }

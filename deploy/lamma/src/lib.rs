@@ -1,6 +1,13 @@
 //! The `lamma` command: argument parsing and output over `lamma-team`, `lamma-experiments` and `lamma-report`.
 //! Every process of a team is this binary, too.
 
+/// Replaces the standard macro, which panics if the log is on a full disk.
+macro_rules! eprintln {
+    ($($word:tt)*) => {{
+        let _ = std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("{}\n", format_args!($($word)*)));
+    }};
+}
+
 mod cli;
 mod commands;
 mod console;
@@ -19,6 +26,7 @@ use std::process::ExitCode;
 use anstream::{AutoStream, ColorChoice};
 use clap::{CommandFactory, Parser};
 use lamma_team::error::Failure;
+use lamma_team::text::plain;
 use lamma_team::{exit, json};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
@@ -150,6 +158,9 @@ fn format_of(command: &Command) -> Format {
 /// Tells what went wrong; where JSON was asked for, standard output still gets its one object.
 fn report(failure: &Failure, format: Format) -> u8 {
     eprintln!("error: {failure}");
+    for deviation in failure.deviations().iter().filter(|it| !failure.text.contains(&it.text)) {
+        eprintln!("deviation {}", plain(&deviation.to_string()));
+    }
     if format == Format::Json {
         out::say(json::failure(failure));
     }
@@ -169,6 +180,8 @@ fn log_to_stderr(verbose: u8) {
     // A log file is read by people and by `lamma logs`: colours are for terminals.
     let colours = AutoStream::choice(&std::io::stderr()) != ColorChoice::Never;
     let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr).with_ansi(colours);
+    // It would report a full disk by a print that panics.
+    let lines = lines.log_internal_errors(false);
     // Fails only if a logger is there already.
     let _ = tracing_subscriber::registry().with(lines).with(filter).try_init();
 }

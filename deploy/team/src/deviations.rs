@@ -1,6 +1,5 @@
 //! Completes a run's deviations with what only the launcher knows: restarts, the disk, and the injected faults.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_coordinator::result::{Deviation, DeviationCode, MemberLoss};
@@ -20,7 +19,7 @@ pub fn complete(
     folder: &Path,
     processes: &[ProcessRecord],
 ) -> Vec<Deviation> {
-    let expected = ExpectedLosses::of(spec, folder, processes);
+    let expected = ExpectedLosses::of(spec, folder);
     noted.retain_mut(|deviation| deviation.loss.take().is_none_or(|loss| !expected.explain(&loss)));
     let restarted =
         processes.iter().filter(|process| process.restarts as usize > expected.hits(&process.name));
@@ -36,14 +35,14 @@ pub fn complete(
 /// The losses that follow from the faults that have landed.
 #[derive(Default)]
 struct ExpectedLosses {
-    /// For each kill and pause, the members in the process that it has hit.
-    victims: Vec<BTreeSet<String>>,
+    /// The process that each kill or pause has hit.
+    victims: Vec<String>,
     /// A fault can hold up members that it has not hit, so that they seem silent.
     may_silence_others: bool,
 }
 
 impl ExpectedLosses {
-    fn of(spec: &RunSpec, folder: &Path, processes: &[ProcessRecord]) -> Self {
+    fn of(spec: &RunSpec, folder: &Path) -> Self {
         let mut expected = Self { may_silence_others: spec.fault_bus.is_some(), ..Self::default() };
         // The faults were checked before the run began.
         let faults = spec.injected().unwrap_or_default();
@@ -57,17 +56,14 @@ impl ExpectedLosses {
         {
             expected.may_silence_others |= may_silence_others(fault, spec.back_ms.is_some());
             if let (Fault::Process(..), Some(victim)) = (fault, evidence.who.as_deref().or(fault.robot())) {
-                let own = processes.iter().find(|it| spec.workers.is_some() && it.name == victim);
-                let sharing = processes.iter().filter(|it| own.is_some_and(|own| own.pid == it.pid));
-                let names = sharing.map(|it| it.name.as_str()).chain([process_name(victim)]);
-                expected.victims.push(names.map(String::from).collect());
+                expected.victims.push(process_name(victim).into());
             }
         }
         expected
     }
 
     fn hits(&self, member: &str) -> usize {
-        self.victims.iter().filter(|victims| victims.contains(process_name(member))).count()
+        self.victims.iter().filter(|victim| *victim == process_name(member)).count()
     }
 
     fn explain(&self, loss: &MemberLoss) -> bool {
@@ -98,7 +94,7 @@ mod tests {
 
     #[test]
     fn a_kill_explains_only_its_victim_and_a_bad_link_no_death() {
-        let explained = |fault: &str, victims: Vec<BTreeSet<String>>| {
+        let explained = |fault: &str, victims: Vec<String>| {
             let may_silence_others = may_silence_others(&fault.parse().unwrap(), false);
             let expected = ExpectedLosses { victims, may_silence_others };
             let losses = [
@@ -108,7 +104,7 @@ mod tests {
             ];
             losses.map(|loss| expected.explain(&loss))
         };
-        assert_eq!(explained("kill r1 at time 1", vec![["r1".into()].into()]), [true, false, false]);
+        assert_eq!(explained("kill r1 at time 1", vec!["r1".into()]), [true, false, false]);
         assert_eq!(explained("loss 30%", Vec::new()), [false, false, true]);
         assert_eq!(explained("loss 0%", Vec::new()), [false; 3]);
     }

@@ -35,7 +35,11 @@ impl Coordinator {
         }
         self.mission.details.plan.cut_short |= self.has_time_limit_ended_planning();
         if self.mission.details.plan.cut_short {
-            self.deviate(DeviationCode::CutShort, "a time limit ended a search, so the plan depends on the host: raise --time-limit or --makespan-limit");
+            self.deviate(
+                DeviationCode::CutShort,
+                "a time limit ended a search, so the plan depends on the host: raise --time-limit or \
+                 --makespan-limit",
+            );
         }
         self.record_last_plan();
         let constraints = self.constraint_outcome();

@@ -1,11 +1,12 @@
 //! What came of one task of a suite.
 
-use lamma_coordinator::result::RunResult;
+use lamma_coordinator::result::{Deviation, RunResult};
 use lamma_team::run::account::Account;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::bench::compat::Compat;
+use crate::engine::deviations::{RunRecord, in_json};
 
 /// One finished task.
 #[derive(Serialize, Deserialize)]
@@ -20,4 +21,10 @@ pub struct Finished {
     pub model: Option<Account>,
     /// What the released evaluator would say, where it was asked for.
     pub compat: Option<Compat>,
+}
+
+impl RunRecord for Finished {
+    fn deviations(&self) -> Vec<Deviation> {
+        in_json(&self.json)
+    }
 }

@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 
 use crate::bench::finished::Finished;
 use crate::bench::suite::Suite;
+use crate::engine::deviations::{self, RunRecord};
 use crate::engine::runs::{Measure, Run, RunTable};
 use crate::statistics::Mean;
 use crate::table::csv;
@@ -152,6 +153,7 @@ pub(super) fn run_table(method: &str, seed: u64, tasks: &[&Finished]) -> RunTabl
             ("makespan_ratio", json!(ratio(task))),
             ("proved", json!(ratio(task).map(|ratio| u8::from(ratio <= 1.0)))),
             ("makespan_by_reference", json!(over_reference(task))),
+            deviations::field(&task.deviations()),
         ];
         table.push(Run { seed, cell: vec![0], case: task.index as u64, is_completed }, fields);
     }

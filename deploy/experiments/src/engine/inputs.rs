@@ -15,10 +15,30 @@ const MOST_BYTES: u64 = 1 << 30;
 const MOST_FILES: usize = 20_000;
 const DEEPEST: usize = 16;
 
+/// Files with these endings are copied only if they are asked for by name, since the folder is meant to be passed on.
+const SECRET_ENDINGS: [&str; 4] = ["pem", "key", "env", "p12"];
+
+/// The first file in a study's folder.
+pub const STUDY_LOCK: &str = ".study-lock";
+
+/// Whether the file may hold a key, by its ending.
+pub fn is_secret(path: &Path) -> bool {
+    path.extension()
+        .is_some_and(|ending| SECRET_ENDINGS.iter().any(|secret| ending.eq_ignore_ascii_case(secret)))
+}
+
+/// Whether the folder holds a study's results. Those of 0.1.6 have no lock file.
+fn has_results(folder: &Path) -> bool {
+    let has = |name: &str| folder.join(name).exists();
+    has(STUDY_LOCK) || has("study.toml") && (has("progress.jsonl") || has("shards"))
+}
+
 /// Files by the relative paths of their copies.
 #[derive(Default)]
 pub struct Inputs {
     sources: BTreeMap<PathBuf, PathBuf>,
+    /// Files in the added folders that are not copied.
+    withheld: BTreeMap<PathBuf, PathBuf>,
     bytes: u64,
 }
 
@@ -53,7 +73,7 @@ pub fn replace_words(text: &str, replacement: impl Fn(&str) -> Option<String>) -
 }
 
 impl Inputs {
-    /// Adds a file, or a folder without its hidden files and Python's caches.
+    /// Adds a file, or a folder without its hidden files, Python's caches and the results of studies.
     pub fn add(&mut self, source: &Path, copy: &Path) -> Result<(), Failure> {
         let metadata = fs::metadata(source).map_err(|e| Failure::unreadable(source, &e))?;
         if metadata.is_dir() {
@@ -102,7 +122,7 @@ impl Inputs {
         }
         for entry in fs::read_dir(source).map_err(|e| Failure::unreadable(source, &e))? {
             let name = entry.map_err(|e| Failure::unreadable(source, &e))?.file_name();
-            if is_wanted(&name.to_string_lossy()) {
+            if is_wanted(&name.to_string_lossy()) && !has_results(&source.join(&name)) {
                 self.add(&source.join(&name), &copy.join(&name))?;
             }
         }
@@ -119,6 +139,27 @@ impl Inputs {
         self.sources.keys().any(|known| known.starts_with(copy))
     }
 
+    /// Leaves out the files for whose copy and source `is_withheld` holds, and gives the copies' paths.
+    pub fn withhold(&mut self, is_withheld: impl Fn(&Path, &Path) -> bool) -> Vec<PathBuf> {
+        let withheld: BTreeMap<_, _>;
+        (withheld, self.sources) = std::mem::take(&mut self.sources)
+            .into_iter()
+            .partition(|(copy, source)| is_withheld(copy, source));
+        let copies = withheld.keys().cloned().collect();
+        self.withheld.extend(withheld);
+        copies
+    }
+
+    /// The files whose copies are at or below these paths. 0.1.6 also copied those that are withheld.
+    pub fn part(&self, roots: &[PathBuf], with_withheld: bool) -> Inputs {
+        let all = self.sources.iter().chain(self.withheld.iter().filter(|_| with_withheld));
+        let below = all.filter(|(copy, _)| roots.iter().any(|root| copy.starts_with(root)));
+        Inputs {
+            sources: below.map(|(copy, source)| (copy.clone(), source.clone())).collect(),
+            ..Inputs::default()
+        }
+    }
+
     /// A hash of the names and the contents.
     pub fn fingerprint(&self) -> Result<u64, Failure> {
         let mut hash = 0;
@@ -133,10 +174,14 @@ impl Inputs {
     pub fn copy_to(&self, folder: &Path) -> Result<(), Failure> {
         for (copy, source) in self.files() {
             let copy = folder.join(copy);
-            if !is_same_file(source, &copy) {
-                let unreadable = |e| Failure::unreadable(source, &e);
-                let permissions = fs::metadata(source).map_err(unreadable)?.permissions();
-                write_bytes(&copy, &fs::read(source).map_err(unreadable)?, Some(permissions))?;
+            let unreadable = |e| Failure::unreadable(source, &e);
+            let permissions = fs::metadata(source).map_err(unreadable)?.permissions();
+            let content = fs::read(source).map_err(unreadable)?;
+            // On a network file system, replacing a file breaks the programs that other hosts are running from it.
+            let is_there = fs::metadata(&copy).is_ok_and(|there| there.permissions() == permissions)
+                && fs::read(&copy).is_ok_and(|there| there == content);
+            if !is_there {
+                write_bytes(&copy, &content, Some(permissions))?;
             }
         }
         Ok(())

@@ -5,15 +5,19 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_bus::process::cpu_time;
+use lamma_coordinator::result::{FullResult, OutcomeKind, RunResult};
 use lamma_protocol::Node;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
+use lamma_team::fault::grammar::Fault;
 use lamma_team::launch::{Launched, launch};
 use lamma_team::run::artefacts::Usage;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use lamma_team::watch::Watcher;
 use serde::{Deserialize, Serialize};
+
+use super::orphans;
 
 /// What a run has used, from the start of its processes to the end of the teardown.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -43,9 +47,14 @@ pub fn measured(
     watcher: &mut dyn Watcher,
 ) -> Result<Measured, Failure> {
     std::fs::create_dir_all(folder.join("logs")).map_err(|e| Failure::io("create", folder, &e))?;
+    // A run must not go on from the journals of an earlier attempt. As a rule there are none.
+    let _ = std::fs::remove_dir_all(folder.join("journal"));
+    let spec = without_stand_in(spec)?;
     let (began, cpu_before) = (Instant::now(), cpu_time());
     let launched = launch(spec, world, bus, folder, watcher);
-    let (wall, cpu) = (began.elapsed(), cpu_time().saturating_sub(cpu_before));
+    let wall = began.elapsed();
+    orphans::reap();
+    let cpu = cpu_time().saturating_sub(cpu_before);
     let messages = |node| Usage::read(folder, node).map(|usage| usage.messages);
     let cost = Cost {
         wall_ms: wall.as_micros() as f64 / 1e3,
@@ -53,4 +62,23 @@ pub fn measured(
         messages: [Node::Coordinator, Node::Simulator].into_iter().map(messages).sum(),
     };
     Ok(Measured { launched, cost })
+}
+
+/// The result of a run, also of one that could not be started or not be ended in order.
+pub fn result_of(launched: Result<Launched, Failure>) -> FullResult {
+    match launched {
+        Ok(launched) => launched.result,
+        Err(failure) => {
+            let mut result = FullResult::from(RunResult::unfinished(OutcomeKind::Error, &failure.text));
+            result.details.deviations = failure.deviations();
+            result
+        }
+    }
+}
+
+/// The spec in which nothing stands in for a chat model, unless its failure is the injected fault.
+fn without_stand_in(mut spec: RunSpec) -> Result<RunSpec, Failure> {
+    let is_injected = spec.injected()?.iter().any(|fault| matches!(fault, Fault::Model(_)));
+    spec.lm.alone |= !is_injected && !spec.options.falls_back;
+    Ok(spec)
 }

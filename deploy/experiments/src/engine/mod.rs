@@ -4,7 +4,9 @@
 //! becomes a line of the table of [`runs`], from which means and paired tests are taken. [`inputs`] copies what an
 //! experiment reads into its folder.
 
+pub mod deviations;
 pub mod inputs;
 pub mod launch;
+pub mod orphans;
 pub mod runner;
 pub mod runs;

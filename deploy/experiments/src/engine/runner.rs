@@ -1,16 +1,20 @@
 //! Does an experiment's pieces of work, such as its runs, on several threads, and shows the progress. Each result goes
-//! to the `ResultLog`. A piece that is logged already is skipped, so an interrupted experiment resumes.
+//! to the `ResultLog`. A piece that is logged already is skipped, so an interrupted experiment resumes. A piece that
+//! the host has disturbed is done again, and is never logged as a result.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
+use lamma_coordinator::result::Deviation;
 use lamma_team::error::Failure;
 use lamma_team::team::supervise::Interrupts;
+use lamma_team::text::plain;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use super::deviations::{self, ATTEMPTS, RunRecord};
 use crate::result_log::ResultLog;
 
 /// The most pieces that are under way at once.
@@ -34,8 +38,37 @@ pub fn each<T: Send + Serialize + DeserializeOwned>(
     work: impl Fn(usize) -> Result<T, Failure> + Sync,
     line: impl Fn(usize, &T) -> String + Sync,
 ) -> Result<Batch<T>, Failure> {
-    let stage = Stage { log, name: stage, jobs, name_of: &|piece| names[piece].clone() };
+    let key_of = |piece: usize| key(stage, piece, &names[piece]);
+    let stage = Stage { log, jobs, key_of: &key_of, name_of: &|piece| names[piece].clone() };
     stage.run(Vec::from_iter(0..names.len()), &|piece, _| work(piece), &line)
+}
+
+/// As [`each`], for runs of a team: repeats those that were disturbed, and warns of deviations.
+pub fn each_run<T: Send + Serialize + DeserializeOwned + RunRecord>(
+    log: &ResultLog,
+    stage: &str,
+    names: &[String],
+    jobs: usize,
+    work: impl Fn(usize) -> Result<T, Failure> + Sync,
+    line: impl Fn(usize, &T) -> String + Sync,
+) -> Result<Batch<T>, Failure> {
+    let key_of = |piece: usize| key(stage, piece, &names[piece]);
+    let stage = Stage { log, jobs, key_of: &key_of, name_of: &|piece| names[piece].clone() };
+    let batch = stage.run_until_undisturbed(
+        Vec::from_iter(0..names.len()),
+        &|piece, _| work(piece),
+        &line,
+        T::disturbance,
+    )?;
+    for warning in deviations::warnings(&batch.done, stage.name_of, &log.disturbances()) {
+        eprintln!("warning: {}", plain(&warning));
+    }
+    Ok(batch)
+}
+
+/// The key of a piece's result in the log.
+pub fn key(stage: &str, piece: usize, name: &str) -> String {
+    format!("{stage} {}: {name}", piece + 1)
 }
 
 /// Does a piece. The flag is set when the user interrupts the experiment.
@@ -44,8 +77,8 @@ pub type Work<'a, T> = dyn Fn(usize, &AtomicBool) -> Result<T, Failure> + Sync +
 /// Numbered pieces of work of one kind.
 pub struct Stage<'a> {
     pub log: &'a ResultLog,
-    /// Tells its results in the log from those of other stages.
-    pub name: &'a str,
+    /// See [`key`].
+    pub key_of: &'a (dyn Fn(usize) -> String + Sync),
     pub jobs: usize,
     pub name_of: &'a (dyn Fn(usize) -> String + Sync),
 }
@@ -58,12 +91,52 @@ impl Stage<'_> {
         work: &Work<'_, T>,
         line: &(dyn Fn(usize, &T) -> String + Sync),
     ) -> Result<Batch<T>, Failure> {
+        self.run_until_undisturbed(pieces, work, line, |_| None)
+    }
+
+    /// Does a piece and logs it, in up to [`ATTEMPTS`] attempts. None if the user has interrupted it.
+    fn attempt<T: Serialize>(
+        &self,
+        piece: usize,
+        work: &Work<'_, T>,
+        disturbance: fn(&T) -> Option<Deviation>,
+        interrupted: &AtomicBool,
+    ) -> Result<Option<T>, Failure> {
+        let (key, mut attempts) = ((self.key_of)(piece), 0);
+        loop {
+            let finished = work(piece, interrupted);
+            if interrupted.load(Ordering::Acquire) {
+                return Ok(None);
+            }
+            let cause = match &finished {
+                Ok(finished) => disturbance(finished),
+                Err(failure) => failure.deviations().into_iter().find(Deviation::is_external),
+            };
+            let Some(cause) = cause else {
+                let finished = finished?;
+                return self.log.put(&key, &finished).map(|()| Some(finished));
+            };
+            self.log.put_disturbance(&key, cause)?;
+            attempts += 1;
+            if attempts == ATTEMPTS {
+                return finished.map(Some);
+            }
+        }
+    }
+
+    /// As [`Stage::run`]. A piece that still has a `disturbance` in its last attempt is in the batch, but not in the log.
+    pub fn run_until_undisturbed<T: Send + Serialize + DeserializeOwned>(
+        &self,
+        pieces: Vec<usize>,
+        work: &Work<'_, T>,
+        line: &(dyn Fn(usize, &T) -> String + Sync),
+        disturbance: fn(&T) -> Option<Deviation>,
+    ) -> Result<Batch<T>, Failure> {
         let interrupted = Arc::new(AtomicBool::new(false));
         let _interrupts = Interrupts::noted_in(&interrupted);
-        let key = |piece: usize| format!("{} {}: {}", self.name, piece + 1, (self.name_of)(piece));
         let (mut done, mut open) = (Vec::new(), Vec::new());
         for &piece in pieces.iter().rev() {
-            match self.log.get(&key(piece)) {
+            match self.log.get(&(self.key_of)(piece)) {
                 Some(stored) => done.push((piece, stored)),
                 None => open.push(piece),
             }
@@ -74,14 +147,9 @@ impl Stage<'_> {
             while !interrupted.load(Ordering::Acquire) && failure.get().is_none() {
                 let Some(piece) = open.lock().unwrap_or_else(|e| e.into_inner()).pop() else { return };
                 progress.bar.set_message((self.name_of)(piece));
-                let finished = work(piece, &interrupted);
-                if interrupted.load(Ordering::Acquire) {
-                    return;
-                }
-                let finished = match finished
-                    .and_then(|finished| self.log.put(&key(piece), &finished).map(|()| finished))
-                {
-                    Ok(finished) => finished,
+                let finished = match self.attempt(piece, work, disturbance, &interrupted) {
+                    Ok(Some(finished)) => finished,
+                    Ok(None) => return,
                     Err(error) => return drop(failure.set(error)),
                 };
                 progress.advance(&line(piece, &finished));
@@ -158,7 +226,12 @@ mod tests {
         let begun = Mutex::new(Vec::new());
         let run = |pieces: Vec<usize>| {
             let log = ResultLog::open(Some(folder.path()), "", Earlier::Keep(&[])).unwrap();
-            let stage = Stage { log: &log, name: "square", jobs: 1, name_of: &|piece| piece.to_string() };
+            let stage = Stage {
+                log: &log,
+                key_of: &|piece| key("square", piece, ""),
+                jobs: 1,
+                name_of: &|piece| piece.to_string(),
+            };
             let work = |piece: usize, _: &AtomicBool| {
                 begun.lock().unwrap().push(piece);
                 Ok(piece * piece)

@@ -7,11 +7,19 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use super::deviations::DEVIATIONS;
 use crate::statistics::Rate;
 use crate::table;
 
 /// The file that the table is written to.
 pub const FILE: &str = "runs.csv";
+
+/// A column that is false for a run which pursued another goal than the runs that it is compared with.
+pub const SAME_GOAL: &str = "same_goal";
+
+/// Words that pandas reads as a missing value, even in quotes.
+const READ_AS_MISSING: [&str; 10] =
+    ["None", "NA", "N/A", "n/a", "NaN", "nan", "NULL", "null", "<NA>", "#N/A"];
 
 /// What runs differ in: a factor, or the method.
 #[derive(Clone, Debug)]
@@ -36,7 +44,8 @@ pub struct Run {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
     AllRuns,
-    /// Only runs that completed their mission, since a run that gives up early would look fast.
+    /// Only runs that completed their mission, since a run that gives up early would look fast. So would one with an
+    /// easier goal.
     CompletedRuns,
 }
 
@@ -110,14 +119,29 @@ impl RunTable {
 
     /// Adds a run. All runs of a table have the same columns.
     pub fn push(&mut self, run: Run, fields: impl IntoIterator<Item = (&'static str, Value)>) {
-        let own = [(Measure::COMPLETED.key, json!(u8::from(run.is_completed)))];
+        self.by_cell.entry(run.cell.clone()).or_default().push(self.rows.len());
+        let completed = json!(u8::from(run.is_completed));
+        self.push_line(run, fields, completed);
+    }
+
+    /// Adds a run that is no result. It has a line in the file, and no part in anything else.
+    pub fn push_disturbed(&mut self, run: Run, fields: impl IntoIterator<Item = (&'static str, Value)>) {
+        self.push_line(run, fields, Value::Null);
+    }
+
+    fn push_line(
+        &mut self,
+        run: Run,
+        fields: impl IntoIterator<Item = (&'static str, Value)>,
+        completed: Value,
+    ) {
+        let own = [(Measure::COMPLETED.key, completed)];
         let (columns, values): (Vec<_>, Vec<_>) = fields.into_iter().chain(own).unzip();
         if self.rows.is_empty() {
             self.columns = columns;
         } else {
             assert_eq!(self.columns.len(), columns.len());
         }
-        self.by_cell.entry(run.cell.clone()).or_default().push(self.rows.len());
         self.rows.push((run, values));
     }
 
@@ -127,7 +151,8 @@ impl RunTable {
     }
 
     pub fn rows(&self) -> impl Iterator<Item = Row<'_>> {
-        (0..self.rows.len()).map(|index| self.row(index))
+        let is_result = |row: &Row<'_>| row.values.last().is_some_and(Value::is_number);
+        (0..self.rows.len()).map(|index| self.row(index)).filter(is_result)
     }
 
     pub fn rows_in(&self, cell: &[usize]) -> impl Iterator<Item = Row<'_>> + use<'_> {
@@ -150,10 +175,12 @@ impl RunTable {
         let Some(column) = self.columns.iter().position(|name| *name == measure.key) else {
             return BTreeMap::new();
         };
+        let same_goal = self.columns.iter().position(|name| *name == SAME_GOAL);
         // A running mean keeps equal values exact, so that equal methods differ by exactly 0.
         let mut means: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
         for Row { run, values, .. } in self.rows_in(cell) {
-            let counts = run.is_completed || measure.scope == Scope::AllRuns;
+            let is_comparable = run.is_completed && same_goal.is_none_or(|at| values[at] != false);
+            let counts = is_comparable || measure.scope == Scope::AllRuns;
             let Some(value) = values[column].as_f64().filter(|_| counts) else { continue };
             let key = if measure.unit == Unit::Case { run.case } else { run.seed };
             let (mean, count) = means.entry(key).or_default();
@@ -179,6 +206,9 @@ impl RunTable {
     pub fn levels(&self, cell: &[usize]) -> impl Iterator<Item = Value> {
         self.dimensions.iter().zip(cell).map(|(dimension, level)| {
             let label = &dimension.levels[*level];
+            if READ_AS_MISSING.contains(&label.as_str()) {
+                return json!(format!("'{label}"));
+            }
             // As text, a negative number would be taken for a formula.
             let number = label.parse::<serde_json::Number>().ok().filter(|n| n.to_string() == *label);
             number.map_or_else(|| json!(label), Value::Number)
@@ -188,16 +218,23 @@ impl RunTable {
     /// One header line, and a line for each run. Cases are numbered from 1, in the order of their first runs.
     pub fn csv(&self, partial: bool) -> String {
         let dimensions = self.dimensions.iter().map(|dimension| dimension.name.as_str());
-        let columns =
-            ["seed"].into_iter().chain(dimensions).chain(self.columns.iter().copied()).chain(["case"]);
+        let mut columns = Vec::from_iter(
+            ["seed"].into_iter().chain(dimensions).chain(self.columns.iter().copied()).chain(["case"]),
+        );
+        // `completed` and `case` keep their released positions, before the deviations and all later columns.
+        let later = self.columns.iter().position(|name| *name == DEVIATIONS);
+        let later = later.map_or(columns.len().saturating_sub(2), |at| 1 + self.dimensions.len() + at);
+        columns[later..].rotate_right(2);
         let mut numbers: BTreeMap<u64, usize> = BTreeMap::new();
         let lines = self.rows.iter().map(|(run, values)| {
             let next = numbers.len() + 1;
             let case = json!(*numbers.entry(run.case).or_insert(next));
             let first = [json!(run.seed)].into_iter().chain(self.levels(&run.cell));
-            first.chain(values.iter().cloned()).chain([case]).collect()
+            let mut line = Vec::from_iter(first.chain(values.iter().cloned()).chain([case]));
+            line[later..].rotate_right(2);
+            Value::Array(line)
         });
-        table::csv(&Vec::from_iter(columns).join(","), lines, partial)
+        table::csv(&columns.join(","), lines, partial)
     }
 }
 

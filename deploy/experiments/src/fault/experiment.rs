@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use lamma_coordinator::Recovery;
+use lamma_coordinator::result::Deviation;
 use lamma_domains::seed::Seed;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
@@ -26,6 +27,7 @@ use super::judge::{Judged, Outlook, Tried};
 use super::response::Response;
 use super::trial::{NoTwin, Trial, Twin, clean};
 use super::verdict::Verdict;
+use crate::engine::deviations::RunRecord;
 use crate::engine::runner::{self, Batch};
 use crate::result_log::{ResultLog, world_fingerprint};
 
@@ -384,7 +386,7 @@ impl Plan {
             }
             Ok(tried)
         };
-        let batch = runner::each(&place.log, "case", &names, place.jobs, run, |i, tried| {
+        let batch = runner::each_run(&place.log, "case", &names, place.jobs, run, |i, tried| {
             let verdicts: Vec<String> =
                 tried.iter().map(|one| format!("{:<10}", one.tried.score.verdict)).collect();
             format!(
@@ -441,6 +443,7 @@ impl Plan {
             Some(at) => &trials[at],
             None => &auxiliary(Recovery::default(), &case.faults)?,
         };
+        let mut of_references = reference.deviations();
         let outlook = Outlook::of(reference, &trials, twin, &proof(first))?;
         // `twin.early` lists the sub-goals that hold out of order even without faults, which is then no failure.
         let makespan =
@@ -454,13 +457,27 @@ impl Plan {
             let foreseen = match cached {
                 Some(cached) => cached,
                 None if known.is_empty() => Some(twin.makespan),
-                None => makespan(&auxiliary(Recovery::Replan, &known)?),
+                None => {
+                    let foreseeing = auxiliary(Recovery::Replan, &known)?;
+                    of_references.extend(foreseeing.deviations());
+                    makespan(&foreseeing)
+                }
             };
-            cache().insert(faults_of(&known), foreseen);
+            if of_references.is_empty() {
+                cache().insert(faults_of(&known), foreseen);
+            }
             // A clairvoyant team may also use a robot until it fails, as the reference run did.
             clairvoyant = foreseen.into_iter().chain(makespan(reference)).min_by(f64::total_cmp);
         }
-        Ok(trials.iter().map(|trial| outlook.judge(trial, twin, clairvoyant)).collect())
+        let judge = |trial: &Trial| {
+            let mut judged = outlook.judge(trial, twin, clairvoyant);
+            let others = of_references.iter().filter(|it| !trial.result.details.deviations.contains(it));
+            judged
+                .deviations
+                .extend(others.map(|it| Deviation::new(it.code, format!("in a reference run: {}", it.text))));
+            judged
+        };
+        Ok(trials.iter().map(judge).collect())
     }
 }
 
@@ -504,9 +521,18 @@ impl Experiment {
 
     /// How the team responded in the run with that number.
     pub(super) fn response(&self, number: usize) -> Option<Response> {
+        self.judged(number)?.response
+    }
+
+    /// The deviations of the run with that number.
+    pub(super) fn deviations(&self, number: usize) -> &[Deviation] {
+        self.judged(number).map_or(&[], |judged| &judged.deviations)
+    }
+
+    fn judged(&self, number: usize) -> Option<&Judged> {
         let policies = self.plan.policies.len();
         let at = self.tried.binary_search_by_key(&((number - 1) / policies), |(case, _)| *case).ok()?;
-        self.tried[at].1[(number - 1) % policies].response
+        self.tried[at].1.get((number - 1) % policies)
     }
 
     /// What a reader of the tables must know: lines of faults that never landed, and seeds that changed nothing.
@@ -546,11 +572,11 @@ impl Experiment {
         self.runs().filter(|run| run.tried.score.verdict == verdict).count()
     }
 
-    /// 0 when nothing was lost, undecided or unsafe.
+    /// 0 when nothing was lost, undecided, unsafe or disturbed.
     pub fn exit(&self) -> u8 {
         match self.count(Verdict::Lost) + self.count(Verdict::Undecided) + self.count(Verdict::Unsafe) {
             _ if self.partial().is_some() => exit::GAVE_UP,
-            0 => exit::SUCCESS,
+            0 if self.tried.iter().all(|(_, judged)| judged.disturbance().is_none()) => exit::SUCCESS,
             _ => exit::NOT_REACHED,
         }
     }

@@ -6,7 +6,7 @@
 
 use std::path::Path;
 
-use lamma_coordinator::result::OutcomeKind;
+use lamma_coordinator::result::{Deviation, OutcomeKind};
 use lamma_team::error::Failure;
 use lamma_team::fault::internal::slowdowns;
 use lamma_team::inject::evidence::Evidence;
@@ -17,6 +17,7 @@ use super::proof::{Answer, Remaining};
 use super::response::Response;
 use super::trial::{Trial, Twin};
 use super::verdict::Verdict;
+use crate::engine::deviations::RunRecord;
 
 /// The parts of a mission: facts of the final goal, and intermediate goals.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -99,6 +100,19 @@ pub(super) struct Judged {
     pub only_lost_goals_open: bool,
     #[serde(default)]
     pub response: Option<Response>,
+    /// Also those of the runs that it was judged against.
+    #[serde(default)]
+    pub deviations: Vec<Deviation>,
+}
+
+impl RunRecord for Judged {
+    fn deviations(&self) -> Vec<Deviation> {
+        self.deviations.clone()
+    }
+
+    fn is_unsafe(&self) -> bool {
+        self.tried.score.verdict == Verdict::Unsafe
+    }
 }
 
 impl Judged {
@@ -122,7 +136,7 @@ impl Judged {
             times: Times::default(),
             took_ms: 0.0,
         };
-        Judged { tried, only_lost_goals_open: false, response: None }
+        Judged { tried, only_lost_goals_open: false, response: None, deviations: Vec::new() }
     }
 }
 
@@ -239,6 +253,11 @@ impl Outlook {
             times: first.map(|ms| story.times((ms * 1e3) as u64)).unwrap_or_default(),
             took_ms: trial.cost.wall_ms,
         };
-        Judged { tried, only_lost_goals_open, response: trial.response(verdict.is_kept()) }
+        Judged {
+            tried,
+            only_lost_goals_open,
+            response: trial.response(verdict.is_kept()),
+            deviations: trial.deviations(),
+        }
     }
 }

@@ -18,6 +18,7 @@ pub mod output;
 mod pictures;
 mod proof;
 mod ranking;
+mod reading;
 mod replay;
 pub(crate) mod response;
 mod running;

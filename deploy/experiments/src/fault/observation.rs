@@ -2,9 +2,10 @@
 //!
 //! The judge needs a `Twin`, the same run without faults. Where possible it is estimated from the run's first plan.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_coordinator::result::OutcomeKind;
+use lamma_coordinator::result::{Deviation, DeviationCode, OutcomeKind};
 use lamma_protocol::record::Entry;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
@@ -15,9 +16,11 @@ use serde::{Deserialize, Serialize};
 
 use super::constraints::TOLERANCE;
 use super::judge::Outlook;
+use super::reading::own_reading;
 use super::response::{Response, step_ends};
-use super::trial::{Trial, Twin, clean};
+use super::trial::{Trial, Twin};
 use super::verdict::Verdict;
+use crate::engine::deviations::RunRecord;
 use crate::engine::launch::Cost;
 
 /// A run's steps are divided into this many equal shares, and the time at which each share was done is kept. More
@@ -39,6 +42,28 @@ pub struct Observation {
     pub cost: Option<Cost>,
     pub response: Option<Response>,
     pub progress: Option<Progress>,
+    #[serde(default)]
+    pub deviations: Vec<Deviation>,
+    /// Equal for equal readings of an instruction. None if the task has its own goal to judge by.
+    #[serde(default)]
+    pub reading: Option<u64>,
+    /// The stages of planning that it went through, separated by spaces.
+    #[serde(default)]
+    pub stages: Option<String>,
+}
+
+impl RunRecord for Observation {
+    fn deviations(&self) -> Vec<Deviation> {
+        // The logs of 0.1.6 have only the flag.
+        if self.cut_short && self.deviations.is_empty() {
+            return vec![Deviation::new(DeviationCode::CutShort, "a time limit ended a search")];
+        }
+        self.deviations.clone()
+    }
+
+    fn is_unsafe(&self) -> bool {
+        self.verdict == Verdict::Unsafe
+    }
 }
 
 /// The steps of a run with faults over time.
@@ -58,10 +83,15 @@ impl Observation {
     pub fn of(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Observation, Failure> {
         let (faults, slowdowns) = (spec.injected()?, slowdowns(&spec.inject).map_err(Failure::bad_input)?);
         let trial = Trial::run(spec, bus, folder, &faults, &slowdowns, None)?;
+        if trial.result.details.is_interrupted {
+            return Err(Failure::fault("interrupted"));
+        }
         let faults_landed = trial.evidence.iter().filter(|one| one.landed).count();
-        if trial.result.outcome == OutcomeKind::Error && trial.audit.violation.is_none() {
+        let disturbance = trial.disturbance().map(|cause| cause.text);
+        if disturbance.is_some() || trial.result.outcome == OutcomeKind::Error && !trial.is_unsafe() {
             // The software or the host has failed, so it does not matter what was still possible.
-            let failed = Observation::failed(trial.result.reason.clone().unwrap_or_default());
+            let why = disturbance.or_else(|| trial.result.reason.clone()).unwrap_or_default();
+            let failed = Observation::failed(why, trial.deviations());
             return Ok(Observation {
                 faults_landed,
                 cost: Some(trial.cost),
@@ -69,7 +99,8 @@ impl Observation {
                 ..failed
             });
         }
-        let twin = reference(&trial, bus, folder)?;
+        let mut deviations = trial.deviations();
+        let twin = reference(&trial, bus, folder, &mut deviations)?;
         let judged = Outlook::of(&trial, &[], &twin, &folder.join("impossible"))?.judge(&trial, &twin, None);
         let failure = trial.failure(&twin.early);
         let is_completed = failure.is_none();
@@ -83,15 +114,18 @@ impl Observation {
             makespan: is_completed.then_some(trial.result.plan.makespan),
             steps: Some(step_ends(&trial.story.lines).len() as u64),
             faults_landed,
-            cut_short: trial.cut_short,
+            cut_short: trial.result.details.plan.cut_short,
             cost: Some(trial.cost),
             response: judged.response,
             progress,
+            deviations,
+            reading: own_reading(spec, &trial.mission),
+            stages: Some(stages(folder)?),
         })
     }
 
     /// The observation of a run that ended with an error.
-    pub fn failed(why: String) -> Observation {
+    pub fn failed(why: String, deviations: Vec<Deviation>) -> Observation {
         Observation {
             outcome: OutcomeKind::Error,
             verdict: Verdict::Undecided,
@@ -103,13 +137,21 @@ impl Observation {
             cost: None,
             response: None,
             progress: None,
+            deviations,
+            reading: None,
+            stages: None,
         }
     }
 }
 
 /// The clean run to judge against. As a rule it is estimated from the first plan, which spares a study half of its
-/// runs.
-fn reference(trial: &Trial, bus: Transport, folder: &Path) -> Result<Twin, Failure> {
+/// runs. The deviations of a real one are added to `deviations`.
+fn reference(
+    trial: &Trial,
+    bus: Transport,
+    folder: &Path,
+    deviations: &mut Vec<Deviation>,
+) -> Result<Twin, Failure> {
     let own = trial.as_twin();
     if trial.spec.inject.is_empty() {
         return Ok(own);
@@ -126,12 +168,29 @@ fn reference(trial: &Trial, bus: Transport, folder: &Path) -> Result<Twin, Failu
         Some(makespan) => Ok(Twin { makespan: makespan + TOLERANCE, ..own }),
         None => {
             let scratch = folder.join("clean");
-            let twin = clean(&trial.spec, bus, &scratch)?;
+            let clean = Trial::run(&trial.spec, bus, &scratch, &[], &[], None)?;
+            let named = |it: Deviation| Deviation::new(it.code, format!("in the clean run: {}", it.text));
+            deviations.extend(clean.deviations().into_iter().map(named));
             // What cannot be removed only takes space.
             let _ = std::fs::remove_dir_all(scratch);
-            Ok(twin.unwrap_or(own))
+            Ok(if clean.failure(&clean.audit.early).is_none() { clean.as_twin() } else { own })
         }
     }
+}
+
+/// The names of the stages in a run's event log, in alphabetical order.
+fn stages(folder: &Path) -> Result<String, Failure> {
+    #[derive(Deserialize)]
+    #[serde(tag = "kind", rename_all = "snake_case")]
+    enum Logged {
+        Stage { stage: String },
+    }
+    let file = folder.join(lamma_team::record::FILE);
+    let log = std::fs::read_to_string(&file).map_err(|e| Failure::io("read", &file, &e))?;
+    // Most lines are not worth parsing.
+    let entries = log.lines().filter(|line| line.contains("\"stage\"")).flat_map(serde_json::from_str);
+    let names = BTreeSet::from_iter(entries.map(|Logged::Stage { stage }| stage.replace(' ', "-")));
+    Ok(Vec::from_iter(names).join(" "))
 }
 
 impl Progress {

@@ -15,6 +15,7 @@ use super::response::Response;
 use super::summary::{self, Row};
 use super::verdict::Verdict;
 use crate::bench::suite::Unread;
+use crate::engine::deviations::{self, DEVIATIONS};
 use crate::engine::runs::{self, RunTable};
 use crate::result_log::write_file;
 use crate::statistics::{mcnemar, quantile};
@@ -102,6 +103,7 @@ impl Output<'_> {
                 "why": tried.why, "evidence": evidence.join("; "), "outcome": tried.outcome,
                 "clean_makespan": twin.makespan, "only_lost_goals_open": only_lost_goals_open.contains(&number),
             });
+            run[DEVIATIONS] = json!(experiment.deviations(number));
             let first = *first_runs.entry((experiment.identity(number), recovery.to_string())).or_insert(number);
             if first != number {
                 run["repeats"] = json!(first);
@@ -207,7 +209,7 @@ impl Output<'_> {
                 ("makespan", json!(makespan)),
                 ("wall_ms", json!(tried.took_ms)),
             ];
-            let last = [("run", json!(number))];
+            let last = [("run", json!(number)), deviations::field(experiment.deviations(number))];
             table.push(
                 run,
                 fields.into_iter().chain(Response::fields(experiment.response(number))).chain(last),

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use lamma_coordinator::Understanding;
 use lamma_coordinator::decompose::score_goal;
-use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_coordinator::result::{Deviation, DeviationCode, FullResult, OutcomeKind};
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::internal::Snapshot;
 use lamma_protocol::message::Act;
@@ -21,6 +21,7 @@ use lamma_team::inject::story::Story;
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::{World, WorldSource};
+use lamma_team::text::plain;
 use lamma_team::watch::Silent;
 use lamma_team::{Transport, exit};
 use serde::{Deserialize, Serialize};
@@ -30,7 +31,8 @@ use super::monitor::{Monitor, Part, atoms};
 use super::proof::Situation;
 use super::replay::Replay;
 use super::response::{Faults, Response};
-use crate::engine::launch::{Cost, Measured, measured};
+use crate::engine::deviations::{ATTEMPTS, RunRecord};
+use crate::engine::launch::{Cost, Measured, measured, result_of};
 use crate::result_log::fresh_run_folder;
 
 /// A run without faults that reached its goal.
@@ -67,9 +69,7 @@ pub struct NoTwin {
 pub(super) struct Trial {
     pub spec: RunSpec,
     pub world: Arc<World>,
-    pub result: RunResult,
-    /// A limit on the clock has ended a search.
-    pub cut_short: bool,
+    pub result: FullResult,
     pub story: Story,
     pub cost: Cost,
     pub evidence: Vec<Evidence>,
@@ -95,12 +95,36 @@ pub(super) struct Audit {
 
 /// Runs without faults.
 pub fn clean(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Result<Twin, NoTwin>, Failure> {
-    let trial = Trial::run(spec, bus, folder, &[], &[], None)?;
+    let mut trial = Trial::run(spec, bus, folder, &[], &[], None)?;
+    // A `Twin` has no field for deviations, so they are dealt with here.
+    for _ in 1..ATTEMPTS {
+        let Some(cause) = trial.disturbance().filter(|_| !trial.result.details.is_interrupted) else { break };
+        eprintln!("warning: a clean run is made again: {}", plain(&cause.to_string()));
+        trial = Trial::run(spec, bus, folder, &[], &[], None)?;
+    }
+    for deviation in trial.deviations() {
+        eprintln!("warning: deviation in a clean run: {}", plain(&deviation.to_string()));
+    }
     if let Some(why) = trial.failure(&trial.audit.early) {
         let code = exit::of(trial.result.outcome).max(exit::NOT_REACHED);
         return Ok(Err(NoTwin { code, text: format!("without any fault the goal is not reached: {why}") }));
     }
-    Ok(Ok(trial.as_twin()))
+    Ok(match trial.disturbance() {
+        Some(cause) => {
+            Err(NoTwin { code: exit::FAULT, text: format!("the clean run keeps being disturbed: {cause}") })
+        }
+        None => Ok(trial.as_twin()),
+    })
+}
+
+impl RunRecord for Trial {
+    fn deviations(&self) -> Vec<Deviation> {
+        self.result.details.deviations.clone()
+    }
+
+    fn is_unsafe(&self) -> bool {
+        self.audit.violation.is_some()
+    }
 }
 
 impl Trial {
@@ -151,10 +175,11 @@ impl Trial {
         fresh_run_folder(folder)?;
         let Measured { launched, cost } = measured(spec.clone(), world.clone(), bus, folder, &mut Silent)?;
         // A run that the software cannot end in order is a result too.
-        let (result, cut_short) = match launched {
-            Ok(launched) => (RunResult::clone(&launched.result), launched.result.details.plan.cut_short),
-            Err(failure) => (RunResult::unfinished(OutcomeKind::Error, failure.text), false),
-        };
+        let result = result_of(launched);
+        // The event log may have gaps then, so nothing can be judged.
+        if let Some(lack) = result.details.deviations.iter().find(|it| it.code == DeviationCode::Host) {
+            return Err(Failure::of(lack.clone()));
+        }
         let story = Story::read(folder, &spec.source.names())
             .map_err(|e| Failure::io("read the record in", folder, &e))?;
         let evidence = gather(&spec, faults, folder, &story);
@@ -162,7 +187,7 @@ impl Trial {
         let mission = mission(&spec, &world, understood)?;
         let replay = Replay::new(&spec, &world, &story.unrecorded).map_err(Failure::fault)?;
         let audit = audit(&spec, replay, &story, &mission, faults, &evidence)?;
-        Ok(Trial { spec, world, result, cut_short, story, cost, evidence, mission, audit })
+        Ok(Trial { spec, world, result, story, cost, evidence, mission, audit })
     }
 
     /// Whether parts of the mission are open, and every unmet condition names lost robots and no other robot.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lamma_bus::process::thread_time;
-use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_coordinator::result::{Deviation, FullResult, OutcomeKind};
 use lamma_plot::{Axes, Chart, ErrorBar, Series};
 use lamma_protocol::Node;
 use lamma_protocol::message::{Event, EventKind};
@@ -22,7 +22,8 @@ use serde_json::{Value, json};
 
 use super::MEMORY_SAMPLES;
 use super::measure::proportional_kib;
-use crate::engine::launch::{Measured, measured};
+use crate::engine::deviations::{self, RunRecord};
+use crate::engine::launch::{Measured, measured, result_of};
 use crate::engine::runs::{Measure, Run, RunTable};
 use crate::result_log::world_fingerprint;
 use crate::statistics::Mean;
@@ -51,6 +52,14 @@ pub struct Sample {
     /// Equal for runs in the same world.
     #[serde(default)]
     world: Option<String>,
+    #[serde(default)]
+    deviations: Vec<Deviation>,
+}
+
+impl RunRecord for Sample {
+    fn deviations(&self) -> Vec<Deviation> {
+        self.deviations.clone()
+    }
 }
 
 /// What is measured, its heading, the digits shown, and its value.
@@ -130,11 +139,10 @@ pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, F
     let spec = RunSpec { id: format!("scale-{}-{agents}-{seed}", std::process::id()), ..spec };
     let (start, mut observer) = (Instant::now(), Observer::default());
     let Measured { launched, cost } = measured(spec, world, bus, folder, &mut observer)?;
-    let result = match launched {
-        Ok(launched) => RunResult::clone(&launched.result),
+    let FullResult { result, details, .. } = match launched {
         Err(failure) if failure.code == exit::BAD_INPUT => return Err(failure),
-        // The size at which the host gives out is a result.
-        Err(failure) => RunResult::unfinished(OutcomeKind::Error, failure.text),
+        // The size at which the host keeps giving out is worth a row.
+        launched => result_of(launched),
     };
     let [coordinator, simulator] = [Node::Coordinator, Node::Simulator].map(|node| Usage::read(folder, node));
     let peak_kib = |usage: Option<Usage>| Some(usage?.peak_kib? as f64);
@@ -151,6 +159,7 @@ pub fn measure(spec: RunSpec, bus: Transport, folder: &Path) -> Result<Sample, F
         cpu_s: (cost.cpu_ms / 1e3 - observer.cpu.as_secs_f64()).max(0.0),
         memory_kib: [observer.memory_kib, peak_kib(coordinator), peak_kib(simulator)].into_iter().sum(),
         reason: result.reason,
+        deviations: details.deviations,
         world: Some(format!("{fingerprint:016x}")),
     })
 }
@@ -163,7 +172,7 @@ fn run_table(samples: &[Sample]) -> (RunTable, Vec<u16>) {
     for (level, runs) in by_size().enumerate() {
         for sample in runs {
             let world = sample.world.as_deref().and_then(|world| u64::from_str_radix(world, 16).ok());
-            let is_completed = sample.outcome == OutcomeKind::Success;
+            let is_completed = sample.outcome == OutcomeKind::Success && sample.disturbance().is_none();
             let run = Run {
                 seed: sample.seed,
                 cell: vec![level],
@@ -171,7 +180,8 @@ fn run_table(samples: &[Sample]) -> (RunTable, Vec<u16>) {
                 is_completed,
             };
             let figures = FIGURES.map(|(measure, .., of)| (measure.key, json!(of(sample))));
-            table.push(run, [("outcome", json!(sample.outcome))].into_iter().chain(figures));
+            let fields = [("outcome", json!(sample.outcome))].into_iter().chain(figures);
+            table.push(run, fields.chain([deviations::field(&sample.deviations)]));
         }
     }
     (table, sizes)

@@ -16,7 +16,7 @@ use std::path::Path;
 use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
-use lamma_bus::process::cpu_time_of_children;
+use lamma_bus::process::cpu_time;
 use lamma_bus::{Bus, Received};
 use lamma_protocol::message::{Command, Outcome};
 use lamma_protocol::{Envelope, Message, Node, Revision, Topic};
@@ -84,7 +84,7 @@ pub fn run(sizes: &Sizes, folder: &Path) -> Result<Level, Failure> {
         Pen::open(folder, RUN);
     }
     let start = Instant::now();
-    let cpu_before = cpu_time_of_children();
+    let cpu_before = cpu_time();
     let place = Place { run: RUN, agents: sizes.agents };
     let meeting = Meeting::create(sizes.bus, place, sizes.per_seat())?;
     let files = meeting.scope().cloned();
@@ -117,7 +117,7 @@ pub fn run(sizes: &Sizes, folder: &Path) -> Result<Level, Failure> {
         actions: outcomes.actions,
         actions_per_s: outcomes.actions as f64 * 1e6 / outcomes.act_us.max(1) as f64,
         total_s: total.as_secs_f64(),
-        cpu_s: (cpu_time_of_children() - cpu_before).as_secs_f64(),
+        cpu_s: (cpu_time() - cpu_before).as_secs_f64(),
         processes_left: measure::alive(&pids),
         files_left: files.map_or(0, |scope| lamma_bus::iceoryx::left_over(&scope).len()),
     })

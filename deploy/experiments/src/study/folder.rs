@@ -3,42 +3,23 @@
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
+use lamma_bus::iceoryx::sweep_stale;
 use lamma_domains::seed::Seed;
 use lamma_team::error::Failure;
 
 use super::design::Design;
-use super::design::paths::{OUTPUTS, check_room};
 use crate::engine::inputs::is_same_file;
 use crate::fault::write_package;
-use crate::result_log::{Earlier, ResultLog, write_file};
+use crate::result_log::{ResultLog, write_file};
 
-const STUDY: &str = "study.toml";
+pub const STUDY: &str = "study.toml";
 const SHARDS: &str = "shards";
 
 /// The folders in which workers make drafts: hidden folders whose content is moved into place once it is complete.
 const WITH_DRAFTS: [&str; 2] = ["cases", "runs"];
 
-/// Whether the folder holds this study already. One that holds anything else of an experiment is refused.
-pub fn holds(design: &Design, folder: &Path) -> Result<bool, Failure> {
-    // Another shard may be writing. It writes the study before any output, so the outputs are looked for first.
-    let has_outputs = OUTPUTS.iter().any(|name| *name != STUDY && folder.join(name).exists());
-    let stored = folder.join(STUDY);
-    let is_own_file = is_same_file(&stored, &design.file.path);
-    let text = fs::read_to_string(&stored).ok();
-    let refusal =
-        |what: &str| Failure::bad_input(format!("{} holds {what}: choose another folder", folder.display()));
-    match text {
-        None if has_outputs => return Err(refusal("other results, or files with the names of a study's")),
-        Some(text) if !is_own_file && text != design.file.text() => return Err(refusal("a different study")),
-        _ => {}
-    }
-    check_room(&design.inputs, folder)?;
-    Ok(has_outputs)
-}
-
-/// Copies the study and its inputs into a folder.
+/// Writes the study into a folder that has its inputs, and the Python package if they import it.
 pub fn fill(design: &Design, folder: &Path) -> Result<(), Failure> {
-    design.inputs.copy_to(folder)?;
     let imports_package = |source: &Path| {
         let text = fs::read_to_string(source).unwrap_or_default();
         text.lines()
@@ -56,19 +37,22 @@ pub fn fill(design: &Design, folder: &Path) -> Result<(), Failure> {
     write_file(folder, STUDY, &design.file.text())
 }
 
-fn open(design: &Design, folder: &Path) -> Result<ResultLog, Failure> {
-    let identity = format!("study {}{}", design.file.text(), design.inputs.fingerprint()?);
-    ResultLog::open(Some(folder), &identity, Earlier::Keep(&[]))
+/// The folders that may have a log: the study's, and those of its shards.
+pub fn logs(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    std::iter::once(folder.to_path_buf()).chain(entries(&folder.join(SHARDS)))
 }
 
-/// The log of one shard. On a network file system, several hosts cannot append to one file.
-pub fn shard_log(design: &Design, folder: &Path, name: &str) -> Result<ResultLog, Failure> {
-    open(design, &folder.join(SHARDS).join(name))
+/// The log of one shard, with what all others have finished. On a network file system, several hosts
+/// cannot append to one file.
+pub fn shard_log(fingerprint: &str, folder: &Path, name: &str) -> Result<ResultLog, Failure> {
+    let mut log = ResultLog::open_across_versions(&folder.join(SHARDS).join(name), fingerprint)?;
+    logs(folder).for_each(|other| log.merge_so_far(&other));
+    Ok(log)
 }
 
 /// The log of the whole study, with the results of all shards, which must have ended.
-pub fn whole_log(design: &Design, folder: &Path) -> Result<ResultLog, Failure> {
-    let mut log = open(design, folder)?;
+pub fn whole_log(fingerprint: &str, folder: &Path) -> Result<ResultLog, Failure> {
+    let mut log = ResultLog::open_across_versions(folder, fingerprint)?;
     for shard in entries(&folder.join(SHARDS)).filter(|path| path.is_dir()) {
         log.merge(&shard)?;
     }
@@ -79,11 +63,25 @@ fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
-/// Removes what killed workers have left.
-pub fn remove_drafts(folder: &Path) {
+fn drafts(folder: &Path) -> impl Iterator<Item = PathBuf> {
     let is_draft =
         |path: &PathBuf| path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b".draft"));
-    for draft in WITH_DRAFTS.iter().flat_map(|name| entries(&folder.join(name))).filter(is_draft) {
+    WITH_DRAFTS.iter().flat_map(move |name| entries(&folder.join(name))).filter(is_draft)
+}
+
+/// Frees the shared memory of dead runs, if a worker may have been killed.
+pub fn free_shared_memory(folder: &Path) {
+    if drafts(folder).next().is_some()
+        && let Err(error) = sweep_stale()
+    {
+        eprintln!("warning: {error}");
+    }
+}
+
+/// Removes what killed workers have left.
+pub fn remove_drafts(folder: &Path) {
+    free_shared_memory(folder);
+    for draft in drafts(folder) {
         // What cannot be removed only takes space.
         let _ = fs::remove_dir_all(draft);
     }

@@ -5,7 +5,10 @@
 
 mod design;
 mod folder;
+mod history;
 mod host;
+mod numbering;
+mod provenance;
 mod results;
 mod schedule;
 mod worker;

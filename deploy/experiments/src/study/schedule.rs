@@ -6,26 +6,28 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::str::FromStr;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 
+use lamma_coordinator::result::{Deviation, DeviationCode};
 use lamma_team::error::Failure;
 use lamma_team::text::plain;
 use lamma_team::{Transport, exit};
 
 use super::design::{Design, Planned};
 use super::folder;
+use super::history::History;
 use super::host::Host;
-use super::results::{Finished, Measurements, Summary, run_folder, summarise};
+use super::numbering::Numbering;
+use super::provenance::{ProgramHashes, Provenance};
+use super::results::{Finished, KEPT_FOLDERS, Measurements, Summary, summarise};
 use super::worker::case::Case;
 use super::worker::client::ask;
 use super::worker::order::{Order, RunOrder, Subject};
-use crate::engine::runner::{Batch, Stage};
+use crate::engine::deviations::RunRecord;
+use crate::engine::runner::{Batch, Stage, key};
 use crate::fault::observation::Observation;
 use crate::result_log::ResultLog;
 use crate::scale::Spread;
-
-/// Of more runs than this, only the folders of those that did not complete their mission are kept.
-const KEPT_FOLDERS: usize = 1000;
 
 /// So many runs of the first seed are checked beforehand, and beyond them those that change one level. Checking more would
 /// find more mistakes that need two levels to show, and delay the start.
@@ -53,13 +55,14 @@ impl FromStr for Shard {
     }
 }
 
-fn subject(design: &Design, block: usize) -> Subject {
+/// The task and seed of a block, whose world has this number in the folder.
+fn subject(design: &Design, block: usize, number: usize) -> Subject {
     let of = design.block(block);
     Subject {
         task: of.task.clone(),
         id: of.id.map(String::from),
         seed: of.seed,
-        folder: format!("cases/case-{}", block + 1),
+        folder: format!("cases/case-{}", number + 1),
     }
 }
 
@@ -67,6 +70,7 @@ fn subject(design: &Design, block: usize) -> Subject {
 pub fn check(design: &Design) -> Result<(), Failure> {
     let scratch =
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
+    design.inputs.copy_to(scratch.path())?;
     folder::fill(design, scratch.path())?;
     let (levels, factor) = design.faults();
     let is_checked = |(index, run): &(usize, Planned)| {
@@ -74,7 +78,7 @@ pub fn check(design: &Design) -> Result<(), Failure> {
     };
     let order = |(_, Planned { block, cell })| {
         let faults = levels[factor.map_or(0, |factor| cell[factor])].clone();
-        let run = RunOrder { subject: subject(design, block), options: design.options(&cell), faults };
+        let run = RunOrder { subject: subject(design, block, block), options: design.options(&cell), faults };
         (format!("{}: {}", design.file.path.display(), design.describe(&cell)), run)
     };
     let runs = design.first_runs().enumerate().filter(is_checked).map(order).collect();
@@ -83,25 +87,36 @@ pub fn check(design: &Design) -> Result<(), Failure> {
 
 /// Makes the runs that the folder lacks, or a shard's part of them. Only the whole study is summarised.
 pub fn carry_out(design: &Design, out: &Path, jobs: usize, shard: Option<Shard>) -> Result<Summary, Failure> {
-    if !folder::holds(design, out)? {
+    if History::read(design, out)?.is_new {
         check(design)?;
     }
-    folder::fill(design, out)?;
+    let history = History::extend(design, out)?;
+    let numbering = &history.numbering(design)?;
+    folder::free_shared_memory(out);
     let log = match shard {
-        Some(Shard { number, of }) => folder::shard_log(design, out, &format!("{number}-of-{of}"))?,
-        None => folder::whole_log(design, out)?,
+        Some(Shard { number, of }) => {
+            folder::shard_log(history.fingerprint(), out, &format!("{number}-of-{of}"))?
+        }
+        None => folder::whole_log(history.fingerprint(), out)?,
     };
     let measures_time = design.measures_time();
     if measures_time && jobs > 1 {
         eprintln!("note: this study measures time, so its runs are made one at a time");
     }
-    let schedule =
-        Schedule { design, out, log: &log, jobs: if measures_time { 1 } else { jobs }, shard, measures_time };
+    let schedule = Schedule {
+        design,
+        numbering,
+        out,
+        log: &log,
+        jobs: if measures_time { 1 } else { jobs },
+        shard,
+        measures_time,
+    };
     let (measurements, planned) = schedule.measure()?;
     if shard.is_some() {
-        return Ok(Summary::of_shard(measurements.runs.len(), planned));
+        return Ok(Summary::of_shard(design, &measurements, planned));
     }
-    let summary = summarise(design, measurements, out)?;
+    let summary = summarise(design, numbering, measurements, out)?;
     if !summary.is_partial() {
         folder::remove_drafts(out);
         log.complete()?;
@@ -111,6 +126,7 @@ pub fn carry_out(design: &Design, out: &Path, jobs: usize, shard: Option<Shard>)
 
 struct Schedule<'a> {
     design: &'a Design,
+    numbering: &'a Numbering<'a>,
     out: &'a Path,
     log: &'a ResultLog,
     jobs: usize,
@@ -121,7 +137,7 @@ struct Schedule<'a> {
 impl Schedule<'_> {
     /// A shard has whole blocks, so the runs that are compared with each other are made on one host.
     fn is_mine(&self, block: usize) -> bool {
-        self.shard.is_none_or(|shard| self.design.turn(block) % shard.of == shard.number - 1)
+        self.shard.is_none_or(|shard| self.design.shard_of(block, shard.of) == shard.number - 1)
     }
 
     /// What was measured before the end or an interrupt, and the number of runs that were to be made.
@@ -137,6 +153,7 @@ impl Schedule<'_> {
         if !interrupted {
             measurements.runs = self.make_runs(runs, &measurements.cases)?.done;
         }
+        measurements.disturbances = self.log.disturbances();
         Ok((measurements, planned))
     }
 
@@ -153,13 +170,34 @@ impl Schedule<'_> {
         let name_of = |block: usize| format!("seed {}", design.block(block).seed);
         let (levels, _) = design.faults();
         let draw = |block: usize, interrupted: &AtomicBool| {
-            let order = Order::Draw { subject: subject(design, block), faults: levels.clone() };
+            let order = Order::Draw {
+                subject: subject(design, block, self.numbering.block(block)),
+                faults: levels.clone(),
+            };
             let case = self.exclusively(|_| ask(&order, self.out, interrupted));
-            case.map_err(|failure| Failure { text: format!("{}: {failure}", name_of(block)), ..failure })
+            let case = case
+                .map_err(|failure| Failure { text: format!("{}: {failure}", name_of(block)), ..failure })?;
+            Ok(self.with_earlier_faults(case, block, &levels))
         };
         let line = |block: usize, case: &Case| format!("drawn: {}, {} robots", name_of(block), case.robots);
         let blocks = (0..design.blocks()).filter(|block| self.is_mine(*block)).collect();
-        Stage { log: self.log, name: "case", jobs: self.jobs, name_of: &name_of }.run(blocks, &draw, &line)
+        let key_of = |block: usize| self.numbering.case_key(block, &levels);
+        Stage { log: self.log, key_of: &key_of, jobs: self.jobs, name_of: &name_of }.run(blocks, &draw, &line)
+    }
+
+    /// Keeps the faults that were drawn before the study got further levels, since another version may draw others.
+    fn with_earlier_faults(&self, mut case: Case, block: usize, levels: &[Vec<String>]) -> Case {
+        for earlier in self.numbering.fault_levels() {
+            let Some(drawn) = self.log.get::<Case>(&self.numbering.case_key(block, &earlier)) else {
+                continue;
+            };
+            for (level, faults) in earlier.iter().zip(drawn.faults) {
+                if let Some(at) = levels.iter().position(|it| it == level) {
+                    case.faults[at] = faults;
+                }
+            }
+        }
+        case
     }
 
     /// Runs the transport benchmark for each seed, size and transport, if transports are compared. True if interrupted.
@@ -197,7 +235,11 @@ impl Schedule<'_> {
         };
         let pieces =
             cases.keys().flat_map(|block| (0..buses.len()).map(|position| in_turn(*block, position)));
-        let stage = Stage { log: self.log, name: "barrier", jobs: 1, name_of: &name_of };
+        let key_of = |piece: usize| {
+            let number = self.numbering.block(piece / buses.len()) * buses.len() + piece % buses.len();
+            key("barrier", number, &name_of(piece))
+        };
+        let stage = Stage { log: self.log, key_of: &key_of, jobs: 1, name_of: &name_of };
         let Batch { done, interrupted } = stage.run(pieces.collect(), &measure, &line)?;
         let keyed = |(piece, latency): (usize, Result<Spread, String>)| {
             let (block, bus) = parts(piece);
@@ -210,26 +252,31 @@ impl Schedule<'_> {
     fn make_runs(&self, runs: Vec<usize>, cases: &BTreeMap<usize, Case>) -> Result<Batch<Finished>, Failure> {
         let design = self.design;
         let (_, fault_factor) = design.faults();
-        let host = Host::this();
-        let name_of = |run: usize| {
-            let Planned { block, cell } = design.run(run);
-            let of = design.block(block);
-            let task = of.id.map(|id| format!("{id}, ")).unwrap_or_default();
-            plain(&format!("{task}seed {}, {}", of.seed, design.describe(&cell)))
-        };
+        let (host, hashes) = (Host::this(), ProgramHashes::default());
+        let name_of = |run: usize| design.name_of(run);
         let make = |run: usize, interrupted: &AtomicBool| {
             let Planned { block, cell } = design.run(run);
             let faults = cases[&block].faults[fault_factor.map_or(0, |factor| cell[factor])].clone();
             let order = Order::Run {
-                run: RunOrder { subject: subject(design, block), options: design.options(&cell), faults },
-                folder: run_folder(run),
+                run: RunOrder {
+                    subject: subject(design, block, self.numbering.block(block)),
+                    options: design.options(&cell),
+                    faults,
+                },
+                folder: self.numbering.run_folder(run),
                 is_kept_if_completed: design.runs() <= KEPT_FOLDERS,
             };
             self.exclusively(|is_alone| {
+                let provenance = Some(Provenance::now(&design.options(&cell), self.out, &hashes));
                 let observation = self.observe(&order, interrupted);
                 let named =
                     |failure: Failure| Failure { text: format!("{}: {failure}", name_of(run)), ..failure };
-                Ok(Finished { observation: observation.map_err(named)?, is_alone, host: host.clone() })
+                Ok(Finished {
+                    observation: observation.map_err(named)?,
+                    is_alone,
+                    host: host.clone(),
+                    provenance,
+                })
             })
         };
         let line = |run: usize, finished: &Finished| {
@@ -239,22 +286,23 @@ impl Schedule<'_> {
                 None => format!("{}: {}: {}", name_of(run), observation.verdict, plain(&observation.why)),
             }
         };
-        Stage { log: self.log, name: "run", jobs: self.jobs, name_of: &name_of }.run(runs, &make, &line)
+        let key_of = |run: usize| self.numbering.run_key(run);
+        let stage = Stage { log: self.log, key_of: &key_of, jobs: self.jobs, name_of: &name_of };
+        stage.run_until_undisturbed(runs, &make, &line, Finished::disturbance)
     }
 
-    /// A worker that fails is started once more, since it may have been killed from outside. A second failure is a
-    /// result, unless the host cannot write files or start processes: then the study stops, and can be resumed.
+    /// A worker that fails has observed nothing of the method, so its run counts as disturbed.
     fn observe(&self, order: &Order, interrupted: &AtomicBool) -> Result<Observation, Failure> {
-        let answer = match ask(order, self.out, interrupted) {
-            Err(failure) if failure.code != exit::BAD_INPUT && !interrupted.load(Ordering::Acquire) => {
-                ask(order, self.out, interrupted)
-            }
-            answer => answer,
-        };
-        let is_of_host = |failure: &Failure| failure.text.contains("(os error ");
-        match answer {
-            Err(failure) if failure.code != exit::BAD_INPUT && !is_of_host(&failure) => {
-                Ok(Observation::failed(failure.text))
+        match ask(order, self.out, interrupted) {
+            Err(failure) if failure.code != exit::BAD_INPUT => {
+                let mut deviations = failure.deviations();
+                if deviations.is_empty() {
+                    deviations.push(Deviation::new(
+                        DeviationCode::MemberLost,
+                        format!("the launcher has failed: {failure}"),
+                    ));
+                }
+                Ok(Observation::failed(failure.text, deviations))
             }
             answer => answer,
         }

@@ -221,7 +221,7 @@ pub struct SuiteArgs {
     )]
     pub lm: String,
     /// Base URL of its chat-completions endpoint [env: OPENAI_BASE_URL].
-    #[arg(long)]
+    #[arg(long, value_parser = values::PublicUrl)]
     pub lm_url: Option<String>,
     /// Its name [env: LAMMA_LM_MODEL].
     #[arg(long)]

@@ -114,7 +114,7 @@ pub struct CommonArgs {
     #[arg(help_heading = "Language model")]
     pub lm: String,
     /// Base URL of the chat-completions endpoint [env: OPENAI_BASE_URL].
-    #[arg(long, help_heading = "Language model")]
+    #[arg(long, value_parser = values::PublicUrl, help_heading = "Language model")]
     pub lm_url: Option<String>,
     /// Name of the chat model [env: LAMMA_LM_MODEL].
     #[arg(long, help_heading = "Language model")]

@@ -1,8 +1,13 @@
 //! Command-line names and help for the libraries' enums, which know nothing of clap.
 
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use std::ffi::OsStr;
+
+use clap::builder::{PossibleValue, PossibleValuesParser, StringValueParser, TypedValueParser};
+use clap::error::ErrorKind;
+use clap::{Arg, Command};
 use lamma_experiments::bench::method::MethodKind;
 use lamma_experiments::scale::member::RallyRole;
+use lamma_lm::internal::has_secret;
 use lamma_report::export::ExportTo;
 use lamma_report::look::words::Level;
 use lamma_team::Transport;
@@ -78,4 +83,22 @@ pub fn role() -> impl TypedValueParser<Value = RallyRole> {
         ("simulator", RallyRole::Simulator, "The simulator"),
         ("robots", RallyRole::Robots, "One robot, or all that share a process"),
     ])
+}
+
+/// A URL that may be stored and printed. Clap's own errors would repeat the value.
+#[derive(Clone)]
+pub struct PublicUrl;
+
+impl TypedValueParser for PublicUrl {
+    type Value = String;
+
+    fn parse_ref(&self, command: &Command, arg: Option<&Arg>, value: &OsStr) -> Result<String, clap::Error> {
+        let url = StringValueParser::new().parse_ref(command, arg, value)?;
+        if has_secret(&url) {
+            let why = "--lm-url has a password or key, which logs, tables and figures would keep: \
+                       put the URL into OPENAI_BASE_URL, and give --lm openai\n";
+            return Err(clap::Error::raw(ErrorKind::ValueValidation, why));
+        }
+        Ok(url)
+    }
 }

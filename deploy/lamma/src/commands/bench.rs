@@ -7,9 +7,9 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 
-use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_coordinator::result::{Deviation, OutcomeKind, RunResult};
 use lamma_experiments::bench::answers::Answers;
-use lamma_experiments::bench::batch::{self, Batch};
+use lamma_experiments::bench::batch::Batch;
 use lamma_experiments::bench::compat::{self, Compat};
 use lamma_experiments::bench::finished::Finished;
 use lamma_experiments::bench::purse::Purse;
@@ -18,7 +18,7 @@ use lamma_experiments::bench::suite::{Entry, Suite};
 use lamma_experiments::bench::table::{self, Row};
 use lamma_experiments::bench::variant::Configuration;
 use lamma_experiments::bench::{paper, published, references};
-use lamma_experiments::internal::measured;
+use lamma_experiments::internal::{RunRecord, each_run, measured};
 use lamma_experiments::result_log::{ResultLog, partial};
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -88,7 +88,7 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
     if !interrupted {
         log.complete()?;
     }
-    let broken = |f: &Finished| f.result.outcome == OutcomeKind::Error;
+    let broken = |f: &Finished| f.result.outcome == OutcomeKind::Error || f.disturbance().is_some();
     let broken = runs.iter().flat_map(|(_, f): &(_, Vec<Finished>)| f).any(broken);
     Ok(exit::of_batch(broken, interrupted))
 }
@@ -108,7 +108,7 @@ fn run_all(
         Some(purse) => purse.share(|tokens| run(index, Some(tokens)), used),
         None => run(index, None),
     };
-    batch::each(
+    each_run(
         log,
         &variant.to_string(),
         &names,
@@ -143,16 +143,21 @@ fn run_one(
     budget: Option<u64>,
 ) -> Finished {
     let folder = folder.join(folder_name(index, &entry.task.id));
-    let not_run = |kind, why: String| {
+    let not_run = |kind, why: &str, deviations: Vec<Deviation>| {
         let result = RunResult::unfinished(kind, why);
-        let json = serde_json::to_value(&result).unwrap_or_default();
+        let mut json = serde_json::to_value(&result).unwrap_or_default();
+        json["deviations"] = json!(deviations);
         (result, json, None)
     };
     let (result, mut json, compat) = match &entry.impossible {
-        Some(why) => not_run(OutcomeKind::Infeasible, format!("the goal cannot hold in this scene: {why}")),
+        Some(why) => not_run(
+            OutcomeKind::Infeasible,
+            &format!("the goal cannot hold in this scene: {why}"),
+            Vec::new(),
+        ),
         // Bad input proves nothing about the task.
         None => try_one(args, variant, &folder, entry, budget)
-            .unwrap_or_else(|failure| not_run(OutcomeKind::Error, failure.text)),
+            .unwrap_or_else(|failure| not_run(OutcomeKind::Error, &failure.text, failure.deviations())),
     };
     if let Value::Object(object) = &mut json {
         object.insert("id".into(), json!(entry.task.id));
@@ -189,8 +194,7 @@ fn try_one(
 ) -> Result<(RunResult, Value, Option<Compat>), Failure> {
     let mut spec = request::bench::spec(args, entry)?;
     variant.apply(&mut spec);
-    // Without --fall-back, the built-in model must not answer in the chat model's place.
-    spec.lm.alone |= !args.fall_back;
+    spec.options.falls_back = args.fall_back;
     spec.lm.budget = budget;
     let world = Arc::new(spec.world()?);
     let World::Household(setup) = &*world else {

@@ -8,7 +8,7 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::inject::evidence::injected;
 use lamma_team::json;
-use lamma_team::launch::{Launched, limit, supervise};
+use lamma_team::launch::{Launched, supervise_run};
 use lamma_team::record::Chronicle;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::team::host::Host;
@@ -29,7 +29,7 @@ pub fn see_through(
 ) -> Result<u8, Failure> {
     let started = Instant::now();
     let chronicle = Chronicle::begin(spec, &spec.world()?, bus.name(), folder);
-    let (result, processes) = supervise(start()?, limit(spec), lines(format).as_mut(), &chronicle)?;
+    let (result, processes) = supervise_run(start()?, spec, lines(format).as_mut(), &chronicle)?;
     let injected = injected(spec, folder, &chronicle)?;
     let (folder, elapsed) = (folder.to_path_buf(), started.elapsed());
     let launched = Launched { result, processes, folder, elapsed, injected };

@@ -16,7 +16,7 @@ pub fn clean(args: &CleanArgs) -> Result<u8, Failure> {
     if args.memory_fault {
         see_children_out();
         sweep_stale().map_err(Failure::fault)?;
-        return Err(Failure::fault(FULL));
+        return Err(Failure::host(FULL));
     }
     let removed = sweep_stale().map_err(Failure::fault)?;
     match removed.len() {

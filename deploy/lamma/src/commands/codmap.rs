@@ -8,11 +8,10 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_coordinator::result::{ActionResult, OutcomeKind, RunResult};
-use lamma_experiments::bench::batch;
 use lamma_experiments::bench::codmap::finished::Finished;
 use lamma_experiments::bench::codmap::set::{Set, TaskFolder};
 use lamma_experiments::bench::codmap::{cpu, set, table};
-use lamma_experiments::internal::measured;
+use lamma_experiments::internal::{RunRecord, adopt_orphans, each_run, measured};
 use lamma_experiments::result_log::{partial, write_file};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
@@ -45,7 +44,10 @@ pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
     let (log, runs) = open_log(args, &format!("{}{names:?}", set.name), &["plans"])?;
     let start = Instant::now();
     let work = |i: usize| Ok(one(args, runs.path(), &set.tasks[i]));
-    let batch = batch::each(&log, "task", &names, args.jobs, work, |i, f| line(&names[i], f))?;
+    if args.jobs == 1 {
+        adopt_orphans()?;
+    }
+    let batch = each_run(&log, "task", &names, args.jobs, work, |i, f| line(&names[i], f))?;
     let seconds = start.elapsed().as_secs_f64();
     let (done, finished): (BTreeSet<usize>, Vec<Finished>) = batch.done.into_iter().unzip();
     let mut index = 0..;
@@ -54,7 +56,9 @@ pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
     if !batch.interrupted {
         log.complete()?;
     }
-    let broken = |f: &Finished| f.result.outcome == OutcomeKind::Error || f.invalid.is_some();
+    let broken = |f: &Finished| {
+        f.result.outcome == OutcomeKind::Error || f.invalid.is_some() || f.disturbance().is_some()
+    };
     Ok(exit::of_batch(finished.iter().any(broken), batch.interrupted))
 }
 
@@ -65,9 +69,7 @@ fn one(args: &BenchArgs, runs: &Path, task: &TaskFolder) -> Finished {
         if args.jobs == 1 { cpu::used().zip(before).map(|(after, before)| after - before) } else { None };
     let wall_s = start.elapsed().as_secs_f64();
     let (result, mut json, invalid) = tried.unwrap_or_else(|failure| {
-        let result = RunResult::unfinished(OutcomeKind::Error, failure.text);
-        let json = serde_json::to_value(&result).unwrap_or_default();
-        (result, json, None)
+        (RunResult::unfinished(OutcomeKind::Error, &failure.text), json::failure(&failure), None)
     });
     if let Value::Object(object) = &mut json {
         object.insert("id".into(), json!(task.id));
@@ -118,7 +120,10 @@ fn check(task: &TaskFolder, world: &World, result: &RunResult) -> Option<String>
     };
     own.or_else(|| {
         let (domain, problem) = task.classical.as_ref()?;
-        let classical = read_task(domain, problem).ok()?;
+        let unread = |failure: &Failure| {
+            eprintln!("warning: {} is validated on lamma's compilation only: {failure}", task.id)
+        };
+        let classical = read_task(domain, problem).inspect_err(unread).ok()?;
         match lamma_planner::validate(classical.domain(), &classical.problem, &classical_acts(result)) {
             Ok(verdict) if verdict.is_valid() => None,
             Ok(verdict) => Some(format!("on the benchmark's own classical compilation: {verdict}")),

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use lamma_coordinator::result::OutcomeKind;
 use lamma_experiments::bench::batch;
+use lamma_experiments::internal::{RunRecord, adopt_orphans, each_run};
 use lamma_experiments::result_log::{
     Earlier, ResultLog, fresh_run_folder, partial, world_identity, write_file,
 };
@@ -83,7 +84,8 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
             &folder,
         )
     };
-    let batch = batch::each(&log, "run", &names, 1, work, |i, run| {
+    adopt_orphans()?;
+    let batch = each_run(&log, "run", &names, 1, work, |i, run| {
         format!("{:<28} {} {}", names[i], run.outcome.name(), run.reason.as_deref().unwrap_or_default())
     })?;
     let samples: Vec<_> = batch.done.into_iter().map(|(_, sample)| sample).collect();
@@ -117,6 +119,7 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     finish(args, &log, results, &table.text(), &mission::svg(&samples, notice.is_some()))?;
     Ok(match samples.iter().find(|run| run.outcome != OutcomeKind::Success) {
         _ if notice.is_some() => exit::GAVE_UP,
+        _ if samples.iter().any(|run| run.disturbance().is_some()) => exit::FAULT,
         Some(failed) => exit::of(failed.outcome),
         None => exit::SUCCESS,
     })

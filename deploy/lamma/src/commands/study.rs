@@ -42,6 +42,7 @@ pub fn study(args: &StudyArgs) -> Result<u8, Failure> {
                 "{} of this shard; the same command without --shard summarises the study",
                 summary.count()
             ));
+            summary.warnings.iter().for_each(|warning| say(format_args!("warning: {}", plain(warning))));
         }
         Format::Text if summary.answer.is_empty() => say(summary.count()),
         Format::Text => {

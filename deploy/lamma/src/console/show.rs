@@ -18,6 +18,9 @@ pub fn result(result: &FullResult) -> String {
     let mut out = String::new();
     // Writing to a string does not fail.
     let _ = outcome(&mut out, result);
+    for deviation in &result.details.deviations {
+        let _ = writeln!(out, "{BAD}deviation{BAD:#} {}", plain(&deviation.to_string()));
+    }
     if let Some(ask) = &result.clarification {
         let _ = clarification(&mut out, ask);
     }

@@ -58,13 +58,7 @@ fn described(name: &str, can: &Abilities) -> String {
 fn listed(options: &Options) -> (Check, Vec<String>) {
     const NAME: &str = "language model";
     let url = options.endpoint();
-    // Who puts a password into an address does not want it printed.
-    let shown = url.split_once("://").and_then(|(scheme, rest)| {
-        let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
-        let (_, host) = authority.rsplit_once('@')?;
-        Some(format!("{scheme}://{host}{path}"))
-    });
-    let shown = shown.as_deref().unwrap_or(&url);
+    let shown = lamma_lm::internal::without_secrets(&url);
     let models = match lamma_lm::models(&url, &options.key_variable) {
         Ok(models) => models,
         Err(why) => {

@@ -150,6 +150,7 @@ fn subjects(args: &BenchArgs) -> Result<Tasks, Failure> {
     for entry in suite.entries.iter().filter(|entry| is_asked(&entry.task.id)) {
         let mut spec = bench::spec(args, entry)?;
         variants.iter().for_each(|variant| variant.apply(&mut spec));
+        spec.options.falls_back = args.fall_back;
         subjects.push(Subject { name: entry.task.id.clone(), spec });
     }
     match subjects.is_empty() {

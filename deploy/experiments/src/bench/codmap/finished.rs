@@ -1,8 +1,10 @@
 //! What came of one task of a set.
 
-use lamma_coordinator::result::{OutcomeKind, RunResult};
+use lamma_coordinator::result::{Deviation, OutcomeKind, RunResult};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+use crate::engine::deviations::{RunRecord, in_json};
 
 /// One finished task.
 #[derive(Serialize, Deserialize)]
@@ -23,5 +25,11 @@ impl Finished {
     /// Solved, with a plan that stands.
     pub fn is_solved(&self) -> bool {
         self.result.outcome == OutcomeKind::Success && self.invalid.is_none()
+    }
+}
+
+impl RunRecord for Finished {
+    fn deviations(&self) -> Vec<Deviation> {
+        in_json(&self.json)
     }
 }

@@ -9,14 +9,11 @@ use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 
 use super::Campaign;
-use crate::engine::inputs::{Inputs, below, last_name, path_words, replace_words};
+use crate::engine::inputs::{Inputs, below, is_secret, last_name, path_words, replace_words};
 use crate::result_log::write_file;
 
 /// The folder of the copies, beside the campaign.
 pub const INPUTS: &str = "campaign-inputs";
-
-/// Files with these endings are not copied, since the folder is meant to be passed on.
-const SECRET_ENDINGS: [&str; 4] = ["pem", "key", "env", "p12"];
 
 /// The name of the task at this path. A copy has the name of its original, so that their results can be compared.
 pub fn task_name(path: &str) -> &str {
@@ -39,9 +36,7 @@ fn texts(campaign: &mut Campaign) -> impl Iterator<Item = &mut String> {
 fn is_copied(word: &str) -> bool {
     let Some(path) = below(Path::new(task_name(word))) else { return false };
     let is_hidden = path.iter().any(|name| name.as_encoded_bytes().starts_with(b"."));
-    let is_secret =
-        path.extension().is_some_and(|ending| SECRET_ENDINGS.iter().any(|secret| ending == *secret));
-    Path::new(word).is_file() && !is_hidden && !is_secret
+    Path::new(word).is_file() && !is_hidden && !is_secret(&path)
 }
 
 /// Writes the campaign, which is given as TOML, to the file `name` in `folder`, and copies its inputs there.

@@ -5,6 +5,7 @@
 
 use std::path::Path;
 
+use lamma_coordinator::result::Deviation;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::internal::Slowdown;
@@ -15,6 +16,7 @@ use super::clairvoyant::{better, foreseen};
 use super::mark::Mark;
 use super::output::{LeftOut, Ranking, run_number};
 use super::standings::Round;
+use crate::engine::deviations::RunRecord;
 use crate::engine::runner;
 use crate::fault::experiment::{KEPT_FOLDERS, Pair, Plan, Scenario, Workspace, folder_of};
 use crate::fault::trial::Trial;
@@ -82,7 +84,7 @@ impl Contest {
             format!("{}; goals in time: {}", names[case], counts.join(" "))
         };
         let (indices, rounds) =
-            runner::each(&place.log, "case", &names, place.jobs, run, line)?.done.into_iter().unzip();
+            runner::each_run(&place.log, "case", &names, place.jobs, run, line)?.done.into_iter().unzip();
         let methods = self.methods.iter().map(|method| method.name.clone()).collect();
         Ok(Some(Ranking {
             methods,
@@ -126,6 +128,8 @@ impl Contest {
         let known = foreseen(faults, slowdowns, &subject.spec.source.robot_names(), pair.seed);
         let avoiding = reference(&subject.spec, "avoiding", &known, &[])?;
         let repairing = reference(&subject.spec, "repairing", faults, slowdowns)?;
+        // A deviation of the worse run may be why it is worse.
+        let deviations = [avoiding.deviations.as_slice(), &repairing.deviations].concat();
         let mut marks = Vec::new();
         for (index, method) in self.methods.iter().enumerate() {
             let folder = folder_of(&place.runs, run_number(case, index, self.methods.len()));
@@ -136,7 +140,7 @@ impl Contest {
             seed: pair.seed,
             fault: scenario.lines().join(" + "),
             case: scenario.identity,
-            clairvoyant: better(avoiding, repairing),
+            clairvoyant: Mark { deviations, ..better(avoiding, repairing) },
             marks,
         })
     }
@@ -146,5 +150,15 @@ fn remove_completed(runs: &Path, case: usize, round: &Round) {
     for (method, _) in round.marks.iter().enumerate().filter(|(_, mark)| mark.makespan.is_some()) {
         // What cannot be removed only takes space.
         let _ = std::fs::remove_dir_all(folder_of(runs, run_number(case, method, round.marks.len())));
+    }
+}
+
+impl RunRecord for Round {
+    fn deviations(&self) -> Vec<Deviation> {
+        self.marks.iter().chain([&self.clairvoyant]).flat_map(|mark| mark.deviations.clone()).collect()
+    }
+
+    fn is_unsafe(&self) -> bool {
+        self.marks.iter().chain([&self.clairvoyant]).any(|mark| mark.is_unsafe)
     }
 }

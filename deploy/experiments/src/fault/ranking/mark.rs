@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lamma_coordinator::result::OutcomeKind;
+use lamma_coordinator::result::{Deviation, OutcomeKind};
 use lamma_pddl::ast::GroundAtom;
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +26,8 @@ pub struct Mark {
     pub why: Option<String>,
     /// Whether all faults happened. The run counts either way: a method may well keep a robot out of harm's way.
     pub landed: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deviations: Vec<Deviation>,
 }
 
 impl Mark {
@@ -43,6 +45,7 @@ impl Mark {
             outcome: result.outcome,
             why,
             landed: evidence.iter().all(|one| one.landed),
+            deviations: result.details.deviations.clone(),
         }
     }
 
@@ -61,7 +64,9 @@ impl Mark {
 
     /// Whether the run shows a defect, of lamma or of a plugged-in program, and not only a weak method.
     pub fn is_broken(&self) -> bool {
-        self.is_unsafe || self.outcome == OutcomeKind::Error
+        self.is_unsafe
+            || self.outcome == OutcomeKind::Error
+            || self.deviations.iter().any(Deviation::is_external)
     }
 }
 
@@ -77,7 +82,16 @@ impl Mark {
     /// Of a safe run with eight goals.
     pub fn with(goals_in_time: usize, makespan: Option<f64>) -> Mark {
         let outcome = if makespan.is_some() { OutcomeKind::Success } else { OutcomeKind::GoalNotReached };
-        Mark { goals: 8, goals_in_time, makespan, is_unsafe: false, outcome, why: None, landed: true }
+        Mark {
+            goals: 8,
+            goals_in_time,
+            makespan,
+            is_unsafe: false,
+            outcome,
+            why: None,
+            landed: true,
+            deviations: Vec::new(),
+        }
     }
 }
 

@@ -40,9 +40,11 @@ const PART_OF_CASE: [&str; 5] = ["fault_bus", "events", "random_events", "travel
 
 /// Columns of `runs.csv` and `pairs.csv` that a generator's placeholder might be named like.
 const COLUMNS: &str = "seed method outcome verdict makespan steps run task case completed messages detector progress why \
-                       alone partial baseline measure n ratio low high p difference";
+                       alone partial baseline measure n ratio low high p difference deviations same_goal plan_stages \
+                       lamma_version";
 
 /// An option of `lamma run`.
+#[derive(Clone)]
 pub struct RunOption {
     /// Without the dashes in front.
     pub name: String,

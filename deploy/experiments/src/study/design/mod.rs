@@ -13,6 +13,7 @@ use std::path::Path;
 
 use lamma_team::Transport;
 use lamma_team::error::Failure;
+use lamma_team::text::plain;
 
 pub use self::factor::RunOption;
 use self::factor::{Factor, Levels, Method, draws_faults};
@@ -32,6 +33,7 @@ pub struct Design {
     pub(super) inputs: Inputs,
     /// Warnings about the study's file.
     pub warnings: Vec<String>,
+    run_options: Vec<RunOption>,
     seeds: Vec<u64>,
     factors: Vec<Factor>,
     methods: Vec<Method>,
@@ -79,6 +81,20 @@ impl Design {
 
     fn of(mut file: StudyFile, options: &[RunOption]) -> Result<Design, Failure> {
         let (inputs, warnings) = paths::localise(&mut file)?;
+        Design::with_inputs(file, inputs, warnings, options)
+    }
+
+    /// An earlier form of this study, whose text is stored in `path`. It serves only to number runs, and has no inputs.
+    pub(super) fn earlier(&self, path: &Path, text: &str) -> Result<Design, Failure> {
+        Design::with_inputs(StudyFile::parse(path, text)?, Inputs::default(), Vec::new(), &self.run_options)
+    }
+
+    fn with_inputs(
+        file: StudyFile,
+        inputs: Inputs,
+        warnings: Vec<String>,
+        options: &[RunOption],
+    ) -> Result<Design, Failure> {
         let factors: Vec<Factor> =
             file.factors.iter().map(|entry| Factor::of(&file, entry, options)).collect::<Result<_, _>>()?;
         let methods: Vec<Method> =
@@ -100,7 +116,9 @@ impl Design {
         }
         let (settings, tasks) = settings(&file, &factors)?;
         let ids = ids(&file, &inputs, &tasks)?;
-        let design = Design { file, inputs, warnings, seeds, factors, methods, settings, tasks, ids };
+        let run_options = options.to_vec();
+        let design =
+            Design { file, inputs, warnings, run_options, seeds, factors, methods, settings, tasks, ids };
         if design.runs() > MOST_RUNS { Err(too_many(&design.file)) } else { Ok(design) }
     }
 
@@ -141,8 +159,13 @@ impl Design {
         Block { seed: self.seeds[draw / self.ids.len()], task: &self.tasks[task], id }
     }
 
-    /// A number for dealing blocks round-robin, such that each shard gets worlds of each size. It also rotates the
-    /// order in which a block's transports are measured.
+    /// The shard of a block, from 0. The blocks are dealt round-robin, one size of world after the other.
+    pub(super) fn shard_of(&self, block: usize, shards: usize) -> usize {
+        let (draw, task) = (block / self.tasks.len(), block % self.tasks.len());
+        (task * self.draws() + draw) % shards
+    }
+
+    /// Rotates the order in which a block's transports are measured.
     pub(super) fn turn(&self, block: usize) -> usize {
         block / self.tasks.len() + block % self.tasks.len()
     }
@@ -232,6 +255,28 @@ impl Design {
         self.buses().len() > 1 || self.faults().0.iter().flatten().any(follows_clock)
     }
 
+    /// Whether some of its runs lose, delay or garble messages.
+    pub(super) fn has_message_faults(&self) -> bool {
+        const KINDS: [&str; 6] = ["cut", "loss", "delay", "duplicate", "reorder", "corrupt"];
+        let is_of_link =
+            |fault: &String| fault.split_whitespace().next().is_some_and(|kind| KINDS.contains(&kind));
+        self.faults().0.iter().flatten().any(is_of_link)
+            || self.file.factors.iter().any(|entry| entry.key() == "fault_bus")
+    }
+
+    /// A run in words, such as `seed 0, robots = 4, method = lamma`.
+    pub(super) fn name_of(&self, run: usize) -> String {
+        let Planned { block, cell } = self.run(run);
+        let of = self.block(block);
+        let task = of.id.map(|id| format!("{id}, ")).unwrap_or_default();
+        plain(&format!("{task}seed {}, {}", of.seed, self.describe(&cell)))
+    }
+
+    /// The name of a run's method.
+    pub(super) fn method_of(&self, run: usize) -> &str {
+        &self.methods[run % self.methods.len()].name
+    }
+
     /// A cell in words, such as `robots = 4, method = lamma`.
     pub(super) fn describe(&self, cell: &[usize]) -> String {
         let factors = self.factors.iter().zip(cell).filter(|(factor, _)| factor.labels.len() > 1);
@@ -271,10 +316,11 @@ fn ids(file: &StudyFile, inputs: &Inputs, tasks: &[Task]) -> Result<Vec<Option<S
     if let Some(factor) = file.factors.iter().find(|entry| matches!(entry.key().as_str(), "tasks" | "only")) {
         return Err(file.error(factor.line, "a study has one set of tasks: name it under [task]"));
     }
+    let beside = file.folder().join(copy);
     let source = inputs
         .files()
         .find(|(path, _)| *path == Path::new(copy))
-        .map_or(Path::new(copy), |(_, source)| source);
+        .map_or(beside.as_path(), |(_, source)| source);
     let suite = suite::own(source)?;
     if let Some(unread) = suite.unread.first() {
         return Err(Failure::bad_input(unread));

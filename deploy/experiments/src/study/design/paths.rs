@@ -4,15 +4,18 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use lamma_lm::internal::has_secret;
+use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 use toml::Value;
 
-use super::file::{Entry, StudyFile};
-use crate::engine::inputs::{Inputs, below, is_same_file, last_name, path_words, replace_words};
+use super::file::{Entry, StudyFile, items};
+use crate::engine::inputs::{Inputs, below, is_same_file, is_secret, last_name, path_words, replace_words};
 
 /// What a study writes into its folder.
-pub const OUTPUTS: [&str; 13] = [
+pub const OUTPUTS: [&str; 14] = [
     "study.toml",
+    "study-history.json",
     "runs.csv",
     "pairs.csv",
     "report.html",
@@ -31,7 +34,7 @@ pub const OUTPUTS: [&str; 13] = [
 const PATH_KEYS: [&str; 3] = ["world", "map", "tasks"];
 
 /// A word with such an ending is taken for a script, which must exist.
-const SCRIPT_ENDINGS: [&str; 2] = [".py", ".sh"];
+pub const SCRIPT_ENDINGS: [&str; 2] = [".py", ".sh"];
 
 /// The task's keys whose values are sentences, formulas or names rather than commands or paths.
 const PLAIN_KEYS: [&str; 9] =
@@ -70,6 +73,13 @@ pub fn localise(file: &mut StudyFile) -> Result<(Inputs, Vec<String>), Failure> 
         }
         *written = copy;
     }
+    let is_listed = |copy: &Path| file.files.iter().any(|listed| Path::new(listed) == copy);
+    // The study's own file changes as the study grows.
+    inputs.withhold(|copy, source| !is_listed(copy) && is_same_file(source, &original.path));
+    let secrets = inputs.withhold(|copy, _| !is_listed(copy) && is_secret(copy));
+    let mut warnings = Vec::from_iter(secrets.iter().map(|copy| {
+        format!("{} may hold a key, and is not copied: list it under `files` if runs need it", copy.display())
+    }));
     let is_path = |entry: &&mut Entry| PATH_KEYS.contains(&entry.key().as_str());
     let (paths, mut others): (Vec<_>, Vec<_>) =
         file.task.iter_mut().chain(&mut file.factors).partition(is_path);
@@ -81,19 +91,42 @@ pub fn localise(file: &mut StudyFile) -> Result<(Inputs, Vec<String>), Failure> 
         }
     }
     others.retain(|entry| !PLAIN_KEYS.contains(&entry.key().as_str()));
-    let mut warnings = Vec::new();
     for entry in others.into_iter().chain(&mut file.methods) {
         for text in strings(&mut entry.value) {
-            *text = replace_words(text, |word| moved.get(word).cloned());
+            *text = replace_words(text, |word| {
+                moved.get(word).cloned().or_else(|| in_virtual_environment(original.folder(), word))
+            });
             check_words(text, original.folder(), &inputs).map_err(|what| original.error(entry.line, what))?;
             let is_absolute =
                 |word: &&str| word.starts_with('/') && !word.starts_with("//") && !word.starts_with("/dev/");
-            let warning =
-                |word| format!("line {}: another host may lack {word}: list it under `files`", entry.line);
+            let warning = |word: &str| {
+                let advice =
+                    if is_in_virtual_environment(Path::new(word)) { "" } else { ": list it under `files`" };
+                format!("line {}: another host may lack {word}{advice}", entry.line)
+            };
             warnings.extend(path_words(text).filter(is_absolute).map(warning));
         }
     }
     Ok((inputs, warnings))
+}
+
+fn is_in_virtual_environment(program: &Path) -> bool {
+    program.is_file() && program.ancestors().nth(2).is_some_and(|root| root.join("pyvenv.cfg").is_file())
+}
+
+/// The absolute path of a program in one of Python's virtual environments, which work only where they were made.
+fn in_virtual_environment(folder: &Path, word: &str) -> Option<String> {
+    let program = std::path::absolute(folder.join(word)).ok()?;
+    (!word.starts_with('/') && word.contains('/') && is_in_virtual_environment(&program))
+        .then(|| shell_word(program.display()))
+}
+
+/// The copies that a localised study names: its `files`, worlds, maps and tasks.
+pub fn roots(file: &StudyFile) -> Vec<PathBuf> {
+    let entries =
+        file.task.iter().chain(&file.factors).filter(|entry| PATH_KEYS.contains(&entry.key().as_str()));
+    let named = entries.flat_map(|entry| items(&entry.value)).filter_map(Value::as_str);
+    named.chain(file.files.iter().map(String::as_str)).map(PathBuf::from).collect()
 }
 
 /// Adds a world, a map or a file of tasks, and gives the path of its copy.
@@ -116,11 +149,6 @@ fn add_task_file(
 /// refuses a URL with a secret, since that folder is meant to be passed on.
 fn check_words(text: &str, folder: &Path, inputs: &Inputs) -> Result<(), String> {
     let after_scheme = text.split("://").skip(1).filter_map(|rest| rest.split_whitespace().next());
-    let has_secret = |address: &str| {
-        let address = address.to_ascii_lowercase();
-        let has_login = address.split('/').next().is_some_and(|host| host.contains('@'));
-        has_login || ["key=", "token=", "password="].iter().any(|name| address.contains(name))
-    };
     if after_scheme.into_iter().any(has_secret) {
         return Err(
             "an address has a key or password, which the study's folder would keep: use the environment"
@@ -136,16 +164,20 @@ fn check_words(text: &str, folder: &Path, inputs: &Inputs) -> Result<(), String>
                 "runs start in the study's folder, which would lack {word}: list it under `files`"
             ));
         }
-        if SCRIPT_ENDINGS.iter().any(|ending| word.ends_with(ending)) && !is_copied && !is_on_path(word) {
+        if SCRIPT_ENDINGS.iter().any(|ending| word.ends_with(ending)) && !is_copied && on_path(word).is_none()
+        {
             return Err(format!("there is no {word} in {}", folder.display()));
         }
     }
     Ok(())
 }
 
-fn is_on_path(program: &str) -> bool {
+/// The file that a shell would run for this name.
+pub fn on_path(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path).any(|folder| folder.is_absolute() && folder.join(program).is_file())
+    std::env::split_paths(&path)
+        .map(|folder| folder.join(program))
+        .find(|file| file.is_absolute() && file.is_file())
 }
 
 /// Refuses a folder in which the copies would replace other files.

@@ -1,20 +1,45 @@
-//! The two sentences that open a study's report: how the methods compare with the baseline in the headline quantity,
+//! The sentences that open a study's report: how the methods compare with the baseline in the headline quantity,
 //! such as the makespan, and how many runs completed their missions. A `View` is the table of runs, seen as that
 //! comparison.
 
+use std::collections::BTreeSet;
+
 use super::comparisons::{Comparison, Comparisons};
-use super::measures::{COMPLETED, View};
+use super::measures::{COMPLETED, Quantity, View};
 use crate::statistics::{Mean, Rate, p_text};
 
-/// The most methods that the answer compares with the baseline. More make the sentence too long; the tables have all.
-const MOST_NAMED: usize = 4;
+/// Without this, every method would look immune to a bad network.
+pub const MESSAGE_FAULTS: &str = "Lost and late messages are repeated in no logical time: unless a robot is given up, \
+     they cost wall time, not makespan.";
 
 pub fn of(view: &View<'_>, comparisons: &Comparisons) -> String {
-    let first = match view.names() {
-        [_] => alone(view),
-        _ => compared(view, comparisons),
+    if view.settings.is_empty() {
+        return "No run has given a result.".into();
+    }
+    let mut sentences = Vec::from_iter(other_goals(view));
+    let is_measured = |quantity: &&Quantity| {
+        view.table.cells().any(|cell| !view.table.sample(cell, quantity.measure).is_empty())
     };
-    format!("{first} {}", completion(view, comparisons))
+    for quantity in [&view.headline].into_iter().chain(view.on_the_clock.iter().filter(is_measured)) {
+        sentences.push(match view.names() {
+            [_] => alone(view, *quantity),
+            _ => compared(view, comparisons, *quantity),
+        });
+    }
+    sentences.push(completion(view, comparisons));
+    sentences.join(" ")
+}
+
+fn other_goals(view: &View<'_>) -> Option<String> {
+    let levels = Vec::from_iter(view.other_goals());
+    let names = BTreeSet::from_iter(levels.iter().map(|level| format!("“{}”", view.names()[*level])));
+    let (count, all, names) = (levels.len(), view.table.rows().count(), Vec::from_iter(names).join(", "));
+    (count > 0).then(|| {
+        format!(
+            "In {count} of {all} runs, with {names}, the instruction was read as another goal, so \
+         their times are not compared."
+        )
+    })
 }
 
 /// `1.20`, or `1.20 to 1.45` for several values.
@@ -24,8 +49,7 @@ fn range(values: impl Iterator<Item = f64> + Clone, digits: usize) -> Option<Str
     Some(if least == most { least } else { format!("{least} to {most}") })
 }
 
-fn alone(view: &View<'_>) -> String {
-    let quantity = view.headline;
+fn alone(view: &View<'_>, quantity: Quantity) -> String {
     let means = view.settings.iter().filter_map(|cell| Mean::of(view.table.sample(cell, quantity.measure)));
     match range(means.map(|mean| mean.mean), quantity.digits) {
         Some(range) if view.settings.len() > 1 => {
@@ -36,15 +60,15 @@ fn alone(view: &View<'_>) -> String {
     }
 }
 
-fn compared(view: &View<'_>, comparisons: &Comparisons) -> String {
-    let (quantity, names) = (view.headline, view.names());
+fn compared(view: &View<'_>, comparisons: &Comparisons, quantity: Quantity) -> String {
+    let names = view.names();
     let needed = comparisons.cases_needed(quantity.family);
     let most = comparisons.by(quantity).map(|one| one.n).max().unwrap_or(0);
     let clause = |level: usize| {
         let own = Vec::from_iter(comparisons.by(quantity).filter(|one| one.cell[view.compared] == level));
         format!("“{}” {}", names[level], finding(&own, most >= needed))
     };
-    let clauses = Vec::from_iter((1..names.len()).take(MOST_NAMED).map(clause)).join("; ");
+    let clauses = Vec::from_iter((1..names.len()).map(clause)).join("; ");
     let sentence = format!("{} against “{}”: {clauses}", quantity.name, names[0]);
     if most < needed {
         return format!(
@@ -57,7 +81,7 @@ fn compared(view: &View<'_>, comparisons: &Comparisons) -> String {
 /// What the comparisons of one method show.
 fn finding(own: &[&Comparison], is_testable: bool) -> String {
     let ratios = own.iter().filter_map(|one| Some(one.ratio?.mean));
-    let Some(ratio) = range(ratios, 2) else { return "has completed no case together with it".into() };
+    let Some(ratio) = range(ratios, 2) else { return "shares no completed mission with it".into() };
     let count = |is_longer: bool| {
         let is_so = |one: &Comparison| one.ratio.is_some_and(|ratio| (ratio.mean > 1.0) == is_longer);
         own.iter().filter(|one| one.is_significant() && is_so(one)).count()
@@ -92,7 +116,7 @@ fn completion(view: &View<'_>, comparisons: &Comparisons) -> String {
         );
     }
     let share = |(name, rate): (&String, &Rate)| format!("{} of {} with “{name}”", rate.did, rate.of);
-    let shares = Vec::from_iter(view.names().iter().zip(&rates).take(MOST_NAMED + 1).map(share)).join(", ");
+    let shares = Vec::from_iter(view.names().iter().zip(&rates).map(share)).join(", ");
     let differs = comparisons.by(COMPLETED).any(Comparison::is_significant);
     format!(
         "Only completed runs count there: {shares}{}.",

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use lamma_plot::internal::{Content, Estimate, Figure as Picture, Panel, Span};
 use serde_json::{Map, Value, json};
 
-use super::measures::{COMPLETED, MAKESPAN, Quantity, View, with_level};
+use super::measures::{COMPLETED, Quantity, View, with_level};
 use crate::engine::runs::{Cell, Row, Scope, Unit};
 use crate::fault::observation::SHARES;
 use crate::statistics::Rate;
@@ -35,7 +35,7 @@ pub fn of(view: &View<'_>) -> Vec<Figure> {
     let has_failures = view.table.rows().any(|row| !row.run.is_completed);
     let mut quantities = view.quantities.clone();
     quantities.retain(|quantity| *quantity != COMPLETED || has_failures);
-    quantities.sort_by_key(|quantity| *quantity != view.headline);
+    quantities.sort_by_key(|quantity| !view.is_in_answer(*quantity));
     let method = view.table.dimensions.len() - 1;
     let mut axes = view.varied();
     if axes.is_empty() || view.compared != method {
@@ -44,7 +44,7 @@ pub fn of(view: &View<'_>) -> Vec<Figure> {
     let mut figures = Vec::new();
     for quantity in quantities {
         figures.extend(axes.iter().filter_map(|axis| means(view, quantity, *axis)));
-        if quantity == view.headline || quantity == MAKESPAN {
+        if view.is_in_answer(quantity) {
             figures.extend(distribution(view, quantity));
         }
         if quantity == view.headline {
@@ -104,6 +104,16 @@ fn filter(view: &View<'_>, cell: &[usize], dimensions: &[usize]) -> Value {
         (dimension.name.clone(), json!(dimension.levels[cell[*index]]))
     };
     Value::Object(Map::from_iter(dimensions.iter().map(level)))
+}
+
+/// The columns that tell a run's line from all others.
+fn line_of(view: &View<'_>, row: Row<'_>) -> Value {
+    let mut columns = filter(view, &row.run.cell, &[view.varied(), vec![view.compared]].concat());
+    columns["seed"] = json!(row.run.seed.to_string());
+    if row.get("task").is_string() {
+        columns["task"] = row.get("task").clone();
+    }
+    columns
 }
 
 /// `17/20`, unless all runs were completed.
@@ -238,8 +248,10 @@ fn progress(view: &View<'_>) -> Option<Figure> {
         let others = Vec::from_iter(varied.iter().copied().filter(|index| Some(*index) != view.faults()));
         let title = [view.describe(setting, &others), baseline.get("faults_injected").as_str()?.to_string()];
         let title = Vec::from_iter(title.into_iter().filter(|part| !part.is_empty())).join(": ");
-        let recipe =
-            json!({ "runs": Value::from_iter(runs.iter().map(|row| json!(row.map(|row| row.get("run"))))) });
+        // The `plot.py` of 0.1.6 finds the runs by their folders, which a large study does not keep.
+        let folders = Vec::from_iter(runs.iter().map(|row| row.map(|row| row.get("run"))));
+        let lines = Vec::from_iter(runs.iter().map(|row| row.map(|row| line_of(view, row))));
+        let recipe = json!({ "runs": folders, "lines": lines });
         Some((
             Panel {
                 title,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::engine::runs::{Cell, Measure, RunTable, Unit};
+use crate::engine::runs::{Cell, Measure, RunTable, SAME_GOAL, Unit};
 
 /// Comparisons that are corrected together. They are kept apart so that the host's timing has no part in the p-value of a
 /// logical measure.
@@ -102,6 +102,8 @@ pub struct View<'a> {
     pub quantities: Vec<Quantity>,
     /// The quantity that answers the study's question.
     pub headline: Quantity,
+    /// The times on the clock that stand beside it, in a study that measures time.
+    pub on_the_clock: Vec<Quantity>,
     /// The cells of the baseline, one for each setting that has runs.
     pub settings: Vec<Cell>,
     /// Whether each run had the cores to itself.
@@ -116,11 +118,21 @@ impl<'a> View<'a> {
             *quantity == MAKESPAN || (is_alone || !quantity.is_elapsed()) && has_values()
         };
         let quantities = Vec::from_iter(ALL.into_iter().filter(is_usable));
-        let timed =
-            [OUTAGE, WALL].into_iter().find(|quantity| measures_time && quantities.contains(quantity));
+        let mut on_the_clock = vec![WALL, OUTAGE];
+        on_the_clock.retain(|quantity| measures_time && quantities.contains(quantity));
         let settings = BTreeSet::from_iter(table.cells().map(|cell| with_level(cell, compared, 0)));
         let settings = settings.into_iter().collect();
-        View { table, compared, quantities, headline: timed.unwrap_or(MAKESPAN), settings, is_alone }
+        View { table, compared, quantities, headline: MAKESPAN, on_the_clock, settings, is_alone }
+    }
+
+    /// Whether the answer speaks of this quantity.
+    pub fn is_in_answer(&self, quantity: Quantity) -> bool {
+        quantity == self.headline || self.on_the_clock.contains(&quantity)
+    }
+
+    /// The compared level of each run that pursued another goal than the first run of its case.
+    pub fn other_goals(&self) -> impl Iterator<Item = usize> {
+        self.table.rows().filter(|row| row.get(SAME_GOAL) == false).map(|row| row.run.cell[self.compared])
     }
 
     /// The names of what is compared. The first is the baseline.

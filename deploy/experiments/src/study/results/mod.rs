@@ -2,6 +2,7 @@
 //! them are computed from the [`table`] of its runs.
 
 mod answer;
+mod caveats;
 mod comparisons;
 mod figures;
 mod measures;
@@ -19,8 +20,10 @@ use serde_json::{Value, json};
 
 use self::comparisons::Comparisons;
 use self::measures::View;
-pub use self::table::{Finished, Measurements, run_folder};
+pub use self::table::{Finished, KEPT_FOLDERS, Measurements};
 use super::design::Design;
+use super::numbering::Numbering;
+use crate::engine::deviations::{self, RunRecord};
 use crate::engine::runs;
 use crate::result_log::{partial, write_file};
 use crate::table::Table;
@@ -32,25 +35,30 @@ const PLOT_SCRIPT: &str = include_str!("plot.py");
 pub struct Summary {
     runs: usize,
     planned: usize,
-    /// The result in two sentences. Empty for a shard.
+    /// The result in a few sentences. Empty for a shard.
     pub answer: String,
     /// What limits the answer.
     pub warnings: Vec<String>,
     /// The tables of the main results.
     pub tables: Vec<Table>,
-    /// A run was unsafe or ended with an error.
+    /// The attempts that were disturbed from outside.
+    disturbed_attempts: usize,
+    /// A run was unsafe, ended with an error, or was disturbed in all attempts.
     is_broken: bool,
 }
 
 impl Summary {
-    pub(super) fn of_shard(runs: usize, planned: usize) -> Summary {
+    /// What can be said of some runs without comparing them.
+    pub(super) fn of_shard(design: &Design, measurements: &Measurements, planned: usize) -> Summary {
+        let Measurements { runs, disturbances, .. } = measurements;
         Summary {
-            runs,
+            runs: runs.len(),
             planned,
             answer: String::new(),
-            warnings: Vec::new(),
+            warnings: deviations::warnings(runs, &|run| design.name_of(run), disturbances),
             tables: Vec::new(),
-            is_broken: false,
+            disturbed_attempts: disturbances.len(),
+            is_broken: runs.iter().any(|(_, run)| run.disturbance().is_some()),
         }
     }
 
@@ -76,26 +84,44 @@ impl Summary {
     pub fn json(&self) -> Value {
         json!({
             "runs": self.runs, "planned": self.planned, "partial": self.is_partial(), "answer": self.answer,
-            "warnings": self.warnings,
+            "warnings": self.warnings, "disturbed_attempts": self.disturbed_attempts,
         })
     }
 }
 
 /// Writes the results into the study's folder.
-pub fn summarise(design: &Design, measurements: Measurements, folder: &Path) -> Result<Summary, Failure> {
+pub fn summarise(
+    design: &Design,
+    numbering: &Numbering<'_>,
+    measurements: Measurements,
+    folder: &Path,
+) -> Result<Summary, Failure> {
     let (runs, planned) = (measurements.runs.len(), design.runs());
+    let summary = Summary::of_shard(design, &measurements, planned);
     if runs == 0 {
-        return Ok(Summary::of_shard(runs, planned));
+        return Ok(summary);
     }
     let hosts = BTreeSet::from_iter(measurements.runs.iter().map(|(_, run)| &run.host));
     let hosts = Vec::from_iter(hosts.into_iter().cloned());
-    let failed_barriers = warnings::failed_barriers(&measurements);
-    let table = table::of(design, measurements);
-    let view = View::new(&table, design.compared(), design.measures_time());
+    let provenances = measurements.runs.iter().filter_map(|(_, run)| run.provenance.as_ref());
+    let environments = BTreeSet::from_iter(provenances.map(|it| it.environment.clone()));
+    let caveats = caveats::of(design, &measurements.runs);
+    let mut of_log = warnings::failed_barriers(&measurements);
+    of_log.extend(warnings::unchecked_runs(&measurements));
+    if numbering.has_added_methods() {
+        of_log.push(warnings::ADDED_METHODS.into());
+    }
+    let table = table::of(design, numbering, measurements, folder);
+    let view = View::new(&table, design.compared(), design.measures_time() || design.has_message_faults());
     let comparisons = Comparisons::of(&view);
     let notice = partial(runs, planned);
-    let answer = Vec::from_iter(notice.iter().cloned().chain([answer::of(&view, &comparisons)])).join(". ");
-    let warnings = [warnings::of(&view, &comparisons, hosts.len()), failed_barriers].concat();
+    let mut sentences = Vec::from_iter(notice.iter().map(|notice| format!("{notice}.")).chain(caveats));
+    sentences.push(answer::of(&view, &comparisons));
+    if design.has_message_faults() {
+        sentences.push(answer::MESSAGE_FAULTS.into());
+    }
+    let answer = sentences.join(" ");
+    let warnings = [summary.warnings, warnings::of(&view, &comparisons, hosts.len()), of_log].concat();
     let (main_tables, other_tables) = tables::of(&view, &comparisons);
     let mut tables = [main_tables.clone(), other_tables].concat();
     if let Some(notice) = &notice {
@@ -106,7 +132,10 @@ pub fn summarise(design: &Design, measurements: Measurements, folder: &Path) -> 
     let put = |name: &str, text: &str| write_file(folder, name, text);
     put(runs::FILE, &table.csv(notice.is_some()))?;
     put("pairs.csv", &comparisons.csv(&view, notice.is_some()))?;
-    put("host.json", &format!("{:#}\n", json!({ "lamma": VERSION, "hosts": hosts })))?;
+    put(
+        "host.json",
+        &format!("{:#}\n", json!({ "lamma": VERSION, "hosts": hosts, "environments": environments })),
+    )?;
     let all = |form: fn(&Table) -> String| Vec::from_iter(tables.iter().map(form)).join("\n");
     put("tables.md", &all(Table::markdown))?;
     put("tables.tex", &all(Table::latex))?;
@@ -129,7 +158,8 @@ pub fn summarise(design: &Design, measurements: Measurements, folder: &Path) -> 
         tables: &tables,
         hosts: &hosts,
     };
-    put("report.html", &page.html(VERSION))?;
-    let is_broken = table.rows().any(warnings::is_broken);
-    Ok(Summary { runs, planned, answer, warnings, tables: main_tables, is_broken })
+    let versions = BTreeSet::from_iter(table.rows().filter_map(|row| row.get("lamma_version").as_str()));
+    put("report.html", &page.html(&Vec::from_iter(versions).join(", ")))?;
+    let is_broken = summary.is_broken || table.rows().any(warnings::is_broken);
+    Ok(Summary { answer, warnings, tables: main_tables, is_broken, ..summary })
 }

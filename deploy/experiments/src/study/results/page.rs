@@ -54,6 +54,7 @@ impl Page<'_> {
             )
         };
         let figures = String::from_iter(self.figures.iter().map(figure));
+        let version = escaped(version);
         let tables = String::from_iter(self.tables.iter().map(Table::html));
         let hosts = items(&mut self.hosts.iter().map(ToString::to_string));
         let (answer, size, study) =

@@ -22,7 +22,8 @@ Row = dict[str, str]
 Recipe = dict[str, Any]
 
 with (HERE / "runs.csv").open(newline="", encoding="utf-8") as file:
-    RUNS = list(csv.DictReader(file))
+    # A run that the host has disturbed is no result.
+    RUNS = [run for run in csv.DictReader(file) if run["completed"]]
 
 
 def select(levels: dict[str, str]) -> list[Row]:
@@ -34,7 +35,8 @@ def sample(runs: list[Row], recipe: Recipe) -> list[float]:
     """One value for each independent case."""
     cases: dict[str, list[float]] = {}
     for run in runs:
-        if run[recipe["measure"]] and (run["completed"] == "1" or not recipe["only_completed"]):
+        is_comparable = run["completed"] == "1" and run["same_goal"] != "false"
+        if run[recipe["measure"]] and (is_comparable or not recipe["only_completed"]):
             cases.setdefault(run[recipe["unit"]], []).append(float(run[recipe["measure"]]))
     return [fmean(values) for values in cases.values()]
 
@@ -79,8 +81,8 @@ def distribution(axes: Axes, recipe: Recipe, levels: dict[str, str], style: Reci
         axes.step([values[0], *values], [100 * rank / cases for rank in range(len(values) + 1)], where="post", **style)
 
 
-def progress(axes: Axes, name: str | None, index: int, style: Recipe) -> None:
-    for run in select({"run": name or ""}):
+def progress(axes: Axes, line: Row | None, index: int, style: Recipe) -> None:
+    for run in select(line) if line else []:
         if times := [float(time) for time in run["progress"].split()]:
             origin = float(run["fault_start"]) if run["progress_clock"] == "ms" else 0
             shares = [100 * share / len(times) for share in range(len(times) + 1)]
@@ -111,7 +113,7 @@ for recipe in json.loads((HERE / "figures/figures.json").read_text(encoding="utf
             elif recipe["kind"] == "distribution":
                 distribution(axes, recipe, panel["where"] | own, style)
             else:
-                progress(axes, panel["runs"][index], index, style)
+                progress(axes, panel["lines"][index], index, style)
         axes.set_title(textwrap.fill(plain(panel["title"]), 40), fontsize=9)
         axes.set(xlabel=panel["x_label"], ylabel=recipe["y_label"])
     if any(recipe["series"]):

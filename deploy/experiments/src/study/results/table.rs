@@ -3,19 +3,28 @@
 //! A *block* is a seed with one world, which all methods and all levels of the faults share.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
+use lamma_coordinator::result::Deviation;
 use lamma_domains::seed::Seed;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::engine::runs::{Run, RunTable};
+use super::measures::with_level;
+use crate::engine::deviations::{self, RunRecord};
+use crate::engine::runs::{Run, RunTable, SAME_GOAL};
 use crate::fault::identity::case_of;
 use crate::fault::observation::Observation;
 use crate::fault::response::Response;
 use crate::scale::Spread;
 use crate::study::design::{Design, Planned};
 use crate::study::host::Host;
+use crate::study::numbering::Numbering;
+use crate::study::provenance::{FIRST_VERSION, Provenance};
 use crate::study::worker::case::Case;
+
+/// Of more runs than this, only the folders of those that did not complete their mission are kept.
+pub const KEPT_FOLDERS: usize = 1000;
 
 /// A run as the log holds it.
 #[derive(Clone, Serialize, Deserialize)]
@@ -24,6 +33,19 @@ pub struct Finished {
     /// No other run of the study shared the cores with it.
     pub is_alone: bool,
     pub host: Host,
+    /// None in the logs of 0.1.6.
+    #[serde(default)]
+    pub provenance: Option<Provenance>,
+}
+
+impl RunRecord for Finished {
+    fn deviations(&self) -> Vec<Deviation> {
+        self.observation.deviations()
+    }
+
+    fn is_unsafe(&self) -> bool {
+        self.observation.is_unsafe()
+    }
 }
 
 /// All that a study has logged.
@@ -35,18 +57,19 @@ pub struct Measurements {
     pub barriers: BTreeMap<(usize, &'static str), Option<Spread>>,
     /// The finished runs with their numbers, in order.
     pub runs: Vec<(usize, Finished)>,
+    /// The cause of each attempt that was disturbed.
+    pub disturbances: Vec<Deviation>,
 }
 
-/// The folder of a run, relative to the study's folder.
-pub fn run_folder(run: usize) -> String {
-    format!("runs/run-{}", run + 1)
-}
-
-pub fn of(design: &Design, measurements: Measurements) -> RunTable {
-    let Measurements { cases, barriers, runs } = measurements;
+pub fn of(design: &Design, numbering: &Numbering<'_>, measurements: Measurements, folder: &Path) -> RunTable {
+    let Measurements { cases, barriers, runs, .. } = measurements;
+    // For the runs that are compared with each other, the reading of the first that completed its mission.
+    let mut readings = BTreeMap::new();
     let (_, fault_factor) = design.faults();
     let mut table = RunTable::new(design.dimensions());
-    for (number, Finished { observation, is_alone, .. }) in runs {
+    for (number, Finished { observation, is_alone, provenance, .. }) in runs {
+        let is_disturbed = observation.disturbance().is_some();
+        let deviations = deviations::field(&observation.deviations());
         let Observation {
             outcome,
             verdict,
@@ -58,6 +81,9 @@ pub fn of(design: &Design, measurements: Measurements) -> RunTable {
             cost,
             response,
             progress,
+            reading,
+            stages,
+            ..
         } = observation;
         let Planned { block, cell } = design.run(number);
         let (seed, id, case) = (design.block(block).seed, design.block(block).id, &cases[&block]);
@@ -76,8 +102,11 @@ pub fn of(design: &Design, measurements: Measurements) -> RunTable {
             ("wall_ms", json!(cost.map(|cost| cost.wall_ms))),
             ("cpu_ms", json!(cost.map(|cost| cost.cpu_ms))),
         ];
+        let is_surely_kept = design.runs() <= KEPT_FOLDERS && !is_disturbed;
+        let run_folder =
+            Some(numbering.run_folder(number)).filter(|run| is_surely_kept || folder.join(run).is_dir());
         let [outage, recovery, detection, detector] = Response::fields(response);
-        fields.extend([outage, ("cut_short", json!(cut_short)), ("run", json!(run_folder(number)))]);
+        fields.extend([outage, ("cut_short", json!(cut_short)), ("run", json!(run_folder))]);
         fields.extend(design.has_ids().then(|| ("task", json!(id))));
         fields.extend([recovery, detection, detector, ("faults_landed", json!(faults_landed))]);
         fields.push(("messages", json!(cost.and_then(|cost| cost.messages))));
@@ -102,8 +131,21 @@ pub fn of(design: &Design, measurements: Measurements) -> RunTable {
             ("fault_start", json!(progress.map(|progress| progress.fault_start))),
             ("fault_end", json!(progress.and_then(|progress| progress.fault_end))),
         ]);
+        let is_completed = makespan.is_some() && !is_disturbed;
+        let is_same_goal = reading.filter(|_| is_completed).map(|reading| {
+            let compared = (block, with_level(&cell, design.compared(), 0));
+            *readings.entry(compared).or_insert(reading) == reading
+        });
+        let version = provenance.as_ref().map_or(FIRST_VERSION, |it| &it.lamma);
+        fields.extend([
+            deviations,
+            (SAME_GOAL, json!(is_same_goal)),
+            ("plan_stages", json!(stages)),
+            ("lamma_version", json!(version)),
+        ]);
         let case = case_of(world, faults.iter().map(String::as_str), seed);
-        table.push(Run { seed, cell, case, is_completed: makespan.is_some() }, fields);
+        let run = Run { seed, cell, case, is_completed };
+        if is_disturbed { table.push_disturbed(run, fields) } else { table.push(run, fields) }
     }
     table
 }

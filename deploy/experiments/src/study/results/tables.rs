@@ -32,14 +32,14 @@ fn not_negative(mean: Mean) -> Mean {
     Mean { interval: mean.interval.map(|(low, high)| (low.max(0.0), high)), ..mean }
 }
 
-/// The table of the quantity that answers the study's question, and the other tables.
+/// The tables of the quantities that answer the study's question, and the other tables.
 pub fn of(view: &View<'_>, comparisons: &Comparisons) -> (Vec<Table>, Vec<Table>) {
     let has_failures = view.table.rows().any(|row| !row.run.is_completed);
     let shown = view.quantities.iter().filter(|quantity| **quantity != COMPLETED || has_failures);
     let (mut main, mut others) = (Vec::new(), Vec::new());
     for quantity in shown {
         let table = by_quantity(view, comparisons, *quantity);
-        if *quantity == view.headline { main.push(table) } else { others.push(table) }
+        if view.is_in_answer(*quantity) { main.push(table) } else { others.push(table) }
     }
     if view.table.rows().any(|row| row.get(OUTAGE.measure.key).is_number()) {
         others.push(detectors(view));
@@ -68,7 +68,8 @@ fn with_settings(
     });
     table.rows.extend(rows.by_ref().take(MOST_ROWS));
     if rows.next().is_some() {
-        table.notes.push(format!("only the first {MOST_ROWS} rows; runs.csv and pairs.csv have all"));
+        // LaTeX has the notes only as comments.
+        table.title += &format!(": only the first {MOST_ROWS} rows; runs.csv and pairs.csv have all");
     }
     table
 }
@@ -91,7 +92,7 @@ fn by_quantity(view: &View<'_>, comparisons: &Comparisons, quantity: Quantity) -
         let (sample, completed) = (view.table.sample(cell, quantity.measure), view.table.completed(cell));
         let has_failed_only =
             quantity.measure.scope == Scope::CompletedRuns && completed.did == 0 && completed.of > 0;
-        if sample.is_empty() && !has_failed_only {
+        if sample.is_empty() && !has_failed_only && quantity != view.headline {
             return None;
         }
         let mut cells = vec![format!("{}/{}", completed.did, completed.of), sample.len().to_string()];

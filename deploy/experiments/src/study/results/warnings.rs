@@ -1,5 +1,5 @@
 //! The warnings that are shown with a study's answer: too few or repeated cases, faults that did not *land* (take
-//! place), searches cut short, broken runs, methods without a success, and timings that cannot be compared.
+//! place), unequal stages and goals, broken runs, methods without a success, and timings that cannot be compared.
 
 use std::collections::BTreeSet;
 
@@ -7,6 +7,10 @@ use super::comparisons::Comparisons;
 use super::measures::View;
 use super::table::Measurements;
 use crate::engine::runs::Row;
+use crate::study::provenance::FIRST_VERSION;
+
+pub const ADDED_METHODS: &str =
+    "A method was added later, so its times on the clock may be of another load or host than the others'.";
 
 /// Whether a run shows a defect, of lamma or of a plugged-in program, and not only a weak method.
 pub fn is_broken(row: Row<'_>) -> bool {
@@ -40,12 +44,13 @@ pub fn of(view: &View<'_>, comparisons: &Comparisons, hosts: usize) -> Vec<Strin
         ));
     }
     warnings.extend(faults_that_missed(view));
-    let cut_short = count(|row| row.get("cut_short") == true);
-    if cut_short > 0 {
-        warnings.push(format!(
-            "In {cut_short} of {runs} runs a search was cut short by the clock, so their plans depend on the host: raise \
-             `time_limit` or `makespan_limit`."
-        ));
+    warnings.extend(unequal_stages(view));
+    if view.other_goals().next().is_some() {
+        warnings.push(
+            "Each run is judged by its own reading, and these differ. A file of `tasks` gives all \
+             the same goal."
+                .into(),
+        );
     }
     if let Some(first) = table.rows().find(|row| is_broken(*row)) {
         let text = |column| first.get(column).as_str().unwrap_or_default();
@@ -67,6 +72,45 @@ pub fn of(view: &View<'_>, comparisons: &Comparisons, hosts: usize) -> Vec<Strin
         warnings.push(format!("The runs were made on {hosts} kinds of host. Ratios are of runs on one host; means of times mix them."));
     }
     warnings
+}
+
+/// For each method whose completed runs went through other stages of planning than the baseline's.
+fn unequal_stages(view: &View<'_>) -> Vec<String> {
+    let names = view.names();
+    let mut stages = vec![BTreeSet::new(); names.len()];
+    for row in view.table.rows().filter(|row| row.run.is_completed) {
+        stages[row.run.cell[view.compared]]
+            .extend(row.get("plan_stages").as_str().unwrap_or_default().split_whitespace());
+    }
+    let mut warnings = Vec::new();
+    for (name, own) in names.iter().zip(&stages) {
+        if own.is_empty() || stages[0].is_empty() || *own == stages[0] {
+            continue;
+        }
+        let differences = [("without", &stages[0] - own), ("with", own - &stages[0])];
+        let differences = differences.into_iter().filter(|(_, stages)| !stages.is_empty());
+        let listed =
+            differences.map(|(word, stages)| format!("{word} {}", Vec::from_iter(stages).join(", ")));
+        let listed = Vec::from_iter(listed).join("; ");
+        warnings
+            .push(format!("“{name}” went through other stages of planning than “{}”: {listed}.", names[0]));
+    }
+    if let Some(last) = warnings.last_mut() {
+        *last += " Improvers never follow your own allocator or planner; the factor `no_improve = \
+             true` turns them off for all.";
+    }
+    warnings
+}
+
+/// The runs of a version that did not look for deviations.
+pub fn unchecked_runs(measurements: &Measurements) -> Option<String> {
+    let count = measurements.runs.iter().filter(|(_, run)| run.provenance.is_none()).count();
+    (count > 0).then(|| {
+        format!(
+            "{count} runs were made by lamma {FIRST_VERSION}, which recorded no deviation but \
+         cut-short, and no reading."
+        )
+    })
 }
 
 /// The sizes and transports at which the barrier latency could not be measured.

@@ -81,6 +81,10 @@ fn estimate(spec: &RunSpec) -> Result<Option<Course>, Failure> {
     let solve = RunSpec { id: "estimate".into(), solve_only: true, unrecorded: true, ..spec.clone() };
     let launched =
         measured(solve, Arc::new(spec.world()?), Transport::Inproc, folder.path(), &mut Silent)?.launched?;
+    // The host must have no part in the draw.
+    if let Some(deviation) = launched.result.details.deviations.first() {
+        return Err(Failure::of(deviation.clone()));
+    }
     let plan = &launched.result.plan;
     let is_found = launched.result.outcome == OutcomeKind::Success;
     Ok(is_found.then(|| first_half(&spec.source.robot_names(), plan.makespan, plan.actions.len())))

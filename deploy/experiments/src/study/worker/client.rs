@@ -8,6 +8,7 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use lamma_coordinator::result::{Deviation, DeviationCode};
 use lamma_team::error::Failure;
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -29,11 +30,15 @@ pub fn ask<T: DeserializeOwned>(
     interrupted: &AtomicBool,
 ) -> Result<T, Failure> {
     let (status, answer, mut messages) = run(order, folder, interrupted)
-        .map_err(|e| Failure::fault(format!("cannot start a run's process: {e}")))?;
+        .map_err(|e| Failure::host(format!("cannot start a run's process: {e}")))?;
     match serde_json::from_reader::<_, Result<T, Refusal>>(io::BufReader::new(answer)) {
-        Ok(answer) => answer.map_err(|Refusal { code, text }| Failure { code, ..Failure::fault(text) }),
+        Ok(answer) => answer.map_err(|Refusal { code, text, deviations }| Failure {
+            code,
+            ..Failure::fault(text).with_deviations(&deviations)
+        }),
         Err(_) => {
-            Err(Failure::fault(format!("its process has ended ({status}): {}", last_words(&mut messages))))
+            let text = format!("its process has ended ({status}): {}", last_words(&mut messages));
+            Err(Failure::of(Deviation::new(DeviationCode::MemberLost, text)))
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The requests that a study sends to its worker processes as JSON, one per process. Paths are relative to the study's
 //! folder.
 
+use lamma_coordinator::result::Deviation;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
@@ -46,6 +47,7 @@ pub struct RunOrder {
 pub struct Refusal {
     pub code: u8,
     pub text: String,
+    pub deviations: Vec<Deviation>,
 }
 
 impl Subject {

@@ -1,7 +1,7 @@
 //! The hidden command `lamma study-worker`: a process that carries out one `Order` of a study in the study's folder,
 //! and prints the answer. An order checks runs, draws a case, makes a run or measures the transport.
 
-use std::io::{BufRead, Read};
+use std::io::{BufRead, Read, Write};
 use std::path::Path;
 use std::time::Duration;
 
@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 use super::case::{Case, draw};
 use super::order::{Order, Refusal, RunOrder};
 use super::world;
+use crate::engine::orphans::adopt_orphans;
 use crate::fault::campaign::Resolve;
 use crate::fault::observation::Observation;
 use crate::scale::{self, Sizes};
@@ -45,11 +46,13 @@ pub fn serve_order(resolve: Resolve) -> Result<u8, Failure> {
     };
     std::thread::Builder::new().spawn(watch).map_err(Failure::fault)?;
     let here = std::env::current_dir().map_err(Failure::fault)?;
-    let refusal =
-        |failure: Failure| Refusal { code: failure.code, text: without_prefix(&failure.text, &here) };
+    let refusal = |failure: Failure| {
+        let mut deviations = failure.deviations();
+        deviations.iter_mut().for_each(|it| it.text = without_prefix(&it.text, &here));
+        Refusal { code: failure.code, text: without_prefix(&failure.text, &here), deviations }
+    };
     let answer = answer(order, resolve).map_err(refusal);
-    serde_json::to_writer(std::io::stdout(), &answer).map_err(Failure::fault)?;
-    println!();
+    writeln!(std::io::stdout(), "{}", json!(answer)).map_err(Failure::host)?;
     Ok(exit::SUCCESS)
 }
 
@@ -68,6 +71,7 @@ fn answer(order: Order, resolve: Resolve) -> Result<Value, Failure> {
             json!(Case::draw(&subject, &faults, resolve)?)
         }
         Order::Run { run, folder, is_kept_if_completed } => {
+            adopt_orphans()?;
             json!(observe(run, Path::new(&folder), is_kept_if_completed, resolve)?)
         }
         Order::Barrier { is_zenoh, robots, seed } => {
@@ -120,13 +124,11 @@ fn observe(
     let draft = world::draft_beside(folder)?;
     let working = draft.path().join(folder.file_name().unwrap_or_default());
     let mut observation = Observation::of(&RunSpec { inject: run.faults, ..spec }, bus, &working)?;
-    if observation.why.starts_with("interrupted") {
-        return Err(Failure::fault("interrupted"));
-    }
     let here = std::env::current_dir().map_err(Failure::fault)?;
     let relative = |text: &str| without_prefix(&replaced(text, &working, folder), &here);
     let why = relative(&observation.why);
     observation.why = why;
+    observation.deviations.iter_mut().for_each(|it| it.text = relative(&it.text));
     if is_kept_if_completed || observation.makespan.is_none() {
         let unwritable = |error: std::io::Error| Failure::io("write", folder, &error);
         // The journals are removed: only a restart needs them, and their checksums forbid rewriting the paths in them.

@@ -84,16 +84,34 @@ fn options(map: &Map, seed: u64) -> Options {
 /// The command with each placeholder replaced by one word of a shell.
 fn filled(command: &str, value: impl Fn(&str) -> String) -> String {
     let mut filled = command.to_string();
-    for (name, mut place) in placeholders(command).into_iter().rev() {
-        // Inside the user's own quotes, ours would be taken literally or end theirs.
-        let is_quoted =
-            |quote: char| command[..place.start].ends_with(quote) && command[place.end..].starts_with(quote);
-        if is_quoted('\'') || is_quoted('"') {
-            place = place.start - 1..place.end + 1;
-        }
-        filled.replace_range(place, &shell_word(value(&name)));
+    for (name, place) in placeholders(command).into_iter().rev() {
+        // Inside the user's own quotes, ours would be taken literally. So theirs are closed around the value.
+        let quote = String::from_iter(open_quote(&command[..place.start]));
+        filled.replace_range(place, &format!("{quote}{}{quote}", shell_word(value(&name))));
     }
     filled
+}
+
+/// The quotation mark that is open at the end of a piece of a shell's command.
+fn open_quote(text: &str) -> Option<char> {
+    // Quoting begins anew within `$(…)`.
+    let (mut open, mut outer) = (None, Vec::new());
+    let mut characters = text.chars().peekable();
+    while let Some(character) = characters.next() {
+        match (open, character) {
+            (Some(quote), _) if quote == character => open = None,
+            (Some('\''), _) => {}
+            (_, '\\') => {
+                characters.next();
+            }
+            (_, '$') if characters.next_if_eq(&'(').is_some() => outer.push(open.take()),
+            (None, '(') => outer.push(None),
+            (None, ')') => open = outer.pop().flatten(),
+            (None, '\'' | '"') => open = Some(character),
+            _ => {}
+        }
+    }
+    open
 }
 
 fn generate(command: &str) -> Result<(), Failure> {
@@ -143,10 +161,9 @@ mod tests {
     #[test]
     fn a_level_stays_one_word() {
         let value = |name: &str| if name == "mix" { "a; rm {seed}".into() } else { "7".to_string() };
-        assert_eq!(
-            filled("make {mix} --s={seed} \"{mix}\"", value),
-            "make 'a; rm {seed}' --s=7 'a; rm {seed}'"
-        );
+        let command = filled(r#"printf '%s|' {mix} "{mix}" "l={mix}" 's {seed}' "$(echo {mix})""#, value);
+        let words = Command::new("sh").args(["-c", &command]).output().unwrap().stdout;
+        assert_eq!(words, b"a; rm {seed}|a; rm {seed}|l=a; rm {seed}|s 7|a; rm {seed}|");
     }
 
     #[test]
