@@ -130,7 +130,9 @@ class ChatModel(BaseHTTPRequestHandler):
 
     def do_POST(self) -> None:
         request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        model, keys = request["model"], request["response_format"]["json_schema"]["schema"]["properties"]
+        # After an error, the client may ask again without a schema.
+        schema = request.get("response_format", {}).get("json_schema", {}).get("schema", {})
+        model, keys = request["model"], schema.get("properties", {})
         parts = {"parts": [{"text": SENTENCE, "then": False, "after": []}]}
         text = json.dumps(parts if "parts" in keys else FACTS[model]) if model in FACTS else "Nice weather today."
         body = json.dumps({"choices": [{"message": {"content": text}}]}).encode()
