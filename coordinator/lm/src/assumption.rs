@@ -20,10 +20,13 @@ pub enum Assumption {
     Guessed,
     /// Goals that the instruction only hints at.
     Hint,
+    /// Objects that the instruction names are in no goal.
+    Unused,
 }
 
 impl Assumption {
-    const ALL: [Self; 5] = [Self::LeftOut, Self::OpenChoice, Self::Widened, Self::Guessed, Self::Hint];
+    const ALL: [Self; 6] =
+        [Self::LeftOut, Self::OpenChoice, Self::Widened, Self::Guessed, Self::Hint, Self::Unused];
 
     fn tag(self) -> &'static str {
         match self {
@@ -32,6 +35,7 @@ impl Assumption {
             Self::Widened => "more is forbidden than was said: ",
             Self::Guessed => "this is a guess: ",
             Self::Hint => "the instruction is a hint: ",
+            Self::Unused => "nothing is done with the ",
         }
     }
 
@@ -53,7 +57,7 @@ impl Assumption {
     /// Whether the mission may be narrower than its instruction, so that a proof about it is none about the instruction.
     pub fn narrows(self) -> bool {
         match self {
-            Self::LeftOut => false,
+            Self::LeftOut | Self::Unused => false,
             Self::OpenChoice | Self::Widened | Self::Guessed | Self::Hint => true,
         }
     }
@@ -71,6 +75,7 @@ mod tests {
             "more is forbidden than was said: x",
             "this is a guess: x",
             "the instruction is a hint: x",
+            "nothing is done with the x",
         ];
         assert_eq!(released.map(Assumption::decode), Assumption::ALL.map(|kind| Some((kind, "x"))));
         assert_eq!(Assumption::ALL.map(|kind| kind.encode("x")), released);

@@ -38,6 +38,9 @@ struct Line {
     /// The version of the schemas and of what is filled into the prompts. A user's own prompts hide it in `prompts`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     format: Option<u32>,
+    /// The release that recorded it. Those up to 0.1.6 did not name themselves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    lamma: Option<String>,
     request: Value,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     reply: Option<Reply>,
@@ -119,6 +122,13 @@ fn unpacked(path: &Path) -> io::Result<Vec<u8>> {
     }
 }
 
+/// Whether a cassette was last written by a release up to 0.1.6. [`Replay::read`] reports one that cannot be read.
+pub(crate) fn is_legacy(path: &Path) -> bool {
+    let Ok(bytes) = unpacked(path) else { return false };
+    let Ok(text) = decode(&bytes) else { return false };
+    records(&text).last().is_some_and(|record| record.read().is_ok_and(|line: Line| line.lamma.is_none()))
+}
+
 /// The bytes to append for a line: packed if `path` ends in `.gz`. Each line is packed by itself, since the
 /// runs of a suite append side by side.
 fn stored(line: String, path: &Path) -> io::Result<Vec<u8>> {
@@ -171,7 +181,8 @@ impl<T: Transport> Transport for Record<T> {
         let again = Some(self.asked.before(&key)).filter(|&times| times > 0);
         let (prompts, format) = (self.prompts.clone(), Some(FORMAT));
         let cut_off = self.inner.cut_off().map(String::from);
-        let line = Line { key, again, prompts, format, request: body.clone(), reply, error, cut_off };
+        let lamma = Some(env!("CARGO_PKG_VERSION").to_owned());
+        let line = Line { key, again, prompts, format, lamma, request: body.clone(), reply, error, cut_off };
         let failed = |error: String| TransportError::Cassette(format!("{}: {error}", self.path.display()));
         let mut text = serde_json::to_string(&line).map_err(|error| failed(error.to_string()))?;
         text.push('\n');

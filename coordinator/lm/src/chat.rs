@@ -21,6 +21,7 @@ use crate::modules::parts::Part;
 use crate::modules::prompts::Prompts;
 use crate::modules::scene;
 use crate::offline::parsed::Constraints;
+use crate::rejection::Rejection;
 use crate::setting::Setting;
 use crate::stand_in::StandIn;
 use crate::transcript::{Event, Exchange, Observer, Verdict};
@@ -113,10 +114,6 @@ pub const LONGEST: u32 = 4096;
 /// The limit on an answer's tokens once a model's thoughts have used up [`LONGEST`]. A higher one would waste
 /// more tokens on a model that never stops.
 const LONGEST_WITH_THOUGHTS: u32 = 16_384;
-
-/// Begins an objection to the robots of an answer, and not to its goals.
-#[doc(hidden)]
-pub const FAILED_ALLOCATION: &str = "your last allocation leads to no plan: ";
 
 /// No answer has fewer tokens than this; where the budget leaves less, none is asked for.
 const SHORTEST: u32 = 256;
@@ -581,7 +578,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
     fn rank(&mut self, request: &WorldRequest<'_>, cancel: &AtomicBool) -> Result<Ranked, LmError> {
         let prompt = Prompt::new(request, self.wording.allocate);
         let mut objections = std::mem::take(&mut self.objections);
-        objections.retain(|why| !(self.replays_before(Format::V5) && why.starts_with(FAILED_ALLOCATION)));
+        objections.retain(|why| !self.replays_before(Format::V5) || Rejection::of(why) == Rejection::Goals);
         let first = prompt.messages(&objections);
         let schema = ("goals", prompt.schema());
         let deadline = Deadline::within(request.deadline);

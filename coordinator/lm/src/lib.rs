@@ -44,6 +44,7 @@ mod overheard;
 mod probe;
 pub mod prompt;
 mod refusal;
+mod rejection;
 pub mod request;
 mod retry_after;
 mod schema;
@@ -78,12 +79,13 @@ pub use usage::{Ledger, Spent, Usage};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::assumption::Assumption;
-    pub use crate::chat::FAILED_ALLOCATION;
     pub use crate::household::{HouseholdAnswer, HouseholdRequest, Needs, SubtaskPlanner, Supplement};
     pub use crate::offline::parsed::{Constraints, Prohibition};
     pub use crate::offline::robots::named_robots;
+    pub use crate::rejection::Rejection;
     pub use crate::secret::{has_secret, without_secrets};
     pub use crate::setting::Setting;
+    pub use crate::spec::must_answer_fully;
     pub use crate::stand_in::StandIn;
     pub use crate::transcript::{Event, Exchange, Observer, ReadSubtask, Reading, Verdict};
     pub use crate::world::dialogue::answers::{MOST_ANSWERS, Response, completions, split, with_answer};

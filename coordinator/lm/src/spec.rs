@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use lamma_domains::records::decode;
 
-use crate::cassette::{Record, Replay};
+use crate::cassette::{Record, Replay, is_legacy};
 use crate::chat::{ChatModel, LONGEST};
 use crate::http::Http;
 use crate::modules::format::Format;
@@ -106,6 +106,16 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
         _ => Err(LmError::Configuration(format!(
             "--lm {spec:?} is not known; give offline, openai, record:FILE or replay:FILE"
         ))),
+    }
+}
+
+/// Whether an experiment fails a run in which the model that `--lm` names leaves a part of its work undone. The built-in
+/// model is asked only to read. Releases up to 0.1.6 completed such work, and their cassettes replay to their results.
+#[doc(hidden)]
+pub fn must_answer_fully(spec: &str) -> bool {
+    match spec.split_once(':') {
+        Some(("replay", file)) => !is_legacy(Path::new(file)),
+        _ => spec != "offline",
     }
 }
 

@@ -62,7 +62,7 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip)]
     pub falls_back: bool,
-    /// The run fails if the chat model cannot order the robots' plans.
+    /// A chat model is asked, and the run fails where that leaves a part of its work undone.
     #[doc(hidden)]
     #[serde(skip)]
     pub is_model_alone: bool,

@@ -10,7 +10,7 @@ use super::{coverage, v4};
 use crate::answer::incomplete;
 use crate::assumption::Assumption;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
-use crate::offline::answer::{UNUSED, answer};
+use crate::offline::answer::answer;
 use crate::offline::parsed::Constraints;
 use crate::offline::reading::Reading;
 use crate::offline::room::Room;
@@ -27,7 +27,7 @@ pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> 
     if format >= Format::V5 {
         if let Answer::Understood(reading) = &mut answer {
             // The answer's own list `unused` replaces these notes.
-            reading.assumptions.retain(|note| !note.starts_with(UNUSED));
+            reading.assumptions.retain(|note| Assumption::of(note) != Some(Assumption::Unused));
         }
         return checked(answer, facts, asked);
     }

@@ -34,10 +34,11 @@ pub use prompts::{Prompts, Question};
 
 use std::sync::atomic::AtomicBool;
 
-use crate::chat::{Deadline, FAILED_ALLOCATION, Said, Transport};
+use crate::chat::{Deadline, Said, Transport};
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::room::Room;
 use crate::offline::states::{FURTHER_STATES, STATES};
+use crate::rejection::Rejection;
 use crate::world::completeness::Checked;
 use crate::{Answer, ChatModel, Clarification, Decomposition, LmError, Request, decode};
 use format::Format;
@@ -179,7 +180,7 @@ impl<T: Transport> ChatModel<T> {
         if format != Format::V3 && parts.len() > 1 || is_reworded {
             said = format!("The whole instruction: {}\n{said}", request.instruction);
         }
-        for why in self.objections.iter().filter(|why| !why.starts_with(FAILED_ALLOCATION)) {
+        for why in self.objections.iter().filter(|why| Rejection::of(why) == Rejection::Goals) {
             said.push_str("\nYour last answer cannot be brought about, so take it otherwise: ");
             said.push_str(why);
         }
@@ -220,7 +221,7 @@ impl<T: Transport> ChatModel<T> {
         let planner = inquiry.asked.planner.filter(|_| self.knows_domains && prompts.format >= Format::V5);
         let allocation = Allocation::new(&request, reading, supplement, planner);
         let (first, schema) = if prompts.format >= Format::V5 {
-            let failures = self.objections.iter().filter(|why| why.starts_with(FAILED_ALLOCATION));
+            let failures = self.objections.iter().filter(|why| Rejection::of(why) == Rejection::Allocation);
             (
                 allocation.messages(prompts, &team, &Vec::from_iter(failures.cloned())),
                 allocation.schema(prompts.format),

@@ -12,9 +12,6 @@ use super::text::shortened;
 use crate::assumption::Assumption;
 use crate::{Answer, Clarification, Decomposition, Request, Subtask};
 
-/// Begins the assumption about objects that are named and in no goal.
-pub const UNUSED: &str = "nothing is done with the ";
-
 /// The answer that a reading makes. `notes` are assumptions already made, `called` the robots that are named.
 pub fn answer(
     mut reading: Reading,
@@ -92,7 +89,7 @@ fn decomposed(
         assumptions.push(Assumption::Hint.encode(format!("took it as {}", in_short(&subtasks))));
     }
     if !left.is_empty() && !subtasks.is_empty() {
-        assumptions.push(format!("{UNUSED}{}", left.join(" and the ")));
+        assumptions.push(Assumption::Unused.encode(left.join(" and the ")));
     }
     let confidence = if subtasks.is_empty() { 0.0 } else { reading.confidence() };
     Decomposition { subtasks, assumptions, confidence, bans: reading.bans }

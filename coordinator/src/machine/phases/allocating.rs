@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lamma_lm::internal::FAILED_ALLOCATION;
+use lamma_lm::internal::Rejection;
 use lamma_pddl::ast::Condition;
 use lamma_planner::WorldState;
 use lamma_protocol::message::EventKind;
@@ -19,7 +19,7 @@ use crate::mission::Mission;
 use crate::mission::bans::{Ban, preferences};
 use crate::mission::result::{DeviationCode, OutcomeKind};
 use crate::mission::understand::MissionSpec;
-use crate::plan::allocation::{AllocationRule, Cut, NoAllocation};
+use crate::plan::allocation::{Allocation, AllocationRule, Cut, NoAllocation};
 
 /// What is kept back from the time limit to carry the plan out and to report it: a second, or half of what is left.
 const RESERVE: Duration = Duration::from_secs(1);
@@ -149,6 +149,15 @@ impl Coordinator {
             Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
             Err(NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why)) => return self.unplanned(why),
         };
+        if let Some(subtask) = self.unadvised(&allocation) {
+            let was_asked = matches!(self.config.mission, Mission::Divide(None));
+            if was_asked && self.options.is_model_alone {
+                let why = format!("the language model has named no robot for \"{subtask}\"");
+                return self.finish_without_model(OutcomeKind::GaveUp, why);
+            }
+            let text = format!("the auction allocated \"{subtask}\", for which no model had named a robot");
+            self.deviate(DeviationCode::ModelReplaced, text);
+        }
         self.mission.allowance.has_traffic |= has_traffic;
         awards.into_iter().for_each(|award| self.write(Entry::Awarded(award)));
         allocation.notes.iter().for_each(|note| self.remark(note.clone()));
@@ -166,7 +175,6 @@ impl Coordinator {
             details.planners.clone_from(&own.planners);
             details.declined = Some(declined);
         }
-        self.note_unadvised();
         if self.config.method.model_combines
             && whole
             && self.timing.is_empty()
@@ -183,16 +191,20 @@ impl Coordinator {
         self.carry_out(plan, &allocation, end, allocation.lower_bound);
     }
 
-    /// With `--allocator lm`, the auction chooses the robots of a sub-task for which the model has named none.
-    fn note_unadvised(&mut self) {
-        let mut subgoals = self.mission.understanding.iter().flat_map(|mission| &mission.subgoals);
-        if self.config.rule == AllocationRule::AsAdvised
-            && let Some(subgoal) = subgoals.find(|subgoal| subgoal.advice.is_empty())
-        {
-            let text =
-                format!("the auction allocated \"{}\", for which no model had named a robot", subgoal.text);
-            self.deviate(DeviationCode::ModelReplaced, text);
+    /// A sub-task whose robots the auction has chosen in spite of `--allocator lm`. There is nothing to choose in a team of
+    /// one, or for a sub-task without steps.
+    fn unadvised(&self, allocation: &Allocation) -> Option<String> {
+        if self.config.rule != AllocationRule::AsAdvised || self.config.team.members.len() == 1 {
+            return None;
         }
+        let subgoals = &self.mission.understanding.as_ref()?.subgoals;
+        let with_steps = allocation
+            .packages
+            .iter()
+            .filter(|package| !package.fallback.as_ref().is_some_and(Vec::is_empty));
+        let mut allocated =
+            with_steps.flat_map(|package| &package.subgoals).filter_map(|&at| subgoals.get(at));
+        allocated.find(|subgoal| subgoal.advice.is_empty()).map(|subgoal| subgoal.text.clone())
     }
 
     /// How many facts of the understood goal hold.
@@ -241,7 +253,7 @@ impl Coordinator {
     /// Proved out of reach: who read the instruction may have misread it, or somebody who is gone is missing.
     pub(crate) fn infeasible(&mut self, why: &str) {
         let is_chosen = self.mission.details.understood.reading.is_some();
-        if is_chosen || !self.ask_again("out of reach", why) {
+        if is_chosen || !self.ask_again("out of reach", &Rejection::Goals.encode(why)) {
             self.finish_without_goal(OutcomeKind::Infeasible, why);
         }
     }
@@ -257,7 +269,7 @@ impl Coordinator {
             self.deviate(DeviationCode::CutShort, "no time was left to ask the model for other robots");
         }
         let may_ask = is_allocated && has_time && !self.fleet.standing;
-        if !(may_ask && self.ask_again("no plan", &format!("{FAILED_ALLOCATION}{why}"))) {
+        if !(may_ask && self.ask_again("no plan", &Rejection::Allocation.encode(&why))) {
             self.finish(OutcomeKind::GaveUp, Some(why));
         }
     }

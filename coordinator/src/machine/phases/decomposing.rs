@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use lamma_lm::internal::StandIn;
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_protocol::message::EventKind;
 
@@ -29,6 +30,10 @@ impl Coordinator {
     pub(crate) fn understood(&mut self, interpreted: Interpreted) {
         if let Some(verdict) = self.mission.verdict.clone() {
             return self.reconsidered(verdict, interpreted);
+        }
+        if self.options.is_model_alone && interpreted.stand_in == Some(StandIn::Restriction) {
+            let why = "the language model has neither stated a prohibition or deadline of the instruction nor listed it as unused";
+            return self.finish_without_model(OutcomeKind::GaveUp, why.into());
         }
         if let Some(stand_in) = &interpreted.stand_in {
             self.deviate(DeviationCode::ModelReplaced, stand_in.to_string());

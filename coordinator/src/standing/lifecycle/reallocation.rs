@@ -1,7 +1,7 @@
 //! A standing team's mission has no plan with the robots that a chat model has allocated: the model is told why, and
 //! allocates again. `verdicts` calls `reallocate`, and the model's answer comes to `reallocated`.
 
-use lamma_lm::internal::FAILED_ALLOCATION;
+use lamma_lm::internal::Rejection;
 
 use crate::language::turn::{TurnMeaning, Verdict};
 use crate::standing::context::Context;
@@ -16,7 +16,7 @@ pub(crate) fn reallocate(cx: &mut Context, key: Key, why: &str) -> bool {
     if !may_ask || mission.is_chore() || !cx.settings.has_dialogue || cx.core.doubt(|_| true).is_some() {
         return false;
     }
-    cx.missions.edit(key, |it| it.history.failed_allocations.push(format!("{FAILED_ALLOCATION}{why}")));
+    cx.missions.edit(key, |it| it.history.failed_allocations.push(Rejection::Allocation.encode(why)));
     cx.missions.apply(key, Event::Misallocated(why.into()))
 }
 

@@ -319,7 +319,7 @@ pub fn coordinator_parts(
         None => Coordinator::new(config),
     };
     let mut options = spec.options.clone();
-    options.is_model_alone = spec.lm.alone;
+    options.is_model_alone = spec.lm.alone && lamma_lm::internal::must_answer_fully(&spec.lm.spec);
     options.is_sequenced = sequencer::has_timed_faults(spec)?;
     let machine = machine.map_err(Failure::fault)?.with_options(options).with_metric(metric);
     let machine = machine.with_allocator(allocator(&spec.options.own_methods));

@@ -6,7 +6,7 @@ pub mod robots;
 use serde_json::{Value, json};
 
 use super::facts;
-use crate::offline::answer::UNUSED;
+use crate::assumption::Assumption;
 use crate::offline::parsed::{Constraints, Prohibition};
 use crate::offline::room::Room;
 use crate::{Decomposition, Request};
@@ -23,8 +23,9 @@ pub fn facts_schema(request: &Request, parts: usize) -> Value {
 /// What an answer passes over. It had no `unused`, and was offered without being sent back.
 pub fn omissions(request: &Request, answer: &Decomposition) -> Vec<String> {
     let room = Room::new(&request.objects);
-    let mut found =
-        Vec::from_iter(answer.assumptions.iter().filter(|note| note.starts_with(UNUSED)).cloned());
+    let mut found = Vec::from_iter(
+        answer.assumptions.iter().filter(|note| Assumption::of(note) == Some(Assumption::Unused)).cloned(),
+    );
     for ban in Constraints::of(request).prohibitions.iter().filter_map(Prohibition::as_ban) {
         let kind = room.kind_of(&ban.object);
         let mut banned = answer.bans.iter().flat_map(|it| it.item.iter().chain([&it.object]));
