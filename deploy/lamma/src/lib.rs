@@ -3,9 +3,7 @@
 
 /// Replaces the standard macro, which panics if the log is on a full disk.
 macro_rules! eprintln {
-    ($($word:tt)*) => {{
-        let _ = std::io::Write::write_fmt(&mut std::io::stderr(), format_args!("{}\n", format_args!($($word)*)));
-    }};
+    ($($word:tt)*) => { lamma_experiments::internal::log_line(format_args!($($word)*)) };
 }
 
 mod cli;

@@ -126,7 +126,10 @@ def watched(
 
 
 class ChatModel(BaseHTTPRequestHandler):
-    """Reads `SENTENCE`. The model's name says how: as in `FACTS`, with nonsense, or with an HTTP status."""
+    """Reads `SENTENCE`. The model's name says how: as in `FACTS`, with nonsense, or with an HTTP status.
+
+    A name that ends in `.json` is a file with the answer to each prompt.
+    """
 
     def do_POST(self) -> None:
         request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
@@ -135,6 +138,8 @@ class ChatModel(BaseHTTPRequestHandler):
         model, keys = request["model"], schema.get("properties", {})
         parts = {"parts": [{"text": SENTENCE, "then": False, "after": []}]}
         text = json.dumps(parts if "parts" in keys else FACTS[model]) if model in FACTS else "Nice weather today."
+        if model.endswith(".json"):
+            text = json.dumps(json.loads(Path(model).read_text())[request["response_format"]["json_schema"]["name"]])
         body = json.dumps({"choices": [{"message": {"content": text}}]}).encode()
         self.send_response(int(model) if model.isdigit() else 200)
         self.send_header("Content-Length", str(len(body)))

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import resource
 import signal
 import threading
@@ -71,6 +72,50 @@ class Models(Experimenting):
         self.assertIn("with “half”, the instruction was read as another goal", summary["answer"])
 
 
+class PartialAnswers(Experimenting):
+    """A chat model reads the instruction, but leaves a part of its work undone."""
+
+    def check(self, instruction, answers, reason, *options):
+        """The run fails, also in a replay. With `--fall-back`, or from a cassette of 0.1.6, it is only flagged."""
+
+        def bench(*more):
+            words = ["--tasks=t.jsonl", "--bus=inproc", "--no-improve", "--stall-limit=60", "--format=json", *options, *more]
+            return json.loads(self.ok("bench", *words))["tasks"][0]
+
+        write("t.jsonl", json.dumps(TASK | {"instruction": instruction, "team": ["robot1", "robot2"]}))
+        write("m.json", json.dumps({"parts": {"parts": [{"text": instruction}]}} | answers))
+        with chat_models() as model:
+            recorded = bench(*model("m.json"), "--lm=record:new.jsonl", "--out=alone")
+        for task in (recorded, bench("--lm=replay:new.jsonl")):
+            self.assertEqual((task["outcome"], codes(task)), ("gave_up", ["method-failed"]))
+            self.assertIn(reason, task["reason"])
+        write("old.jsonl", re.sub(r'"lamma":"[^"]*",', "", Path("new.jsonl").read_text()))
+        for task in (bench("--lm=replay:new.jsonl", "--fall-back", "--out=helped"), bench("--lm=replay:old.jsonl")):
+            self.assertEqual((task["outcome"], codes(task)), ("success", ["model-replaced"]))
+
+    def test_an_unusable_order_of_the_plans(self):
+        facts = {"1": [{"put": "Apple", "in": "Fridge"}, {"make": "LightSwitch", "be": "off"}]}
+        answers = {"facts": facts, "order": {"1": ["2"], "2": ["1"]}}
+        self.check(f"{SENTENCE} and switch off the light", answers, "has not combined", "--combiner=lm")
+
+    def test_a_deadline_that_only_the_grammar_has_read(self):
+        self.check(f"{SENTENCE} within 30 steps", {"facts": sabotage.FACTS["right"]}, "prohibition or deadline")
+
+    def test_a_sub_task_without_robots_and_the_tables_that_show_it(self):
+        subtask = {"id": "s1", "text": SENTENCE, "goal": TASK["goal"], "after": [], "robots": [], "lasting": True}
+        self.check(SENTENCE, {"parts": {"subtasks": [subtask], "confidence": 0.9}}, "named no robot", "--allocator=lm")
+        self.assertRegex(self.ok("compare", "alone", "helped", "--out=both"), r"--fall-back.* model-replaced +1 of 1")
+        self.assertEqual(len(json.loads(self.ok("compare", "alone", "helped", "--format=json"))["deviations"]), 2)
+        for file in ("both/table.md", "both/table.tex", "helped/table.tex"):
+            self.assertRegex(Path(file).read_text(), r"(?m)^[^%\n].*Deviations in . of . runs: .*model-replaced")
+
+    def test_a_model_that_was_not_asked_for_robots_is_only_flagged(self):
+        write_rooms()
+        self.study(rooms_study("bus = 'inproc'", "lm = ['--allocator=lm']"))
+        self.assertEqual(columns("completed", "deviations"), [("1", "model-replaced")])
+        self.assertIn("Deviations in 1 of 1 runs: model-replaced", Path("out/tables.tex").read_text())
+
+
 class Trouble(Experimenting):
     def setUp(self):
         super().setUp()
@@ -106,6 +151,38 @@ class Trouble(Experimenting):
             done = watched(*words, f"--out={words[0]}", on_request=killing("robot", request))
             self.assertIn("disturbed from outside", done.stderr)
             self.assertEqual({(run["completed"], run["deviations"]) for run in rows(f"{words[0]}/runs.csv")}, {("1", "")})
+
+    def test_bench_fault_and_rank_leave_out_a_run_that_stays_disturbed(self):
+        write("t.jsonl", json.dumps(TASK))
+        write("c.toml", "world = 'site'\nfaults = ['fail r1 at time 1']\noptions = ['--stall-limit=60', '--no-improve']")
+        for clean_runs, code, key, words in [
+            (0, 30, "tasks", ["bench", "--tasks=t.jsonl", "--goals-given", "--stall-limit=60", "--format=json", *MINE]),
+            (1, 11, "cases", ["fault", "--fault=fail r1 at time 1", "--stall-limit=60", *IN_ROOMS]),
+            (0, 11, "runs", ["fault", "rank", "c.toml", "--format=json", *MINE]),
+        ]:
+            done = watched(*words, f"--out={key}", on_request=killing("robot", *range(clean_runs, 100)))
+            self.assertIn("is left out after 3 disturbed attempts", done.stderr)
+            results = json.loads(done.stdout)
+            self.assertEqual((done.returncode, results["partial"], results[key]), (code, True, []))
+            resumed = watched(*words, f"--out={key}")
+            self.assertEqual((resumed.returncode, bool(json.loads(resumed.stdout)[key])), (0, True), resumed.stderr)
+
+    def test_the_tables_of_a_fault_experiment_show_a_crash(self):
+        words = ["fault", "--fault=fail r1 at time 1", "--stall-limit=60", "--out=out", *IN_ROOMS]
+        watched(*words, on_request=lambda request, _: "crash" if request == 2 else None)
+        for text in (Path("out/tables.md").read_text(), self.ok("compare", "out")):
+            self.assertIn("Deviations in 1 of 1 runs: method-failed", text)
+
+    def test_a_tight_time_limit_does_not_end_the_draw_of_faults(self):
+        write("s.toml", rooms_study("bus = 'inproc'\ntime_limit = 0.001\nfaults = 'fail any at time random'", "lamma = []"))
+        lamma(*STUDY)
+        self.assertIn("cut-short", columns("deviations")[0][0])
+
+    def test_a_history_of_a_later_version_is_refused(self):
+        self.study(rooms_study("bus = 'inproc'", "lamma = []"))
+        self.assertEqual(json.loads(Path("out/study-history.json").read_text())["version"], 1)
+        write("out/study-history.json", '{"version": 2}')
+        self.assertIn("of version 2", lamma(*STUDY).stderr)
 
     def test_only_a_restart_that_no_fault_explains_is_a_deviation(self):
         run = ["run", *IN_ROOMS, "--stall-limit=60"]

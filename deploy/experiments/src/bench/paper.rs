@@ -14,6 +14,8 @@ use crate::bench::intervals;
 use crate::bench::method::Switch;
 use crate::bench::published::CATEGORIES;
 use crate::bench::results::Results;
+use crate::engine::deviation_counts::DeviationCounts;
+use crate::engine::deviations::in_json;
 use crate::table::Table;
 
 /// The metrics of the paper, and how results name them.
@@ -24,10 +26,18 @@ const METRICS: [(&str, &str); 5] =
 const REASON: usize = 160;
 
 /// Four tables: the metrics by category, those of all tasks with their intervals, the first results against the others,
-/// and the model's failures. None depends on wall time.
+/// and the model's failures; and one of the deviations, if there are any. None depends on wall time.
 pub fn tables(all: &[Results]) -> Vec<Table> {
     let tables = [metrics(all), intervals::table(all), pairs(&Pair::all(all)), failures(all)];
-    tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
+    let mut tables = tables.into_iter().filter(|table| !table.rows.is_empty()).collect();
+    deviations(all).add_to(&mut tables);
+    tables
+}
+
+/// The deviations of each of the results.
+#[doc(hidden)]
+pub fn deviations(all: &[Results]) -> DeviationCounts {
+    DeviationCounts::of(all.iter().flat_map(|one| one.tasks().map(|task| (&one.name, in_json(task)))))
 }
 
 /// The `table` of each of the results, with one reference for each task.

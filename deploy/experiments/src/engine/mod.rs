@@ -4,6 +4,7 @@
 //! becomes a line of the table of [`runs`], from which means and paired tests are taken. [`inputs`] copies what an
 //! experiment reads into its folder.
 
+pub mod deviation_counts;
 pub mod deviations;
 pub mod inputs;
 pub mod launch;

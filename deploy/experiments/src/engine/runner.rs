@@ -2,6 +2,7 @@
 //! to the `ResultLog`. A piece that is logged already is skipped, so an interrupted experiment resumes. A piece that
 //! the host has disturbed is done again, and is never logged as a result.
 
+use std::io::Write;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::{Duration, Instant};
@@ -43,8 +44,29 @@ pub fn each<T: Send + Serialize + DeserializeOwned>(
     stage.run(Vec::from_iter(0..names.len()), &|piece, _| work(piece), &line)
 }
 
-/// As [`each`], for runs of a team: repeats those that were disturbed, and warns of deviations.
+/// As [`each`], for runs of a team: repeats those that were disturbed, and warns of deviations. One that stays
+/// disturbed is no result: the batch lacks it, so that the output is partial.
 pub fn each_run<T: Send + Serialize + DeserializeOwned + RunRecord>(
+    log: &ResultLog,
+    stage: &str,
+    names: &[String],
+    jobs: usize,
+    work: impl Fn(usize) -> Result<T, Failure> + Sync,
+    line: impl Fn(usize, &T) -> String + Sync,
+) -> Result<Batch<T>, Failure> {
+    let line = |piece: usize, run: &T| match run.disturbance() {
+        Some(cause) => {
+            plain(&format!("{} is left out after {ATTEMPTS} disturbed attempts ({cause})", names[piece]))
+        }
+        None => line(piece, run),
+    };
+    let mut batch = each_run_with_disturbed(log, stage, names, jobs, work, line)?;
+    batch.done.retain(|(_, run)| run.disturbance().is_none());
+    Ok(batch)
+}
+
+/// As [`each_run`], for an experiment that measures the host itself: a run that stays disturbed is in the batch.
+pub fn each_run_with_disturbed<T: Send + Serialize + DeserializeOwned + RunRecord>(
     log: &ResultLog,
     stage: &str,
     names: &[String],
@@ -204,6 +226,11 @@ impl Progress {
             self.bar.println(line);
         }
     }
+}
+
+/// Writes a line to standard error. A log on a full disk loses it.
+pub fn log_line(line: std::fmt::Arguments<'_>) {
+    let _ = writeln!(std::io::stderr(), "{line}");
 }
 
 /// A duration in the largest unit that suits it.

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use lamma_coordinator::result::Deviation;
 use lamma_team::error::Failure;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -12,6 +13,7 @@ use super::judge::Score;
 use super::summary::{Totals, spread};
 use crate::bench::compare::{Pair, pairs};
 use crate::bench::suite::read_text;
+use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::runs::{Measure, Run, RunTable};
 use crate::statistics::paired::Paired;
 use crate::table::Table;
@@ -31,6 +33,8 @@ struct StoredRun {
     recovery: String,
     /// The earlier run that met the same case.
     repeats: Option<u64>,
+    #[serde(default)]
+    deviations: Vec<Deviation>,
     #[serde(flatten)]
     score: Score,
     /// From `timings.json`.
@@ -178,6 +182,15 @@ pub fn outages(all: &[Contender]) -> Option<Table> {
         rows: all.iter().map(|one| vec![one.name.clone(), spread(&of(one), 1)]).collect(),
         ..Table::default()
     })
+}
+
+/// Each contender's deviations on the common cases.
+#[doc(hidden)]
+pub fn deviations(all: &[Contender]) -> DeviationCounts {
+    DeviationCounts::of(
+        common(all)
+            .flat_map(|(key, _)| all.iter().map(move |one| (&one.name, one.runs[key].deviations.clone()))),
+    )
 }
 
 /// The paired tests; none for a single contender.

@@ -572,11 +572,11 @@ impl Experiment {
         self.runs().filter(|run| run.tried.score.verdict == verdict).count()
     }
 
-    /// 0 when nothing was lost, undecided, unsafe or disturbed.
+    /// 0 when nothing was lost, undecided or unsafe.
     pub fn exit(&self) -> u8 {
         match self.count(Verdict::Lost) + self.count(Verdict::Undecided) + self.count(Verdict::Unsafe) {
             _ if self.partial().is_some() => exit::GAVE_UP,
-            0 if self.tried.iter().all(|(_, judged)| judged.disturbance().is_none()) => exit::SUCCESS,
+            0 => exit::SUCCESS,
             _ => exit::NOT_REACHED,
         }
     }

@@ -15,6 +15,7 @@ use super::response::Response;
 use super::summary::{self, Row};
 use super::verdict::Verdict;
 use crate::bench::suite::Unread;
+use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::deviations::{self, DEVIATIONS};
 use crate::engine::runs::{self, RunTable};
 use crate::result_log::write_file;
@@ -84,6 +85,9 @@ impl Output<'_> {
         tables.push(summary::time_on_the_clock(self.experiment, self.rows));
         tables.extend(summary::impossible(self.rows, &self.experiment.only_lost_goals_open()));
         tables.extend(paired(&Contender::all(&self.results(), "")?));
+        let of_run =
+            |run: Run<'_>| (run.recovery.to_string(), self.experiment.deviations(run.number).to_vec());
+        DeviationCounts::of(self.experiment.runs().map(of_run)).add_to(&mut tables);
         if let Some(notice) = self.experiment.partial() {
             tables.iter_mut().for_each(|table| table.title = format!("{}. {notice}", table.title));
         }

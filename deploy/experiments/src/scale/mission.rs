@@ -22,6 +22,7 @@ use serde_json::{Value, json};
 
 use super::MEMORY_SAMPLES;
 use super::measure::proportional_kib;
+use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::deviations::{self, RunRecord};
 use crate::engine::launch::{Measured, measured, result_of};
 use crate::engine::runs::{Measure, Run, RunTable};
@@ -216,7 +217,7 @@ pub fn table(samples: &[Sample], title: String) -> Table {
             .map(|(measure, _, digits, _)| Mean::text(Mean::of(table.sample(&[index], measure)), digits));
         [agents.to_string(), format!("{}/{}", completed.did, completed.of)].into_iter().chain(means).collect()
     };
-    Table {
+    let mut by_size = Table {
         title,
         heads: ["robots", "succeeded"].into_iter().chain(FIGURES.map(|(_, head, ..)| head)).collect(),
         rows: sizes.iter().enumerate().map(row).collect(),
@@ -226,7 +227,9 @@ pub fn table(samples: &[Sample], title: String) -> Table {
             "memory: peak resident of coordinator and simulator, and proportional set size with page tables of the others".into(),
         ],
         ..Table::default()
-    }
+    };
+    DeviationCounts::of(samples.iter().map(|sample| ("", sample.deviations()))).mark(&mut by_size);
+    by_size
 }
 
 /// A line for each run.

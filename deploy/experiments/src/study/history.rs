@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use lamma_team::error::Failure;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::design::Design;
 use super::design::paths::{OUTPUTS, check_room, roots};
@@ -17,6 +17,7 @@ use crate::engine::inputs::{STUDY_LOCK, is_same_file};
 use crate::result_log::{fingerprint, first_line, unwritable, write_file};
 
 const FILE: &str = "study-history.json";
+const VERSION: u64 = 1;
 
 #[derive(Serialize, Deserialize)]
 struct Stored {
@@ -54,8 +55,15 @@ impl Stored {
         let text = fs::read_to_string(folder.join(STUDY)).ok();
         match fs::read(folder.join(FILE)) {
             Ok(json) => {
-                return serde_json::from_slice(&json)
-                    .map_err(|e| refusal(folder, &format!("a damaged {FILE} ({e})")));
+                let damaged = |e| refusal(folder, &format!("a damaged {FILE} ({e})"));
+                let json: Value = serde_json::from_slice(&json).map_err(damaged)?;
+                if let Some(version) = json.get("version").filter(|version| **version != VERSION) {
+                    return Err(refusal(
+                        folder,
+                        &format!("a {FILE} of version {version}, which needs a later lamma"),
+                    ));
+                }
+                return Stored::deserialize(json).map(Some).map_err(damaged);
             }
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => return Err(Failure::unreadable(&folder.join(FILE), &error)),
@@ -122,7 +130,9 @@ impl History {
         // An earlier study is read with its file of tasks, so that must be there before the history is.
         design.inputs.copy_to(folder)?;
         if history.is_new || !folder.join(FILE).exists() {
-            write_file(folder, FILE, &format!("{:#}\n", json!(history.stored)))?;
+            let mut json = json!(history.stored);
+            json["version"] = json!(VERSION);
+            write_file(folder, FILE, &format!("{json:#}\n"))?;
         }
         folder::fill(design, folder)?;
         Ok(history)

@@ -18,7 +18,7 @@ use lamma_experiments::bench::suite::{Entry, Suite};
 use lamma_experiments::bench::table::{self, Row};
 use lamma_experiments::bench::variant::Configuration;
 use lamma_experiments::bench::{paper, published, references};
-use lamma_experiments::internal::{RunRecord, each_run, measured};
+use lamma_experiments::internal::{each_run, measured};
 use lamma_experiments::result_log::{ResultLog, partial};
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -85,12 +85,15 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
         runs.push((variant, batch.done.into_iter().map(|(_, finished)| finished).collect()));
     }
     report(args, &suite, &runs, start.elapsed().as_secs_f64())?;
-    if !interrupted {
+    let is_complete =
+        runs.iter().all(|(_, finished): &(_, Vec<Finished>)| finished.len() == suite.entries.len());
+    if is_complete {
         log.complete()?;
     }
-    let broken = |f: &Finished| f.result.outcome == OutcomeKind::Error || f.disturbance().is_some();
+    let broken = |f: &Finished| f.result.outcome == OutcomeKind::Error;
     let broken = runs.iter().flat_map(|(_, f): &(_, Vec<Finished>)| f).any(broken);
-    Ok(exit::of_batch(broken, interrupted))
+    let has_disturbed = !is_complete && !interrupted;
+    Ok(exit::of_batch(broken || has_disturbed, interrupted))
 }
 
 fn run_all(
@@ -239,7 +242,11 @@ fn report(
             for (variant, finished) in runs {
                 print(args, variant, suite, finished);
             }
-            let tables = if all.len() > 1 { paper::tables(&all) } else { vec![paper::failures(&all)] };
+            let tables = if all.len() > 1 {
+                paper::tables(&all)
+            } else {
+                vec![paper::failures(&all), paper::deviations(&all).table()]
+            };
             for table in tables.iter().filter(|table| !table.rows.is_empty()) {
                 say(format_args!("\n{}", table.text().trim_end()));
             }

@@ -11,7 +11,7 @@ use lamma_coordinator::result::{ActionResult, OutcomeKind, RunResult};
 use lamma_experiments::bench::codmap::finished::Finished;
 use lamma_experiments::bench::codmap::set::{Set, TaskFolder};
 use lamma_experiments::bench::codmap::{cpu, set, table};
-use lamma_experiments::internal::{RunRecord, adopt_orphans, each_run, measured};
+use lamma_experiments::internal::{adopt_orphans, each_run, measured};
 use lamma_experiments::result_log::{partial, write_file};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
@@ -53,13 +53,13 @@ pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
     let mut index = 0..;
     set.tasks.retain(|_| index.next().is_some_and(|i| done.contains(&i)));
     report(args, &set, &finished, names.len(), seconds)?;
-    if !batch.interrupted {
+    let is_complete = finished.len() == names.len();
+    if is_complete {
         log.complete()?;
     }
-    let broken = |f: &Finished| {
-        f.result.outcome == OutcomeKind::Error || f.invalid.is_some() || f.disturbance().is_some()
-    };
-    Ok(exit::of_batch(finished.iter().any(broken), batch.interrupted))
+    let broken = |f: &Finished| f.result.outcome == OutcomeKind::Error || f.invalid.is_some();
+    let has_disturbed = !is_complete && !batch.interrupted;
+    Ok(exit::of_batch(finished.iter().any(broken) || has_disturbed, batch.interrupted))
 }
 
 fn one(args: &BenchArgs, runs: &Path, task: &TaskFolder) -> Finished {

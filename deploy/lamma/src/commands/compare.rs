@@ -63,17 +63,20 @@ pub fn compare(args: &CompareArgs) -> Result<u8, Failure> {
             None => all.extend(Results::read(path)?),
         }
     }
+    let deviations = if all.is_empty() { faults::deviations(&contenders) } else { paper::deviations(&all) };
     let tables = match (all.is_empty(), contenders.is_empty()) {
         (true, _) => {
             let warning = faults::check_common_cases(&contenders)?;
             warning.iter().for_each(|warning| eprintln!("warning: {warning}"));
             let mut scores = faults::scores(&contenders);
             scores.notes.extend(warning);
-            [scores]
+            let mut tables = [scores]
                 .into_iter()
                 .chain(faults::outages(&contenders))
                 .chain(faults::paired(&contenders))
-                .collect()
+                .collect();
+            deviations.add_to(&mut tables);
+            tables
         }
         (false, true) => paper::tables(&all),
         (false, false) => {
@@ -85,23 +88,24 @@ pub fn compare(args: &CompareArgs) -> Result<u8, Failure> {
     if let Some(out) = &args.out {
         paper::write(out, &tables)?;
     }
-    let with_methods = |mut value: Value| {
+    let completed = |mut value: Value| {
         let own = folders.iter().filter(|folder| !folder.methods.is_empty());
         let own =
             Map::from_iter(own.map(|folder| (folder.path.display().to_string(), json!(folder.methods))));
         if !own.is_empty() {
             value["own_methods"] = own.into();
         }
+        value["deviations"] = deviations.json();
         value
     };
     match args.format {
         Format::Text => tables.iter().for_each(|table| say(table.text())),
-        Format::Json if all.is_empty() => say(with_methods(faults::json(&contenders))),
+        Format::Json if all.is_empty() => say(completed(faults::json(&contenders))),
         Format::Json => {
             let row = |(r, table): (&Results, Value)| json!({ "name": r.name, "model": r.value["model"], "table": table });
             let rows: Vec<_> = all.iter().zip(paper::comparable_tables(&all)).map(row).collect();
             let pairs: Vec<_> = Pair::all(&all).iter().map(Pair::json).collect();
-            say(with_methods(json!({ "rows": rows, "pairs": pairs })));
+            say(completed(json!({ "rows": rows, "pairs": pairs })));
         }
     }
     Ok(exit::SUCCESS)

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use lamma_coordinator::result::OutcomeKind;
 use lamma_experiments::bench::batch;
-use lamma_experiments::internal::{RunRecord, adopt_orphans, each_run};
+use lamma_experiments::internal::{RunRecord, adopt_orphans, each_run_with_disturbed};
 use lamma_experiments::result_log::{
     Earlier, ResultLog, fresh_run_folder, partial, world_identity, write_file,
 };
@@ -85,7 +85,7 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
         )
     };
     adopt_orphans()?;
-    let batch = each_run(&log, "run", &names, 1, work, |i, run| {
+    let batch = each_run_with_disturbed(&log, "run", &names, 1, work, |i, run| {
         format!("{:<28} {} {}", names[i], run.outcome.name(), run.reason.as_deref().unwrap_or_default())
     })?;
     let samples: Vec<_> = batch.done.into_iter().map(|(_, sample)| sample).collect();

@@ -64,9 +64,7 @@ impl Mark {
 
     /// Whether the run shows a defect, of lamma or of a plugged-in program, and not only a weak method.
     pub fn is_broken(&self) -> bool {
-        self.is_unsafe
-            || self.outcome == OutcomeKind::Error
-            || self.deviations.iter().any(Deviation::is_external)
+        self.is_unsafe || self.outcome == OutcomeKind::Error
     }
 }
 

@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 
 use super::mark::Mark;
 use super::standings::{Duel, Round, Standing, Test, duels, ranked, run_table};
+use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::runs::RunTable;
 use crate::fault::output::{VERSION, merged};
 use crate::result_log::{partial, write_file};
@@ -66,7 +67,7 @@ impl Ranking {
         partial(self.rounds.len() * self.methods.len(), self.planned * self.methods.len())
     }
 
-    /// 0 unless it was interrupted, or a run was unsafe or ended with an error. A low score is a result.
+    /// 0 unless runs are missing, or a run was unsafe or ended with an error. A low score is a result.
     pub fn exit(&self) -> u8 {
         match self.partial() {
             Some(_) => exit::GAVE_UP,
@@ -115,6 +116,8 @@ impl Ranking {
     pub fn tables(&self) -> Vec<Table> {
         let mut tables = vec![self.stopped_table(), self.scores_table(), self.tests_table()];
         tables.retain(|table| !table.rows.is_empty());
+        DeviationCounts::of(self.runs().iter().map(|run| (run.method, run.mark.deviations.clone())))
+            .add_to(&mut tables);
         if let Some(notice) = self.partial() {
             tables.iter_mut().for_each(|table| table.title = format!("{}. {notice}", table.title));
         }

@@ -13,6 +13,9 @@ use std::path::Path;
 
 use lamma_team::Transport;
 use lamma_team::error::Failure;
+use lamma_team::fault::grammar::Fault;
+use lamma_team::fault::internal::Injection;
+use lamma_team::fault::sweep::Course;
 use lamma_team::text::plain;
 
 pub use self::factor::RunOption;
@@ -251,16 +254,19 @@ impl Design {
 
     /// Whether its question is one of time on the clock: it compares transports, or has faults that follow the clock.
     pub fn measures_time(&self) -> bool {
-        let follows_clock = |fault: &String| !fault.contains("at time");
-        self.buses().len() > 1 || self.faults().0.iter().flatten().any(follows_clock)
+        self.buses().len() > 1 || self.sample_faults().any(|fault| fault.time().is_none())
+    }
+
+    /// A draw of each line of faults. Neither the team nor the seed changes a fault's kind, or the kind of its moment.
+    fn sample_faults(&self) -> impl Iterator<Item = Injection> {
+        let (course, lines) = (Course::unknown(["robot"]), self.faults().0.into_iter().flatten());
+        // A wrong line is refused when the study is checked.
+        lines.flat_map(move |line| course.injections(&line, 0, &[]).unwrap_or_default())
     }
 
     /// Whether some of its runs lose, delay or garble messages.
     pub(super) fn has_message_faults(&self) -> bool {
-        const KINDS: [&str; 6] = ["cut", "loss", "delay", "duplicate", "reorder", "corrupt"];
-        let is_of_link =
-            |fault: &String| fault.split_whitespace().next().is_some_and(|kind| KINDS.contains(&kind));
-        self.faults().0.iter().flatten().any(is_of_link)
+        self.sample_faults().any(|fault| matches!(fault, Injection::Fault(Fault::Link(..))))
             || self.file.factors.iter().any(|entry| entry.key() == "fault_bus")
     }
 

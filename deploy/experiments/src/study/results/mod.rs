@@ -23,6 +23,7 @@ use self::measures::View;
 pub use self::table::{Finished, KEPT_FOLDERS, Measurements};
 use super::design::Design;
 use super::numbering::Numbering;
+use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::deviations::{self, RunRecord};
 use crate::engine::runs;
 use crate::result_log::{partial, write_file};
@@ -106,8 +107,12 @@ pub fn summarise(
     let provenances = measurements.runs.iter().filter_map(|(_, run)| run.provenance.as_ref());
     let environments = BTreeSet::from_iter(provenances.map(|it| it.environment.clone()));
     let caveats = caveats::of(design, &measurements.runs);
+    let counts = DeviationCounts::of(
+        measurements.runs.iter().map(|(run, it)| (design.method_of(*run), it.deviations())),
+    );
     let mut of_log = warnings::failed_barriers(&measurements);
     of_log.extend(warnings::unchecked_runs(&measurements));
+    of_log.extend(warnings::cut_short_draws(&measurements));
     if numbering.has_added_methods() {
         of_log.push(warnings::ADDED_METHODS.into());
     }
@@ -124,6 +129,7 @@ pub fn summarise(
     let warnings = [summary.warnings, warnings::of(&view, &comparisons, hosts.len()), of_log].concat();
     let (main_tables, other_tables) = tables::of(&view, &comparisons);
     let mut tables = [main_tables.clone(), other_tables].concat();
+    counts.add_to(&mut tables);
     if let Some(notice) = &notice {
         tables.iter_mut().for_each(|table| table.title = format!("{}. {notice}", table.title));
     }

@@ -113,6 +113,17 @@ pub fn unchecked_runs(measurements: &Measurements) -> Option<String> {
     })
 }
 
+/// The cases whose random moments depend on the host.
+pub fn cut_short_draws(measurements: &Measurements) -> Option<String> {
+    let count = measurements.cases.values().filter(|case| case.is_cut_short).count();
+    (count > 0).then(|| {
+        format!(
+            "In {count} cases, a time limit ended the plan from which `random` is drawn. All methods met the \
+             same faults, but another host may draw others."
+        )
+    })
+}
+
 /// The sizes and transports at which the barrier latency could not be measured.
 pub fn failed_barriers(measurements: &Measurements) -> Vec<String> {
     let failed = measurements.barriers.iter().filter(|(_, latency)| latency.is_none());

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use lamma_coordinator::result::OutcomeKind;
+use lamma_coordinator::result::{DeviationCode, OutcomeKind};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::internal::Injection;
@@ -20,9 +20,16 @@ use crate::engine::launch::measured;
 use crate::fault::campaign::Resolve;
 use crate::result_log::world_fingerprint;
 
-/// The options of the plan that tells how long a task takes. Its effort is counted, and its time limit is far off, so the
+/// The options of the plan that tells how long a task takes. Its effort is counted, and its time limits are far off, so the
 /// host has no part in the draw.
-const ESTIMATE: [&str; 4] = ["--effort=quick", "--no-improve", "--assume", "--time-limit=3600"];
+const ESTIMATE: [&str; 6] = [
+    "--effort=quick",
+    "--no-improve",
+    "--assume",
+    "--time-limit=3600",
+    "--stall-limit=600",
+    "--join-limit=600",
+];
 
 /// A longer task has its faults drawn from evenly spaced times.
 const MOST_TIMES: u64 = 1000;
@@ -35,6 +42,9 @@ pub struct Case {
     pub robots: usize,
     /// For each level of the faults.
     pub faults: Vec<Vec<String>>,
+    /// A time limit has ended the plan that the faults were drawn from, so another host may draw others.
+    #[serde(default)]
+    pub is_cut_short: bool,
 }
 
 impl Case {
@@ -42,12 +52,16 @@ impl Case {
     pub fn draw(subject: &Subject, levels: &[Vec<String>], resolve: Resolve) -> Result<Case, Failure> {
         let (spec, _) = subject.spec(&ESTIMATE.map(String::from), resolve)?;
         let team = spec.source.robot_names();
-        let estimate =
-            if levels.iter().flatten().any(|line| is_random(line)) { estimate(&spec)? } else { None };
+        let (estimate, is_cut_short) = if levels.iter().flatten().any(|line| is_random(line)) {
+            estimate(&spec)?
+        } else {
+            (None, false)
+        };
         let faults = levels.iter().map(|lines| draw(lines, &team, estimate.as_ref(), subject.seed));
         Ok(Case {
             world: world_fingerprint(&spec)?,
             robots: team.len(),
+            is_cut_short,
             faults: faults.collect::<Result<_, _>>()?,
         })
     }
@@ -74,20 +88,23 @@ pub fn draw(
     Ok(drawn.iter().map(ToString::to_string).collect())
 }
 
-/// Plans the task quickly, and gives the course from which random moments are drawn. None if no plan is found.
-fn estimate(spec: &RunSpec) -> Result<Option<Course>, Failure> {
+/// Plans the task quickly, and gives the course from which random moments are drawn. None if no plan is found. The flag
+/// is [`Case::is_cut_short`].
+fn estimate(spec: &RunSpec) -> Result<(Option<Course>, bool), Failure> {
     let folder =
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
     let solve = RunSpec { id: "estimate".into(), solve_only: true, unrecorded: true, ..spec.clone() };
     let launched =
         measured(solve, Arc::new(spec.world()?), Transport::Inproc, folder.path(), &mut Silent)?.launched?;
-    // The host must have no part in the draw.
-    if let Some(deviation) = launched.result.details.deviations.first() {
+    let deviations = &launched.result.details.deviations;
+    // The engine draws again after such a failure.
+    if let Some(deviation) = deviations.iter().find(|deviation| deviation.is_external()) {
         return Err(Failure::of(deviation.clone()));
     }
     let plan = &launched.result.plan;
     let is_found = launched.result.outcome == OutcomeKind::Success;
-    Ok(is_found.then(|| first_half(&spec.source.robot_names(), plan.makespan, plan.actions.len())))
+    let course = is_found.then(|| first_half(&spec.source.robot_names(), plan.makespan, plan.actions.len()));
+    Ok((course, deviations.iter().any(|deviation| deviation.code == DeviationCode::CutShort)))
 }
 
 /// A course in which every robot is busy alike through the first half of the task. It takes only two totals from a plan,
