@@ -3,8 +3,11 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
+
+use serde_json::Value;
 
 const CRATES: &[&str] = &[
     "shared/pddl",
@@ -86,19 +89,33 @@ fn a_neighbour_is_needed_in_the_version_that_it_has() {
     }
 }
 
+/// The outside libraries that a cargo command compiles, each with its features and those of its own dependencies.
+fn compiled_libraries(command: &[&str]) -> BTreeSet<String> {
+    let mut cargo = std::process::Command::new(env!("CARGO"));
+    // `cargo tree` does not tell a library for macros from the same one for the program.
+    cargo.args(command).args(["--offline", "--unit-graph", "-Zunstable-options"]).env("RUSTC_BOOTSTRAP", "1");
+    let output = cargo.current_dir(root()).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let graph: Value = serde_json::from_slice(&output.stdout).unwrap();
+    let units = graph["units"].as_array().unwrap();
+    let name = |unit: &Value| format!("{} {}", unit["pkg_id"], unit["features"]);
+    let describe = |unit: &Value| {
+        let indices = unit["dependencies"].as_array().unwrap().iter().map(|it| it["index"].as_u64().unwrap());
+        format!(
+            "{} with {:?}",
+            name(unit),
+            BTreeSet::from_iter(indices.map(|index| name(&units[index as usize])))
+        )
+    };
+    units.iter().filter(|unit| !unit["pkg_id"].as_str().unwrap().starts_with("path+")).map(describe).collect()
+}
+
 /// Otherwise the README's test command compiles again what its first command has compiled.
 #[test]
 fn the_tests_turn_on_no_feature_that_the_command_lacks() {
-    let features = |args: &[&str]| -> std::collections::BTreeSet<String> {
-        let output = std::process::Command::new(env!("CARGO"))
-            .args(["tree", "--offline", "--prefix", "none", "--format", "{p} {f}"])
-            .args(args)
-            .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
-            .output()
-            .expect("cargo runs");
-        String::from_utf8_lossy(&output.stdout).lines().map(|line| line.replace(" (*)", "")).collect()
-    };
-    let (command, tests) = (features(&["--edges", "normal,build"]), features(&["--workspace"]));
+    let command = compiled_libraries(&["build", "--no-default-features", "--bin", "lamma"]);
+    let tests = compiled_libraries(&["test", "--workspace"]);
     assert!(command.len() > 100, "{command:?}");
-    assert_eq!(Vec::from_iter(command.difference(&tests)), [""; 0]);
+    let twice = Vec::from_iter(command.difference(&tests));
+    assert!(twice.is_empty(), "add the tests' features to tests/workspace-hack/Cargo.toml: {twice:#?}");
 }
