@@ -16,6 +16,7 @@
 //! assert!(matches!(outcome, Ok(Outcome::Found(plan)) if plan.acts[0].action == "press"));
 //! ```
 
+mod clock;
 mod csr;
 mod explain;
 mod fact;
@@ -45,6 +46,7 @@ mod validator;
 /// For the other crates of the workspace; no part of the API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::clock::VirtualClock;
     pub use crate::explain::{Explainer, explain_failure};
     pub use crate::interpreter::condition::compares;
     pub use crate::interpreter::monitor::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};

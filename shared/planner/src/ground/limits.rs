@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use super::GroundError;
+use crate::clock;
 use crate::gave_up::GaveUp;
 
 /// How large a grounded task may become, and how long that may take.
@@ -42,7 +43,7 @@ impl GroundLimits<'_> {
         if self.cancel.is_some_and(|cancel| cancel.load(Ordering::Relaxed)) {
             return Err(GroundError::GaveUp(GaveUp::Cancelled));
         }
-        if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+        if self.deadline.is_some_and(|deadline| clock::now() >= deadline) {
             return Err(GroundError::GaveUp(GaveUp::Time));
         }
         Ok(())

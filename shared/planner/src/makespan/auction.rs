@@ -9,6 +9,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use super::order::Order;
+use crate::clock;
 use crate::search::{Errand, Limits, Meter, Spreader};
 use crate::task::{FactId, OperatorId, Task};
 
@@ -51,7 +52,7 @@ impl<'a> Auction<'a> {
         time: Option<Duration>,
         cancel: &'a AtomicBool,
     ) -> Option<Self> {
-        let deadline = time.and_then(|time| Instant::now().checked_add(time));
+        let deadline = time.and_then(|time| clock::now().checked_add(time));
         let spreader = Spreader::new(task, agent_of)?;
         let goals = in_order_of(task, plan);
         let auction = Auction {
@@ -103,7 +104,7 @@ impl<'a> Auction<'a> {
     }
 
     fn stopped(&self) -> bool {
-        let late = self.deadline.is_some_and(|deadline| Instant::now() >= deadline);
+        let late = self.deadline.is_some_and(|deadline| clock::now() >= deadline);
         late || self.cancel.load(std::sync::atomic::Ordering::Relaxed)
     }
 

@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use super::MakespanLimits;
+use crate::clock;
 use batsat::{Callbacks, ClauseKind, Lit, Solver, SolverInterface, SolverOpts, Var, lbool};
 
 /// A literal of the formula.
@@ -35,7 +36,7 @@ pub(super) struct Fuel<'a> {
 
 impl<'a> Fuel<'a> {
     pub fn new(limits: &MakespanLimits, cancel: &'a AtomicBool) -> Self {
-        let deadline = limits.time.and_then(|time| Instant::now().checked_add(time));
+        let deadline = limits.time.and_then(|time| clock::now().checked_add(time));
         Fuel { conflicts: limits.conflicts, size: limits.size, work: limits.work, deadline, cancel }
     }
 
@@ -76,7 +77,7 @@ impl<'a> Fuel<'a> {
 }
 
 fn is_over(deadline: Option<Instant>, cancel: &AtomicBool) -> bool {
-    cancel.load(Ordering::Relaxed) || deadline.is_some_and(|deadline| Instant::now() >= deadline)
+    cancel.load(Ordering::Relaxed) || deadline.is_some_and(|deadline| clock::now() >= deadline)
 }
 
 /// Decisions and conflicts between two looks at the clock.

@@ -3,6 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use crate::clock;
 pub use crate::gave_up::GaveUp;
 use crate::ground::GroundLimits;
 use crate::plan::Plan;
@@ -22,7 +23,7 @@ impl Limits {
     /// The same for grounding, from now on.
     pub fn for_grounding<'a>(&self, cancel: &'a AtomicBool) -> GroundLimits<'a> {
         GroundLimits {
-            deadline: self.time.and_then(|time| Instant::now().checked_add(time)),
+            deadline: self.time.and_then(|time| clock::now().checked_add(time)),
             memory_bytes: self.memory_bytes,
             cancel: Some(cancel),
             ..GroundLimits::default()
@@ -31,7 +32,7 @@ impl Limits {
 
     /// What is left of them once grounding under `used` is done.
     pub fn after(&self, used: &GroundLimits<'_>) -> Limits {
-        let left = used.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now()));
+        let left = used.deadline.map(|deadline| deadline.saturating_duration_since(clock::now()));
         Limits { time: left.or(self.time), ..self.clone() }
     }
 }
@@ -43,12 +44,12 @@ pub struct Countdown(Option<Instant>);
 impl Countdown {
     /// Starts with so much time.
     pub fn from(time: Duration) -> Self {
-        Countdown(Instant::now().checked_add(time))
+        Countdown(clock::now().checked_add(time))
     }
 
     /// What is left; `None` if there is no end.
     pub fn left(&self) -> Option<Duration> {
-        self.0.map(|end| end.saturating_duration_since(Instant::now()))
+        self.0.map(|end| end.saturating_duration_since(clock::now()))
     }
 }
 
@@ -103,7 +104,7 @@ pub(crate) struct Meter<'a> {
 
 impl<'a> Meter<'a> {
     pub fn new(limits: &'a Limits, cancel: &'a AtomicBool) -> Self {
-        let deadline = limits.time.and_then(|time| Instant::now().checked_add(time));
+        let deadline = limits.time.and_then(|time| clock::now().checked_add(time));
         Meter { limits, cancel, deadline, expanded: 0, reserved: 0, ticks: 0 }
     }
 
@@ -112,7 +113,7 @@ impl<'a> Meter<'a> {
         let left = self.limits.expansions.map_or(u64::MAX, |limit| limit.saturating_sub(self.expanded));
         Limits {
             expansions: Some(expansions.min(left.div_ceil(2))),
-            time: self.deadline.map(|deadline| deadline.saturating_duration_since(Instant::now())),
+            time: self.deadline.map(|deadline| deadline.saturating_duration_since(clock::now())),
             memory_bytes: self.limits.memory_bytes,
         }
     }
@@ -158,7 +159,7 @@ impl<'a> Meter<'a> {
         if self.cancel.load(Ordering::Relaxed) {
             return Err(GaveUp::Cancelled);
         }
-        if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+        if self.deadline.is_some_and(|deadline| clock::now() >= deadline) {
             return Err(GaveUp::Time);
         }
         if self.limits.memory_bytes.is_some_and(|limit| self.reserved + bytes() > limit) {
