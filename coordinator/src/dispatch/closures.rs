@@ -34,8 +34,9 @@ impl ClosedWays {
             return closed;
         }
         for outage in obstacles.outages() {
-            let args = BTreeSet::from_iter(outage.stuck_step().into_iter().flat_map(|act| act.args.clone()));
-            let exclusive = site.cells_among(&args).into_iter().filter(|&cell| site.is_exclusive(cell));
+            let Some(act) = outage.stuck_step() else { continue };
+            let held = held_places(semantics, site, projection, act);
+            let exclusive = held.into_iter().filter(|&cell| site.is_exclusive(cell));
             closed.places.extend(exclusive.map(|cell| (cell, outage.clone())));
         }
         let roles = &site.map().roles;
@@ -78,6 +79,26 @@ impl ClosedWays {
         let steps = BTreeSet::from_iter(own.map(|(_, act)| FailingStep::by_anyone(act)));
         steps.iter().map(FailingStep::ban).collect()
     }
+}
+
+/// The places that a stuck step keeps others out of. A robot that opens a door or calls a lift holds only the place where
+/// it stands, although its step names the other side too.
+fn held_places(
+    semantics: Semantics<'_>,
+    site: &Site,
+    projection: &Projection,
+    act: &GroundAct,
+) -> Vec<dispatch::Place> {
+    if !site.map().roles.moves.contains(&act.action) {
+        let footprint = projection.footprint(semantics, act).unwrap_or_default();
+        let facts = footprint.iter().map(|(target, _)| &target.atom().args);
+        let about_robots = facts.filter(|args| args.iter().any(|arg| semantics.team.member(arg).is_some()));
+        let occupied = site.cells_among(&about_robots.flatten().cloned().collect());
+        if !occupied.is_empty() {
+            return occupied;
+        }
+    }
+    site.cells_among(&act.args.iter().cloned().collect())
 }
 
 /// The steps that open the door or call the lift of a move.
