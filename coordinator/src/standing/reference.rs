@@ -1,4 +1,6 @@
 //! What a one-off run would plan for a standing team's open missions. The testbed compares the team's progress with it.
+//!
+//! The testbed plans under a `VirtualClock`, so the limits here count effort.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
@@ -75,7 +77,8 @@ impl OpenMissions {
         }))
     }
 
-    /// The number of steps in a plan for the whole task, if one is found.
+    /// The number of steps in a plan for the whole task. `None` proves nothing: the search may have given up, and the
+    /// planners' own proofs are the team's too.
     pub fn planned_steps(&self) -> Option<usize> {
         let planned = plan_alone(Request::clone(&self.0), &AtomicBool::new(false)).ok()?;
         planned.left_out.is_empty().then_some(planned.plan.timeline.len())

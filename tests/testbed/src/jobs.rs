@@ -3,13 +3,23 @@
 use std::collections::BTreeMap;
 
 use std::sync::atomic::AtomicBool;
+use std::time::Duration;
 
 use lamma_coordinator::written::{NotWritten, WriteInput};
 use lamma_coordinator::{Author, Understanding, Understood, Work, WorkDone};
 use lamma_lm::Script;
 use lamma_pddl::ast::GroundAtom;
+use lamma_planner::internal::VirtualClock;
 use lamma_protocol::message::PlanResult;
 use lamma_robot::{RobotDone, RobotJob};
+
+/// What a search is charged for the work between two looks at the clock. More makes schedules quicker, and searches weaker.
+const TIME_PER_READING: Duration = Duration::from_millis(2);
+
+/// Makes the time limits of searches count effort, so that a run does not depend on the host's speed.
+pub(crate) fn virtual_clock() -> VirtualClock {
+    VirtualClock::start(TIME_PER_READING)
+}
 
 /// The robots' bids, by call, for one scenario.
 #[derive(Default)]

@@ -105,12 +105,15 @@ fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
         sites,
         lasting_faults,
         obstructed_missions,
+        judged_missions,
+        undecided_missions,
         edits,
         ..
     } = totals;
     let text = format!(
         "{missions} missions, {steps} steps, {sites} drawn sites\n\
          {lasting_faults} lasting faults, which made {obstructed_missions} orders impossible, {edits} edited worlds\n\
+         {undecided_missions} of {judged_missions} missions on sites are undecided: neither a plan nor a proof was found\n\
          {restarts} process restarts, {item_changes} items and {robot_changes} robots added or removed\n\
          {routines} schedules with a series, a stay and a hold\n\
          {rules} rules with {ruled_steps} steps under them, {observations} pauses with observations\n\
@@ -133,6 +136,8 @@ fn standing_teams(args: &SimArgs, stop: &AtomicBool) -> Findings {
         "sites": sites,
         "lasting_faults": lasting_faults,
         "obstructed_missions": obstructed_missions,
+        "judged_missions": judged_missions,
+        "undecided_missions": undecided_missions,
         "edits": edits,
     });
     Findings { violations, figures, text, runs }

@@ -20,7 +20,7 @@ pub(crate) struct Annex {
 }
 
 impl Site {
-    pub fn into_annex(mut self) -> Result<Annex, String> {
+    pub fn add_annex(&mut self) -> Result<Annex, String> {
         let start = self.starts[0];
         let number = self.map.add_dead_end(start, 1);
         let vacant = Scenario::of_world(&self.world()?);

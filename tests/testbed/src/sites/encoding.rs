@@ -4,6 +4,9 @@
 
 use std::collections::BTreeMap;
 
+use lamma_pddl::parse_ground_atom;
+use lamma_planner::WorldState;
+
 use crate::rng::Rng;
 
 /// Each predicate with the types of its arguments.
@@ -93,6 +96,11 @@ impl Encoding {
 
     pub fn lacks(&self, predicate: &str, args: &[&str]) -> String {
         self.literal(predicate, args, false)
+    }
+
+    pub fn is_true(&self, state: &WorldState, predicate: &str, args: &[&str]) -> bool {
+        let atom = parse_ground_atom(&self.atom(predicate, args)).expect("the fact parses");
+        state.facts.contains(&atom) != self.0[predicate].is_negated
     }
 
     /// What the initial state has to say for a fact to hold or not.

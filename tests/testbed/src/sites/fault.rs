@@ -1,11 +1,11 @@
 //! Draws what breaks for good on a testbed's random site once its standing team has served the first orders, and gives
-//! the goals of the orders that come afterwards.
+//! the orders that come afterwards.
 
 use lamma_pddl::parse_ground_atom;
 use lamma_planner::{GroundAct, Literal};
 
-use super::Site;
 use super::map::{Passage, Way};
+use super::{Order, Site};
 use crate::rng::Rng;
 
 /// A lasting fault.
@@ -74,14 +74,13 @@ impl Site {
         Fault::Closed([lane.from, lane.to].map(|place| format!("p{place}")), literals)
     }
 
-    /// Goals that take the totes back, and have some of them wrapped.
-    pub fn goals_back(&self) -> Vec<String> {
-        let goal = |(number, order): (usize, &super::Order)| {
-            let (tote, place) = (format!("t{number}"), format!("p{}", order.from));
-            let is_wrapped = self.features.wrapping && number % 3 == 0;
-            let wrapped = if is_wrapped { self.encoding.holds("wrapped", &[&tote]) } else { String::new() };
-            format!("(and {wrapped} {})", self.encoding.holds("tote-at", &[&tote, &place]))
+    /// Orders that take the totes back, and have some of them wrapped.
+    pub fn orders_back(&self) -> Vec<Order> {
+        let back = |(number, order): (usize, &Order)| Order {
+            from: order.to,
+            to: order.from,
+            is_wrapped: self.features.wrapping && number % 3 == 0,
         };
-        self.orders.iter().enumerate().map(goal).collect()
+        self.orders.iter().enumerate().map(back).collect()
     }
 }

@@ -8,6 +8,7 @@ mod fault;
 mod headings;
 mod map;
 mod problem;
+mod reachability;
 
 use lamma_world::World;
 
@@ -17,6 +18,7 @@ use encoding::Encoding;
 pub(crate) use fault::Fault;
 use headings::Headings;
 use map::Map;
+pub(crate) use reachability::{Reachability, held_by};
 
 const MOST_ROBOTS: u64 = 20;
 
@@ -46,7 +48,7 @@ enum Arm {
 }
 
 #[derive(Debug)]
-struct Order {
+pub(crate) struct Order {
     from: usize,
     to: usize,
     is_wrapped: bool,
@@ -142,17 +144,18 @@ impl Site {
         load_world(self.files())
     }
 
+    /// The goal of an order for the tote with this number.
+    pub fn goal(&self, number: usize, order: &Order) -> String {
+        let (tote, place) = (format!("t{number}"), format!("p{}", order.to));
+        let wrapped = if order.is_wrapped { self.encoding.holds("wrapped", &[&tote]) } else { String::new() };
+        format!("(and {wrapped} {})", self.encoding.holds("tote-at", &[&tote, &place]))
+    }
+
     /// For each order: its goal, and the fewest steps that any plan needs for it.
     pub fn goals(&self) -> Vec<(String, usize)> {
         let goal = |(number, order): (usize, &Order)| {
-            let (tote, place) = (format!("t{number}"), format!("p{}", order.to));
-            let wrapped =
-                if order.is_wrapped { self.encoding.holds("wrapped", &[&tote]) } else { String::new() };
             let moves = self.map.moves_between(order.from, order.to);
-            (
-                format!("(and {wrapped} {})", self.encoding.holds("tote-at", &[&tote, &place])),
-                moves + 2 * moves.min(1),
-            )
+            (self.goal(number, order), moves + 2 * moves.min(1))
         };
         self.orders.iter().enumerate().map(goal).collect()
     }

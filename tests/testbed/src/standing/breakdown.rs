@@ -1,9 +1,8 @@
 //! The second part of a simulated standing team's run on a random site: after the first orders are served, something
 //! breaks for good, and further orders come. `schedule` drives it, and asks for the verdict at the end.
 //!
-//! Once the team has come to rest, each order must be done if `lamma solve` can do it without the broken thing and
-//! without what hung steps and those granted behind them hold. Any other order must name the broken thing as its reason, unless it would have no plan
-//! even after a repair.
+//! Once the team has come to rest, each order must be done if `lamma solve` can do it without the broken thing, and
+//! without what hung steps and those granted behind them hold. `verdict` has the rule for the other orders.
 
 use lamma_coordinator::standing::internal::OpenMissions;
 use lamma_coordinator::standing::{
@@ -15,7 +14,8 @@ use lamma_protocol::Tick;
 
 use super::executors::Executors;
 use super::invariants::{Invariant, Violation};
-use crate::sites::Fault;
+use super::verdict::{Feasibility, Undone};
+use crate::sites::{Fault, Order, Reachability, Site, held_by};
 
 const OBSERVE: Ticket = Ticket(5_000);
 /// A team is at rest if no step has succeeded for so many microseconds. It is longer than any rest of a robot.
@@ -24,9 +24,10 @@ const REST_US: u64 = 35_000_000;
 /// many microseconds.
 const PAUSE_US: u64 = 2_000_000;
 
-pub(super) struct Breakdown {
+pub(super) struct Breakdown<'a> {
     pub fault: Fault,
-    goals: Vec<String>,
+    site: &'a Site,
+    pub orders: Vec<Order>,
     /// A team that takes more steps than this after the fault is taken to go round in circles.
     most_steps: usize,
     begun: Option<Begun>,
@@ -40,17 +41,23 @@ struct Begun {
     is_reporting: bool,
     /// The number of steps at the last verdict in a pause.
     judged_at: Option<usize>,
-    /// The number of orders that were not done when it passed in a pause.
-    passed: Option<usize>,
+    /// The orders that were not done when it passed in a pause.
+    passed: Option<Undone>,
+}
+
+impl Begun {
+    fn is_in_new_pause(&self, now: Tick, steps: usize) -> bool {
+        now > self.busy_until.after_us(PAUSE_US) && self.judged_at != Some(steps)
+    }
 }
 
 fn id(number: usize) -> String {
     format!("back{number}")
 }
 
-impl Breakdown {
-    pub fn new(fault: Fault, goals: Vec<String>, most_steps: usize) -> Breakdown {
-        Breakdown { fault, goals, most_steps, begun: None }
+impl<'a> Breakdown<'a> {
+    pub fn new(site: &'a Site, fault: Fault, most_steps: usize) -> Self {
+        Breakdown { fault, site, orders: site.orders_back(), most_steps, begun: None }
     }
 
     pub fn begin(&mut self, now: Tick, steps: usize, truth: &mut WorldState) {
@@ -80,11 +87,12 @@ impl Breakdown {
             return vec![(OBSERVE, Request::Observe { observations })];
         }
         let is_new =
-            |(number, _): &(usize, &String)| team.missions().all(|it| it.submission.id != id(*number));
-        let submit = |(number, goal): (usize, &String)| {
-            (Ticket(0), Request::Submit(Submission::new(id(number), Objective::Goal(goal.clone()))))
+            |(number, _): &(usize, &Order)| team.missions().all(|it| it.submission.id != id(*number));
+        let submit = |(number, order): (usize, &Order)| {
+            let goal = Objective::Goal(self.site.goal(number, order));
+            (Ticket(0), Request::Submit(Submission::new(id(number), goal)))
         };
-        self.goals.iter().enumerate().filter(|_| self.has_begun()).filter(is_new).map(submit).collect()
+        self.orders.iter().enumerate().filter(|_| self.has_begun()).filter(is_new).map(submit).collect()
     }
 
     pub fn hear(&mut self, ticket: Ticket, answer: &Result<Answer, Rejection>) {
@@ -95,13 +103,13 @@ impl Breakdown {
 
     /// Judges a team that has paused with each order done or naming the broken thing, once in each pause.
     pub fn judge_pause(&mut self, team: &Standing, executors: &Executors, now: Tick, steps: usize) {
-        let is_new = |it: &Begun| now > it.busy_until.after_us(PAUSE_US) && it.judged_at != Some(steps);
+        let is_new = |it: &Begun| it.is_in_new_pause(now, steps);
         let is_settled = |number: usize| {
             team.missions().find(|it| it.submission.id == id(number)).is_some_and(|it| {
                 it.state == State::Done || self.is_named_in(it.reason.as_deref().unwrap_or_default())
             })
         };
-        if self.begun.as_ref().is_some_and(is_new) && (0..self.goals.len()).all(is_settled) {
+        if self.begun.as_ref().is_some_and(is_new) && (0..self.orders.len()).all(is_settled) {
             let passed = self.judge(team, executors, steps).ok();
             self.begun = self.begun.take().map(|begun| Begun { judged_at: Some(steps), passed, ..begun });
         }
@@ -115,11 +123,11 @@ impl Breakdown {
         begun.passed.is_some()
             || now > begun.busy_until.after_us(REST_US)
             || steps - begun.steps_before > self.most_steps
-            || (0..self.goals.len()).all(is_done)
+            || (0..self.orders.len()).all(is_done)
     }
 
-    /// Gives the number of orders that the fault has kept from being done.
-    pub fn judge(&self, team: &Standing, executors: &Executors, steps: usize) -> Result<usize, Violation> {
+    /// Counts the orders that are not done, unless the team is to blame for one.
+    pub fn judge(&self, team: &Standing, executors: &Executors, steps: usize) -> Result<Undone, Violation> {
         if let Some(undone) = self.begun.as_ref().and_then(|begun| begun.passed) {
             return Ok(undone);
         }
@@ -128,45 +136,95 @@ impl Breakdown {
         if taken > self.most_steps {
             return violation(format!("the team is not at rest after {taken} steps"));
         }
-        let truth = &executors.truth;
-        let hung = truth.running.values().flat_map(|step| step.act.args.iter().map(ToString::to_string));
-        let granted =
-            executors.queued.values().flat_map(|step| step.args.iter().chain([&step.robot]).cloned());
-        let (mut unusable, mut repaired) = (Vec::from_iter(hung.chain(granted)), truth.state.clone());
+        let (mut states, mut unusable) = (vec![executors.truth.state.clone()], Vec::new());
+        let mut repaired = [executors.truth.state.clone()];
         match &self.fault {
-            Fault::Closed(_, lanes) => repaired.facts.extend(lanes.iter().map(|lane| lane.atom.clone())),
+            Fault::Closed(_, lanes) => repaired[0].facts.extend(lanes.iter().map(|lane| lane.atom.clone())),
             other => unusable.extend(other.names()),
         }
-        let mut undone = 0;
-        for (number, goal) in self.goals.iter().enumerate() {
+        if let Fault::Hangs(_) = self.fault {
+            unusable.extend(executors.open_steps().flat_map(|act| held_by(&act)));
+            // A hung step may still end, and take its robot to where a rule counts it.
+            states.push(executors.state_after_open_steps());
+        }
+        let mut undone = Undone::default();
+        for number in 0..self.orders.len() {
             let Some(mission) = team.missions().find(|it| it.submission.id == id(number)) else {
                 return violation(format!("{} was not accepted", id(number)));
             };
             if mission.state == State::Done {
                 continue;
             }
-            undone += 1;
-            let goal = parse_condition(goal).expect("the goal parses");
-            let plan = |state: &WorldState, unusable: &[String]| {
-                OpenMissions::of_goal(team, &goal, state.clone(), unusable).planned_steps()
-            };
             let reason = mission.reason.as_deref().unwrap_or_default();
-            let status = format!("{} is {:?} ({reason})", id(number), mission.state);
-            // A hung step may still end, and take its robot to where a rule counts it.
-            let planned = plan(&truth.state, &unusable);
-            if let Some(planned) = planned.and_then(|_| plan(&executors.state_after_open_steps(), &unusable))
-            {
-                return violation(format!("{status}, although a plan has {planned} steps"));
-            }
-            if !self.is_named_in(reason) && plan(&repaired, &[]).is_some() {
-                return violation(format!("{status}, and does not name what is broken"));
+            let as_it_is = self.feasibility(team, number, &states, &unusable);
+            let after_repair = || self.feasibility(team, number, &repaired, &[]);
+            if let Err(why) = undone.count(as_it_is, self.is_named_in(reason), after_repair) {
+                return violation(format!("{} is {:?} ({reason}), {why}", id(number), mission.state));
             }
         }
         Ok(undone)
     }
 
+    /// Whether an order can be fulfilled from each of the states, of which the first is the present one.
+    fn feasibility(
+        &self,
+        team: &Standing,
+        number: usize,
+        states: &[WorldState],
+        unusable: &[String],
+    ) -> Feasibility {
+        let order = &self.orders[number];
+        if Reachability::new(self.site, &states[0], unusable).refutes(number, order) {
+            return Feasibility::Impossible;
+        }
+        let goal = parse_condition(&self.site.goal(number, order)).expect("the goal parses");
+        let plan =
+            |state: &WorldState| OpenMissions::of_goal(team, &goal, state.clone(), unusable).planned_steps();
+        let plans: Option<Vec<usize>> = states.iter().map(plan).collect();
+        plans.map_or(Feasibility::Undecided, |steps| Feasibility::Plan(steps[0]))
+    }
+
     fn is_named_in(&self, reason: &str) -> bool {
         let names = self.fault.names();
         reason.split(|c: char| !c.is_alphanumeric()).any(|word| names.iter().any(|name| name == word))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_coordinator::AllocationRule;
+
+    use super::*;
+    use crate::rng::Rng;
+    use crate::scenario::Scenario;
+
+    #[test]
+    fn orders_come_after_the_fault_and_the_verdict_after_a_rest_or_too_many_steps() {
+        let (site, scenario) = (Site::draw(&mut Rng::new(0)), Scenario::hand_over());
+        let team =
+            Standing::resume(scenario.new_coordinator(AllocationRule::Shortest, None), [], Tick(0)).unwrap();
+        let mut breakdown = Breakdown::new(&site, Fault::OffDuty(0), 100);
+        assert!(breakdown.requests(&team).is_empty());
+        breakdown.begin(Tick(0), 10, &mut scenario.start());
+        assert_eq!(breakdown.requests(&team).len(), site.goals().len());
+
+        breakdown.note_step(Tick(5));
+        assert!(!breakdown.is_over(&team, Tick(REST_US + 5), 110));
+        assert!(breakdown.is_over(&team, Tick(REST_US + 6), 110));
+        assert!(breakdown.is_over(&team, Tick(5), 111));
+    }
+
+    #[test]
+    fn a_team_is_judged_once_in_each_pause_and_never_while_it_works() {
+        let begun = Begun {
+            steps_before: 0,
+            busy_until: Tick(0),
+            is_reporting: false,
+            judged_at: Some(3),
+            passed: None,
+        };
+        assert!(begun.is_in_new_pause(Tick(PAUSE_US + 1), 4));
+        assert!(!begun.is_in_new_pause(Tick(PAUSE_US + 1), 3));
+        assert!(!begun.is_in_new_pause(Tick(PAUSE_US), 4));
     }
 }

@@ -52,6 +52,11 @@ impl Executors<'_> {
         self.truth.running.contains_key(id) || self.queued.values().any(|step| step.id == id)
     }
 
+    /// The steps that run, and those that are granted behind them.
+    pub fn open_steps(&self) -> impl Iterator<Item = GroundAct> {
+        self.truth.running.values().map(|step| step.act.clone()).chain(self.queued.values().map(act_of))
+    }
+
     /// The true state if all open steps succeeded.
     pub fn state_after_open_steps(&self) -> WorldState {
         let Truth { interpreter, state, running } = &self.truth;

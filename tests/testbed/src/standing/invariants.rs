@@ -51,6 +51,19 @@ pub enum SeededBug {
     /// An executor begins a step that was granted ahead although the one before it has failed.
     #[doc(hidden)]
     GoesOnAfterFailure,
+    /// On a drawn site, the team's computations never return once the faults are over.
+    #[doc(hidden)]
+    ResultsLost,
+    /// On a drawn site, a robot that goes off duty for good takes all others with it.
+    #[doc(hidden)]
+    AbsenceSpreads,
+}
+
+impl SeededBug {
+    /// Whether it only keeps the team from making progress, which is judged on drawn sites.
+    pub(super) fn is_stall(self) -> bool {
+        matches!(self, SeededBug::ResultsLost | SeededBug::AbsenceSpreads)
+    }
 }
 
 /// What the schedules have exercised.
@@ -100,9 +113,15 @@ pub struct Totals {
     /// Schedules on a drawn site on which something then broke for good.
     #[doc(hidden)]
     pub lasting_faults: usize,
-    /// Orders that such a fault made impossible.
+    /// Orders that are proved impossible after such a fault.
     #[doc(hidden)]
     pub obstructed_missions: usize,
+    /// Missions on drawn sites, before and after such a fault.
+    #[doc(hidden)]
+    pub judged_missions: usize,
+    /// Those of them of which the judge could not tell whether the team has done enough.
+    #[doc(hidden)]
+    pub undecided_missions: usize,
     /// Edits of a site's files that a restarted team has taken over.
     #[doc(hidden)]
     pub edits: usize,
@@ -128,6 +147,8 @@ impl Totals {
         self.sites += other.sites;
         self.lasting_faults += other.lasting_faults;
         self.obstructed_missions += other.obstructed_missions;
+        self.judged_missions += other.judged_missions;
+        self.undecided_missions += other.undecided_missions;
         self.edits += other.edits;
     }
 }

@@ -19,6 +19,7 @@ mod rules;
 mod schedule;
 mod shift;
 mod truth;
+mod verdict;
 
 pub use invariants::{Invariant, SeededBug, Totals, Violation};
 pub use schedule::Schedules;
@@ -27,4 +28,23 @@ pub use schedule::Schedules;
 #[doc(hidden)]
 pub mod internal {
     pub use super::batch::{Batch, run_batch};
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The first site, on which a fault cuts four orders off.
+    const SEED: u64 = 8;
+
+    #[test]
+    #[ignore = "long"]
+    fn a_working_team_is_excused_by_proofs_and_a_stalled_one_is_not() {
+        let mut schedules = Schedules::default();
+        assert_eq!(schedules.run(SEED, None), Ok(()));
+        let Totals { judged_missions, obstructed_missions, undecided_missions, .. } = schedules.totals;
+        assert_eq!((judged_missions, obstructed_missions, undecided_missions), (12, 4, 0));
+        let stalled = schedules.run(SEED, Some(SeededBug::ResultsLost));
+        assert!(stalled.is_err_and(|(_, how)| how.contains("where a plan has")));
+    }
 }

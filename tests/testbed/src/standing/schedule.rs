@@ -114,8 +114,8 @@ impl Default for Schedules {
 impl Schedules {
     /// Runs the schedule of a seed.
     pub fn run(&mut self, seed: u64, bug: Option<SeededBug>) -> Result<(), Violation> {
-        if seed % SITE_SHARE == SITE_SHARE / 2 && bug.is_none() {
-            return self.run_site(seed / SITE_SHARE);
+        if seed % SITE_SHARE == SITE_SHARE / 2 && bug.is_none_or(SeededBug::is_stall) {
+            return self.run_site_with(seed / SITE_SHARE, bug);
         }
         if seed % ROUTINE_SHARE == ROUTINE_SHARE / 8 && bug.is_none() {
             return self.run_routine(seed / ROUTINE_SHARE);
@@ -182,17 +182,26 @@ impl Schedules {
     /// team has a short limit at first, and the usual one only if it has then made too little progress.
     #[doc(hidden)]
     pub fn run_site(&mut self, number: u64) -> Result<(), Violation> {
+        self.run_site_with(number, None)
+    }
+
+    fn run_site_with(&mut self, number: u64, bug: Option<SeededBug>) -> Result<(), Violation> {
         let before = self.totals;
-        match self.serve_site(number, Some(SHORT_LIMIT_MS)) {
+        match self.serve_site(number, bug, Some(SHORT_LIMIT_MS)) {
             Err((Invariant::Finishes, _)) => {
                 self.totals = before;
-                self.serve_site(number, None)
+                self.serve_site(number, bug, None)
             }
             verdict => verdict,
         }
     }
 
-    fn serve_site(&mut self, number: u64, time_limit_ms: Option<u64>) -> Result<(), Violation> {
+    fn serve_site(
+        &mut self,
+        number: u64,
+        bug: Option<SeededBug>,
+        time_limit_ms: Option<u64>,
+    ) -> Result<(), Violation> {
         let mut rng = Rng::new(number);
         let mut site = crate::sites::Site::draw(&mut rng);
         if number % TURNING_SHARE == TURNING_SHARE - 2 {
@@ -225,10 +234,10 @@ impl Schedules {
         let least_steps: usize = site.goals().iter().map(|(_, steps)| steps).sum();
         let mut later = Rng::new(number.rotate_left(32));
         let fault = site.draw_fault(&mut later);
-        let breakdown = Some(Breakdown::new(fault, site.goals_back(), RESTLESS * (least_steps + 10)));
-        let annex = later.chance(EDITED_SHARE).then(|| site.into_annex()).transpose().map_err(no_world)?;
+        let annex = later.chance(EDITED_SHARE).then(|| site.add_annex()).transpose().map_err(no_world)?;
+        let breakdown = Some(Breakdown::new(&site, fault, RESTLESS * (least_steps + 10)));
         let run = Run::new(setting, &mut plans, &mut self.totals, rng, &mut habits);
-        Run { verbose: self.verbose, time_limit_ms, breakdown, annex: annex.as_ref(), ..run }.run(habits)
+        Run { bug, verbose: self.verbose, time_limit_ms, breakdown, annex: annex.as_ref(), ..run }.run(habits)
     }
 }
 
@@ -294,7 +303,7 @@ struct Run<'a> {
     handling: Handling,
     /// Set on a drawn site.
     shift: Option<Shift>,
-    breakdown: Option<Breakdown>,
+    breakdown: Option<Breakdown<'a>>,
     annex: Option<&'a Annex>,
     model: Option<Model>,
     executors: Executors<'a>,
@@ -372,6 +381,7 @@ impl<'a> Run<'a> {
     }
 
     fn run(mut self, mut habits: Rng) -> Result<(), Violation> {
+        let _clock = crate::jobs::virtual_clock();
         if habits.chance(0.25) {
             let agent = AgentId(habits.range(0, self.slots().into()) as u16);
             let from = habits.range(0, LAST_ABSENCE_US);
@@ -394,7 +404,8 @@ impl<'a> Run<'a> {
             return unfinished.map_or(Ok(()), |missions| Err((Invariant::Finishes, missions)));
         };
         let is_served = unfinished.is_none();
-        shift.judge(self.executors.starts.len(), unfinished)?;
+        self.totals.judged_missions += self.operator.accepted();
+        self.totals.undecided_missions += shift.judge(self.executors.starts.len(), unfinished)?;
         if !is_served {
             return Ok(());
         }
@@ -436,7 +447,10 @@ impl<'a> Run<'a> {
         let steps_before = self.executors.starts.len();
         breakdown.begin(self.now, steps_before, &mut self.executors.truth.state);
         if let Fault::OffDuty(robot) = breakdown.fault {
-            self.set_available(AgentId(robot), false);
+            let spreads = self.bug == Some(SeededBug::AbsenceSpreads);
+            for absent in (0..self.slots()).filter(|other| *other == robot || spreads) {
+                self.set_available(AgentId(absent), false);
+            }
         }
         // A process that no input has reached since it was doomed would die of the next.
         self.hosts.values_mut().for_each(|host| host.doomed = None);
@@ -445,9 +459,13 @@ impl<'a> Run<'a> {
         self.follow_agenda(self.now.after_us(DEADLINE_ON_SITE.0))?;
         let steps = self.executors.starts.len();
         self.totals.steps += steps - steps_before;
-        if let (Some(breakdown), Some(team)) = (&self.breakdown, &self.team) {
-            self.totals.obstructed_missions += breakdown.judge(team, &self.executors, steps)?;
-        }
+        let (Some(breakdown), Some(team)) = (&self.breakdown, &self.team) else {
+            return Err((Invariant::Finishes, "the coordinator is not running".into()));
+        };
+        self.totals.judged_missions += breakdown.orders.len();
+        let undone = breakdown.judge(team, &self.executors, steps)?;
+        self.totals.obstructed_missions += undone.impossible;
+        self.totals.undecided_missions += undone.undecided;
         Ok(())
     }
 
@@ -497,7 +515,7 @@ impl<'a> Run<'a> {
     }
 
     /// The lasting fault, once it has begun.
-    fn broken(&self) -> Option<&Breakdown> {
+    fn broken(&self) -> Option<&Breakdown<'a>> {
         self.breakdown.as_ref().filter(|it| it.has_begun())
     }
 
@@ -681,6 +699,10 @@ impl<'a> Run<'a> {
     }
 
     fn work_for_team(&mut self, id: JobId, job: StandingJob) {
+        let is_calm = self.shift.as_ref().is_some_and(|shift| self.now >= shift.calm);
+        if is_calm && self.bug == Some(SeededBug::ResultsLost) {
+            return;
+        }
         let reply = match &mut self.model {
             Some(model) => model.reply(id, job),
             None => Reply::Usual(Box::new(job), 0),

@@ -1,10 +1,10 @@
 //! A shift on a drawn site: its rule, and the progress that the team has to make once the faults are over.
 //!
 //! Half of the orders come during the faults, and the others after them. From then on the team may take at most three times
-//! the steps of the plan that `lamma solve` makes for the open missions. If that finds none, nothing is asked of it.
+//! the steps of the plan that `lamma solve` makes for the open missions. If that finds none, they are undecided.
 
 use lamma_coordinator::standing::internal::OpenMissions;
-use lamma_coordinator::standing::{Answer, Rejection, Request, RuleText, Standing, Ticket};
+use lamma_coordinator::standing::{Answer, Rejection, Request, RuleText, Standing, State, Ticket};
 use lamma_pddl::parse_condition;
 use lamma_planner::{GroundCondition, Interpreter, WorldState};
 use lamma_protocol::Tick;
@@ -24,6 +24,8 @@ struct Reference {
     missions: OpenMissions,
     /// How many steps executors had been given.
     steps_before: usize,
+    /// How many missions were not done.
+    open: usize,
 }
 
 pub(super) struct Shift {
@@ -71,8 +73,9 @@ impl Shift {
     /// Takes note of the open missions, the first time that all orders are in.
     pub fn begin_counting(&mut self, team: &Standing, steps: usize) {
         if self.reference.is_none() {
+            let open = team.missions().filter(|mission| mission.state != State::Done).count();
             self.reference =
-                OpenMissions::of(team).map(|missions| Reference { missions, steps_before: steps });
+                OpenMissions::of(team).map(|missions| Reference { missions, steps_before: steps, open });
         }
     }
 
@@ -81,28 +84,68 @@ impl Shift {
     }
 
     /// The verdict at the end, with so many steps in all. `unfinished` describes the missions, unless they are done.
-    pub fn judge(&self, steps: usize, unfinished: Option<String>) -> Result<(), Violation> {
-        let Some(Reference { missions, steps_before }) = &self.reference else {
-            return unfinished.map_or(Ok(()), |missions| Err((Invariant::Finishes, missions)));
+    /// Gives the number of missions that are undecided.
+    pub fn judge(&self, steps: usize, unfinished: Option<String>) -> Result<usize, Violation> {
+        let violation = |how: String| (Invariant::Finishes, how);
+        let Some(Reference { missions, steps_before, open }) = &self.reference else {
+            return Err(violation(unfinished.unwrap_or("the team's state could never be read".into())));
         };
         let taken = steps - steps_before;
-        // Planning takes longer than the whole shift, so it is left out where no plan could be short enough.
-        if unfinished.is_none() && taken <= STEPS_PER_PLANNED_STEP * self.least_steps {
-            return Ok(());
+        let hasty = || missions.in_haste().planned_steps();
+        if unfinished.is_none() && is_plainly_short(taken, self.least_steps, hasty) {
+            return Ok(0);
         }
-        let may_be_short_enough = |hasty: usize| taken > STEPS_PER_HASTY_STEP * hasty;
-        if unfinished.is_none() && !missions.in_haste().planned_steps().is_some_and(may_be_short_enough) {
-            return Ok(());
+        match missions.planned_steps() {
+            Some(planned) => compare(taken, planned, unfinished).map(|()| 0).map_err(violation),
+            None => Ok(*open),
         }
-        match (missions.planned_steps(), unfinished) {
-            (Some(planned), Some(missions)) => Err((
-                Invariant::Finishes,
-                format!("after {taken} steps, where a plan has {planned}: {missions}"),
-            )),
-            (Some(planned), None) if taken > STEPS_PER_PLANNED_STEP * planned => {
-                Err((Invariant::Finishes, format!("{taken} steps, where a plan has {planned}")))
-            }
-            _ => Ok(()),
+    }
+}
+
+/// Whether a team that has finished needs no comparison with a full plan, which takes longer than the whole shift.
+fn is_plainly_short(taken: usize, least_steps: usize, hasty: impl FnOnce() -> Option<usize>) -> bool {
+    taken <= STEPS_PER_PLANNED_STEP * least_steps
+        || hasty().is_some_and(|hasty| taken <= STEPS_PER_HASTY_STEP * hasty)
+}
+
+fn compare(taken: usize, planned: usize, unfinished: Option<String>) -> Result<(), String> {
+    match unfinished {
+        Some(missions) => Err(format!("after {taken} steps, where a plan has {planned}: {missions}")),
+        None if taken > STEPS_PER_PLANNED_STEP * planned => {
+            Err(format!("{taken} steps, where a plan has {planned}"))
         }
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rng::Rng;
+    use crate::scenario::Scenario;
+
+    #[test]
+    fn a_hasty_search_that_gives_up_lets_no_team_pass() {
+        assert!(is_plainly_short(30, 10, || None));
+        assert!(!is_plainly_short(31, 10, || None));
+        assert!(is_plainly_short(40, 10, || Some(20)));
+        assert!(!is_plainly_short(41, 10, || Some(20)));
+    }
+
+    #[test]
+    fn a_team_must_finish_within_three_times_the_planned_steps() {
+        assert_eq!(compare(30, 10, None), Ok(()));
+        assert!(compare(31, 10, None).is_err());
+        assert!(compare(1, 10, Some("m0".into())).is_err());
+    }
+
+    #[test]
+    fn a_sites_rule_is_requested_before_its_orders() {
+        let site = (0..)
+            .map(|seed| Site::draw(&mut Rng::new(seed)))
+            .find(|site| site.invariant().is_some())
+            .unwrap();
+        let shift = Shift::new(&site, Scenario::of_world(&site.world().unwrap()).interpreter(), Tick(0));
+        assert!(matches!(shift.request(), Some((ADD_RULE, Request::AddRule { .. }))));
     }
 }
