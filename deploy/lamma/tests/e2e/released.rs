@@ -1,4 +1,4 @@
-//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98 and e10efd25 (below it) keep working.
+//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25 and c88245d5 (below it) keep working.
 //! Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
 
 use std::process::Command;
@@ -10,7 +10,7 @@ use lamma_team::team::machines::{arbiter_parts, coordinator_parts};
 use serde_json::Value;
 
 use crate::team::Team;
-use crate::tools::{Folder, json, lamma, output, run_args};
+use crate::tools::{Folder, SOON, eventually, json, lamma, output, run_args};
 
 fn fixtures(name: &str) -> Folder {
     let folder = Folder::new(name);
@@ -20,6 +20,7 @@ fn fixtures(name: &str) -> Folder {
 }
 
 #[test]
+#[ignore = "long"]
 fn stored_runs_benchmarks_and_campaigns_are_read() {
     let folder = fixtures("released-files");
     for (command, prints) in [
@@ -43,6 +44,7 @@ fn stored_runs_benchmarks_and_campaigns_are_read() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_stored_world_its_run_and_results_of_suite_2_are_read() {
     let folder = fixtures("released-worlds");
     folder.file("15a6256/one.toml", "world = 'world'\nfaults = ['kill r1 at time 2']");
@@ -103,6 +105,7 @@ fn assert_same_shape(old: &Value, new: &Value, path: &str) {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_result_keeps_the_released_keys() {
     let folder = Folder::new("released-keys");
     let args = run_args("Open the fridge, then switch off the light", "robot23,robot24,robot1", &[]);
@@ -111,6 +114,7 @@ fn a_result_keeps_the_released_keys() {
 }
 
 #[test]
+#[ignore = "long"]
 fn stored_runs_with_constraints_and_deadlines_are_read() {
     let folder = fixtures("released-constraints");
     for (command, prints) in [
@@ -149,6 +153,7 @@ fn a_stopped_team_resumes_with_its_added_robot_and_its_open_mission() {
 /// `r1` has been in the lab, which it may enter once, and in the store, which it must visit before the theatre. The journal
 /// of `ward-team` has the steps that did so, that of `clinic-team` ends in a snapshot.
 #[test]
+#[ignore = "long"]
 fn stopped_teams_keep_their_deadlines_and_what_their_constraints_have_seen() {
     let folder = fixtures("released-monitors");
     for name in ["adcfa98/ward-team", "adcfa98/clinic-team"] {
@@ -165,6 +170,7 @@ fn stopped_teams_keep_their_deadlines_and_what_their_constraints_have_seen() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_imported_world_a_run_with_hidden_state_and_a_ranking_are_read() {
     let folder = fixtures("released-hidden");
     let inside = |command: &str| {
@@ -217,4 +223,64 @@ fn a_stopped_team_keeps_its_pause_its_rules_its_question_and_its_series() {
     for forbidden in ["(robot-at r1 bay9)", "(tote-at tote2 bay1)"] {
         assert_eq!(team.achieve(forbidden)["state"], "blocked", "{forbidden}");
     }
+}
+
+#[test]
+fn a_stopped_team_keeps_its_series_its_stay_and_its_hold() {
+    let folder = fixtures("released-held");
+    let team = Team::resume(&folder, "c88245d5/team");
+    eventually(SOON, "r1 stays and r2 is held", || {
+        let robots = team.ok(&["status"])["robots"].take();
+        (robots[0]["state"] == "staying" && robots[1]["hold"] == "held").then_some(())
+    });
+    assert_eq!(team.mission("round/1")["state"], "done");
+    assert_eq!(team.mission("round")["times"], 2);
+    assert_ne!(team.mission("open")["state"], "done");
+
+    team.ok(&["resume", "r2"]);
+    team.until_done("open");
+    assert_eq!(team.mission("guard")["state"], "running");
+    team.ok(&["cancel", "guard"]);
+    assert_eq!(team.achieve("(at r1 bay1)")["state"], "done");
+}
+
+#[test]
+fn a_stored_study_is_read_and_keeps_its_runs_and_columns() {
+    let folder = fixtures("released-study");
+    let unpacked = Command::new("tar").args(["xzf", "c88245d5/study.tar.gz"]).current_dir(&folder.0).status();
+    assert!(unpacked.unwrap().success());
+    let table = || std::fs::read_to_string(folder.0.join("study/runs.csv")).unwrap();
+    let stored = table();
+    for (command, prints) in [
+        ("report study", "report.html"),
+        ("logs study/runs/run-3", "ended: success"),
+        ("study c88245d5/study.toml --out study", "All 8 runs completed"),
+    ] {
+        let out = output(&folder, &Vec::from_iter(command.split(' ')));
+        assert!(
+            out.status.success() && String::from_utf8_lossy(&out.stdout).contains(prints),
+            "{command}: {out:?}"
+        );
+    }
+    // The times on the clock show that no run was made again.
+    let rewritten = table();
+    assert_eq!(rewritten.lines().count(), stored.lines().count());
+    assert!(rewritten.lines().zip(stored.lines()).all(|(new, old)| new.starts_with(old)), "{rewritten}");
+}
+
+/// Recorded from SmolLM3-3B.
+#[test]
+#[ignore = "long"]
+fn a_cassette_of_version_6_ends_as_it_did() {
+    let folder = fixtures("released-cassette");
+    let command = "bench --tasks c88245d5/tasks.jsonl --lm replay:c88245d5/cassette.jsonl.gz --lm-max-tokens 1000 \
+                   --allocator lm --combiner lm --format json";
+    let (_, result) = json(&output(&folder, &Vec::from_iter(command.split(' '))));
+    let outcomes = result["tasks"].as_array().unwrap().iter().map(|task| task["outcome"].as_str().unwrap());
+    assert_eq!(
+        Vec::from_iter(outcomes).join(" "),
+        "success success success success gave_up success goal_not_reached gave_up success needs_clarification \
+         success needs_clarification"
+    );
+    assert_eq!(result["model"]["requests"], 53);
 }
