@@ -108,13 +108,17 @@ impl Run {
     }
 
     /// Asks for a robot's first step of a timed plan, which may have to end after another robot's has begun.
-    fn ask_timed(&mut self, agent: AgentId, [from, to]: [&str; 2], ends_after: Option<AgentId>) {
+    fn ask_timed(&mut self, agent: AgentId, way: [&str; 2], ends_after: Option<AgentId>) {
+        let end = Vec::from_iter(ends_after.map(|agent| Awaited::Begin(Gate { agent, done: StepIndex(1) })));
+        self.ask_with_waits(agent, way, Waits { begin: vec![], end });
+    }
+
+    fn ask_with_waits(&mut self, agent: AgentId, [from, to]: [&str; 2], waits: Waits) {
         let (start, duration) = (Time::from_units(0.0), Time::from_units(2.0));
         let slot =
             Slot { rank: agent.0.into(), start, duration, next: None, overlapped: false, flexible: true };
-        let end = Vec::from_iter(ends_after.map(|agent| Awaited::Begin(Gate { agent, done: StepIndex(1) })));
         let act = Act::new("go", [NAMES[agent.index()], from, to]);
-        let step = Step { act, slot: Some(slot), waits: Waits { begin: vec![], end }, gates: vec![] };
+        let step = Step { act, slot: Some(slot), waits, gates: vec![] };
         let step = Some(Request::new(self.arbiter.epoch(), StepIndex(0), step));
         let report = ExecutorReport { session: Session(7), attempt: None, observations: vec![] };
         self.send(Payload::ExecutorReport { agent, report, step, after: None, readiness: None });
@@ -361,4 +365,14 @@ fn the_observations_in_the_journal_of_a_release_stay_as_they_were() {
     assert_eq!(run.world(), "ad/a");
     run.observe("(on r d)");
     assert_eq!(run.world(), "d/d");
+}
+
+#[test]
+fn a_step_that_awaits_anothers_begin_does_not_wait_for_its_end() {
+    let [_, mut run] = Run::both();
+    let begin = vec![Awaited::Begin(Gate { agent: R, done: StepIndex(1) })];
+    run.ask_with_waits(S, ["z", "y"], Waits { begin, end: vec![] });
+    assert_eq!(run.status.attempts.len(), 0);
+    run.ask_timed(R, ["a", "b"], None);
+    assert_eq!(run.status.attempts.len(), 2);
 }

@@ -2,7 +2,10 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
+mod aisle;
 mod hidden;
 mod look_ahead;
+mod publishing;
 mod removal;
 mod steps;
+mod time;

@@ -155,10 +155,7 @@ impl Outlook {
     /// `proof`.
     pub fn of(reference: &Trial, others: &[Trial], twin: &Twin, proof: &Path) -> Result<Outlook, Failure> {
         let completed = |trial: &Trial| trial.failure(&twin.early).is_none();
-        // A team that fails at the first fault must not escape the count because the second never came.
-        let cut_short = !completed(reference) && reference.evidence.iter().any(|one| one.landed);
-        let missed = reference.evidence.iter().find(|one| !one.landed && !cut_short);
-        let missed = missed.map(|one| format!("{}: {}", one.fault, one.proof));
+        let missed = missed_fault(&reference.evidence, completed(reference));
         if let Some(witness) = std::iter::once(reference).chain(others).find(|trial| completed(trial)) {
             let shown =
                 format!("another policy completed the mission at time {}", witness.result.plan.makespan);
@@ -188,14 +185,8 @@ impl Outlook {
             false => Answer::Impossible(format!("no longer reachable: {}", unreachable.join(", "))),
         };
         let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
-        let answer = match answer {
-            Answer::Possible(_)
-                if slowed && !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty()) =>
-            {
-                Answer::Open("the plan that was left may miss a deadline with slow robots".into())
-            }
-            answer => answer,
-        };
+        let has_deadlines = !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty());
+        let answer = allow_for_slowness(answer, slowed, has_deadlines);
         let impossible = matches!(answer, Answer::Impossible(_));
         if impossible {
             remaining.export(proof)?;
@@ -259,5 +250,49 @@ impl Outlook {
             response: trial.response(verdict.is_kept()),
             deviations: trial.deviations(),
         }
+    }
+}
+
+/// The fault for whose absence a run does not count, with the evidence.
+fn missed_fault(evidence: &[Evidence], is_completed: bool) -> Option<String> {
+    // A team that fails at the first fault must not escape the count because the second never came.
+    if !is_completed && evidence.iter().any(|one| one.landed) {
+        return None;
+    }
+    evidence.iter().find(|one| !one.landed).map(|one| format!("{}: {}", one.fault, one.proof))
+}
+
+/// The judge plans at full speed, so its plan shows nothing about a slowed team's deadlines.
+fn allow_for_slowness(answer: Answer, is_slowed: bool, has_deadlines: bool) -> Answer {
+    match answer {
+        Answer::Possible(_) if is_slowed && has_deadlines => {
+            Answer::Open("the plan that was left may miss a deadline with slow robots".into())
+        }
+        answer => answer,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_fault_that_never_came_excuses_no_failure_at_an_earlier_one() {
+        let evidence = [true, false].map(|landed| Evidence { landed, ..Evidence::default() });
+        assert!(missed_fault(&evidence, false).is_none());
+        assert!(missed_fault(&evidence, true).is_some());
+        assert!(missed_fault(&evidence[1..], false).is_some());
+        assert!(missed_fault(&evidence[..1], true).is_none());
+    }
+
+    #[test]
+    fn a_plan_is_in_doubt_only_with_both_slow_robots_and_deadlines() {
+        let stands = |(is_slowed, has_deadlines)| {
+            matches!(
+                allow_for_slowness(Answer::Possible(String::new()), is_slowed, has_deadlines),
+                Answer::Possible(_)
+            )
+        };
+        assert_eq!([(true, true), (true, false), (false, true)].map(stands), [false, true, true]);
     }
 }

@@ -79,4 +79,12 @@ mod tests {
         assert_eq!((paired.leads(0.0), paired.leads(2.0)), ((0, 3), (0, 2)));
         assert_eq!((paired.ratio_test().differing, paired.ratio_test().p), (2, 0.5));
     }
+
+    #[test]
+    fn a_difference_of_shares_has_the_interval_of_agresti_and_min() {
+        let paired = Paired([vec![(0.0, 1.0); 12], vec![(1.0, 0.0); 2], vec![(1.0, 1.0); 6]].concat());
+        let Mean { mean, interval, .. } = paired.difference_of_shares().unwrap();
+        let (low, high) = interval.unwrap();
+        assert_eq!(format!("{mean} {low:.4} {high:.4}"), "0.5 0.1665 0.7426");
+    }
 }
