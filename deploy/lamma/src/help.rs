@@ -9,6 +9,7 @@ use crate::out::{columns, wrap};
 
 const GROUPS: [(&str, &[&str]); 8] = [
     ("Worlds and tasks", &["new", "show", "list", "run", "solve"]),
+    ("Experiments", &["study", "bench", "fault", "scale", "compare"]),
     (
         "Standing teams",
         &[
@@ -18,7 +19,6 @@ const GROUPS: [(&str, &[&str]); 8] = [
     ),
     ("PDDL tools", &["plan", "validate", "explain"]),
     ("Looking at runs", &["top", "logs", "report", "export"]),
-    ("Experiments", &["study", "bench", "fault", "scale", "compare"]),
     ("Several hosts", &["prepare", "host", "router"]),
     ("Single processes", &["coordinator", "robot", "simulator"]),
     ("This host", &["doctor", "clean", "completions"]),
