@@ -1,8 +1,12 @@
-# The chores, by name. Everything here is a plain cargo command.
+# The chores, by name.
 
-# What CI runs.
+# The quick tier of the tests.
 test:
     cargo test --workspace
+
+# The long tier.
+long:
+    tests/long
 
 # What a reviewer runs first.
 lint:

@@ -3,21 +3,35 @@ on: [push, pull_request]
 jobs:
   test:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
       - name: Allow the user namespaces in which tests mount a small /dev/shm
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - uses: mamba-org/setup-micromamba@v2
+      - uses: Swatinem/rust-cache@v2
+        with:
+          workspaces: |
+            . -> target
+            . -> target/lint
       - run: bash .ci/run
       - uses: actions/upload-artifact@v6
         with:
           name: manual
           path: target/book
-  features-and-licences:
+  unoptimised:
     runs-on: ubuntu-latest
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
+      - uses: Swatinem/rust-cache@v2
+      - run: cargo test --workspace
+  features-and-licences:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: Swatinem/rust-cache@v2
       - run: cargo clippy -p lamma --no-default-features -- -D warnings
       - run: cargo clippy -p lamma --all-features -- -D warnings
       - uses: EmbarkStudios/cargo-deny-action@v2

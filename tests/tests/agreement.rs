@@ -1,11 +1,13 @@
 //! The simulator, which interprets the PDDL domain, and a state machine written without it agree on what is
 //! possible and on what comes of it: random acts through both.
 //!
-//! 8,000 acts by default; `AGREEMENT_STEPS=100000 cargo test -p lamma-tests agreement -- --nocapture`
+//! 8,000 acts by default; `AGREEMENT_STEPS=100000 cargo test --profile long -p lamma-tests agreement -- --ignored --nocapture`
 //! does more and prints how often each action was applied and refused.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_tiers::{Tier, in_both_tiers};
 
 use crate::house::{COMPARED, House};
 use lamma_domains::robots::{Robot, SKILLS, actions_of};
@@ -323,9 +325,10 @@ fn worlds() -> Vec<(&'static str, Vec<Robot>, Option<&'static str>, Rules)> {
     ]
 }
 
-#[test]
-fn the_simulator_and_the_state_machine_agree() {
-    let steps: usize = std::env::var("AGREEMENT_STEPS").ok().and_then(|n| n.parse().ok()).unwrap_or(8_000);
+in_both_tiers!(the_simulator_and_the_state_machine_agree);
+fn the_simulator_and_the_state_machine_agree(tier: Tier) {
+    let steps: usize =
+        std::env::var("AGREEMENT_STEPS").ok().and_then(|n| n.parse().ok()).unwrap_or(tier.pick(60, 8_000));
     let worlds = worlds();
     let mut counts: BTreeMap<String, [usize; 2]> = BTreeMap::new();
     let mut lost = 0;
@@ -379,9 +382,15 @@ fn the_simulator_and_the_state_machine_agree() {
     for (action, [applied, refused]) in &counts {
         println!("{action:<16} applied {applied:>6}  refused {refused:>6}");
     }
-    assert!(happened > 0 && failed > 0, "nothing happened without the team: {happened} and {failed}");
+    assert!(
+        tier.is_quick() || happened > 0 && failed > 0,
+        "nothing happened without the team: {happened} and {failed}"
+    );
     for action in actions_of(SKILLS) {
         let applied = counts.get(action).map_or(0, |c| c[0]);
-        assert!(applied > 0, "{action} was never applied: the walk is too tame to test it");
+        assert!(
+            tier.is_quick() || applied > 0,
+            "{action} was never applied: the walk is too tame to test it"
+        );
     }
 }

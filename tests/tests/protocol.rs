@@ -10,8 +10,9 @@ use lamma_testbed::rng::Rng;
 use lamma_testbed::scenario::Scenario;
 use lamma_testbed::schedules::{run_all, scenario_of};
 use lamma_testbed::testbed::{End, PlanCache, retell, run_seed, run_with, run_with_bug};
+use lamma_tiers::{Tier, in_both_tiers};
 
-/// Schedules in the ordinary tests; `LAMMA_SCHEDULES=1000000` does more.
+/// Schedules in the long tier; `LAMMA_SCHEDULES=1000000` does more.
 const SCHEDULES: u64 = 2_000;
 
 fn undisturbed(scenario: &Scenario) -> RunResult {
@@ -40,10 +41,11 @@ fn an_order_is_kept_across_a_sub_task_that_needs_nothing() {
     assert!(start("Darken") > start("Put"), "{:#?}", result.plan.actions);
 }
 
+in_both_tiers!(thousands_of_faulty_schedules_keep_every_invariant);
 /// No invariant is violated, and every run ends.
-#[test]
-fn thousands_of_faulty_schedules_keep_every_invariant() {
-    let schedules = std::env::var("LAMMA_SCHEDULES").ok().and_then(|n| n.parse().ok()).unwrap_or(SCHEDULES);
+fn thousands_of_faulty_schedules_keep_every_invariant(tier: Tier) {
+    let schedules =
+        std::env::var("LAMMA_SCHEDULES").ok().and_then(|n| n.parse().ok()).unwrap_or(tier.pick(4, SCHEDULES));
     let start = std::time::Instant::now();
     let (done, stop) = (AtomicU64::new(0), AtomicBool::new(false));
     let summary = run_all(&Scenario::all(), 0..schedules, 2, &done, &stop);
@@ -53,19 +55,19 @@ fn thousands_of_faulty_schedules_keep_every_invariant() {
     }
     assert!(summary.violations.is_empty(), "{} of {schedules} runs", summary.violations.len());
     for end in ["Success", "Infeasible", "Refused"] {
-        assert!(summary.ends.contains_key(end), "{end} never came up: {:?}", summary.ends);
+        assert!(tier.is_quick() || summary.ends.contains_key(end), "{end} never came up: {:?}", summary.ends);
     }
 }
 
-#[test]
-fn schedules_of_robots_that_turn_keep_every_invariant() {
+in_both_tiers!(schedules_of_robots_that_turn_keep_every_invariant);
+fn schedules_of_robots_that_turn_keep_every_invariant(tier: Tier) {
     let scenarios = [0, 1].map(Scenario::with_headings);
     let result = undisturbed(&scenarios[0]);
     assert_eq!(result.outcome, OutcomeKind::Success, "{result:#?}");
     assert!(result.plan.actions.iter().any(|step| step.action == "turn"), "{:#?}", result.plan.actions);
     let (done, stop) = (AtomicU64::new(0), AtomicBool::new(false));
-    let summary = run_all(&scenarios, 0..64, 1, &done, &stop);
-    assert!(summary.violations.is_empty() && summary.restarts > 0, "{summary:#?}");
+    let summary = run_all(&scenarios, 0..tier.pick(1, 64), 1, &done, &stop);
+    assert!(summary.violations.is_empty() && (tier.is_quick() || summary.restarts > 0), "{summary:#?}");
 }
 
 /// Only the scenarios with hidden state. `LAMMA_SCHEDULES` sets how many.
@@ -84,10 +86,10 @@ fn schedules_with_hidden_state_keep_every_invariant() {
     assert!(summary.violations.is_empty() && summary.restarts > 0);
 }
 
-#[test]
-fn the_same_seed_gives_the_same_trace() {
+in_both_tiers!(the_same_seed_gives_the_same_trace);
+fn the_same_seed_gives_the_same_trace(tier: Tier) {
     let scenarios = Scenario::all();
-    for seed in (0..1000).step_by(37) {
+    for seed in (0..tier.pick(1, 1000)).step_by(37) {
         let scenario = &scenarios[scenario_of(&scenarios, seed)];
         let hash = || run_seed(scenario, seed, &mut PlanCache::new()).trace_hash;
         assert_eq!(hash(), hash(), "seed {seed}");
@@ -96,6 +98,7 @@ fn the_same_seed_gives_the_same_trace() {
 
 /// Mistakes that are made on purpose are found, each within these many schedules.
 #[test]
+#[ignore = "long"]
 fn every_seeded_bug_is_found() {
     let scenario = Scenario::hand_over();
     let mut missed = Vec::new();

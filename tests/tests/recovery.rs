@@ -1,6 +1,6 @@
 //! A simulator that is started again knows the world it had kept, however long the run.
 //!
-//! `LAMMA_ACTIONS=100000 cargo test -p lamma-tests recovery -- --nocapture` says how long that takes.
+//! `LAMMA_ACTIONS=100000 cargo test --profile long -p lamma-tests recovery -- --ignored --nocapture` says how long that takes.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 use std::time::Instant;
@@ -42,6 +42,7 @@ fn tell(arbiter: &mut Arbiter, journal: &mut (String, u32), number: u64, topic: 
 }
 
 #[test]
+#[ignore = "long"]
 fn a_simulator_comes_back_from_a_long_run() {
     let actions = std::env::var("LAMMA_ACTIONS").ok().and_then(|n| n.parse().ok()).unwrap_or(1_300u64);
     let team = vec![find("robot1").unwrap().clone()];

@@ -4,6 +4,7 @@
 //! sites alone.
 
 use lamma_testbed::standing::{Invariant, Schedules, SeededBug, Violation};
+use lamma_tiers::{Tier, in_both_tiers};
 
 /// Runs the numbers that a variable of the environment names, or else the usual ones.
 fn check(variable: &str, usual: &str, run: impl Fn(&mut Schedules, u64) -> Result<(), Violation>) {
@@ -20,13 +21,14 @@ fn check(variable: &str, usual: &str, run: impl Fn(&mut Schedules, u64) -> Resul
     assert!(violations.is_empty(), "{}", violations.join("\n"));
 }
 
-#[test]
-fn every_schedule_keeps_the_invariants() {
-    check("LAMMA_SEEDS", "0..500", |schedules, seed| schedules.run(seed, None));
+in_both_tiers!(every_schedule_keeps_the_invariants);
+fn every_schedule_keeps_the_invariants(tier: Tier) {
+    check("LAMMA_SEEDS", tier.pick("0..4", "0..500"), |schedules, seed| schedules.run(seed, None));
 }
 
 /// Robots with little charge once took a job at the end of a long dead end from each other, and turned back in turn.
 #[test]
+#[ignore = "long"]
 fn a_site_with_a_charger_in_a_long_dead_end_is_served_in_few_steps() {
     assert_eq!(Schedules::default().run(70120, None), Ok(()));
 }
@@ -40,6 +42,7 @@ fn a_removed_robot_is_not_among_the_unavailable_ones() {
 /// In 342 and 391 a mission has to wait for one that needs the robot. In 422 its only step is granted behind the one that
 /// hangs. In 537 and 775 the robot hangs as it leaves a place that a rule is about.
 #[test]
+#[ignore = "long"]
 fn sites_on_which_a_robot_hangs_at_an_awkward_moment_are_served() {
     let mut schedules = Schedules::default();
     for number in [342, 391, 422, 537, 775] {
@@ -49,24 +52,26 @@ fn sites_on_which_a_robot_hangs_at_an_awkward_moment_are_served() {
 
 /// A new epoch opens as a robot leaves a place that a rule is about, and another is about to enter one.
 #[test]
+#[ignore = "long"]
 fn a_rule_orders_the_steps_of_two_epochs() {
     assert_eq!(Schedules::default().run_site(2303), Ok(()));
 }
 
 #[test]
-#[ignore = "takes hours; the schedules above include the first few dozen sites"]
+#[ignore = "on demand: takes hours; the schedules above include the first few dozen sites"]
 fn every_drawn_site_is_served_safely_and_in_few_steps() {
     check("LAMMA_SITES", "0..5000", Schedules::run_site);
 }
 
 #[test]
-#[ignore = "the schedules above include the first few dozen"]
+#[ignore = "on demand: the schedules above include the first few dozen"]
 fn series_stays_and_holds_are_true_of_the_executors_history() {
     check("LAMMA_ROUTINES", "0..1000", Schedules::run_routine);
 }
 
 /// In 441 and 453 the coordinator dies between handing out the last step before a stay and seeing it begin.
 #[test]
+#[ignore = "long"]
 fn series_stays_and_holds_that_once_went_wrong_are_true() {
     let mut schedules = Schedules::default();
     for number in [32, 70, 119, 271, 441, 453] {
@@ -75,6 +80,7 @@ fn series_stays_and_holds_that_once_went_wrong_are_true() {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_seeded_bug_breaks_its_invariant() {
     let mut schedules = Schedules::default();
     for (bug, invariant) in [
@@ -91,5 +97,29 @@ fn every_seeded_bug_breaks_its_invariant() {
         let caught =
             (0..500).any(|seed| schedules.run(seed, Some(bug)).is_err_and(|(broken, _)| broken == invariant));
         assert!(caught, "{bug:?}");
+    }
+}
+
+#[test]
+#[ignore = "long"]
+fn every_seeded_stall_is_found_within_200_sites() {
+    for bug in [SeededBug::ResultsLost, SeededBug::AbsenceSpreads] {
+        let mut schedules = Schedules::default();
+        let mut seeds = (0..200).map(|site| 16 * site + 8);
+        let found = seeds.find_map(|seed| Some((seed, schedules.run(seed, Some(bug)).err()?)));
+        let (seed, (invariant, how)) = found.unwrap_or_else(|| panic!("{bug:?} is not found"));
+        println!("{bug:?}: seed {seed}: {how}");
+        assert!(invariant == Invariant::Finishes && how.contains("a plan has"), "{bug:?}: {how}");
+        assert_eq!(schedules.run(seed, None), Ok(()));
+    }
+}
+
+/// A robot hangs as it calls a lift or opens a door, and missions need the place on the other side.
+#[test]
+#[ignore = "long"]
+fn a_hung_step_closes_no_place_that_it_only_names() {
+    let mut schedules = Schedules::default();
+    for number in [11, 25, 28] {
+        assert_eq!(schedules.run_site(number), Ok(()), "LAMMA_SITES={number}..{}", number + 1);
     }
 }

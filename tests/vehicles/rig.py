@@ -34,7 +34,7 @@ import jsonschema
 import paho.mqtt.client as mqtt
 from lamma import LammaError, Team
 
-__all__ = ["HERE", "ROOT", "LammaError", "Rig", "Team", "client", "eventually", "fleet", "free_port", "schema"]
+__all__ = ["HERE", "ROOT", "SCHEMAS", "LammaError", "Rig", "Team", "client", "eventually", "fleet", "free_port", "schema"]
 
 T = TypeVar("T")
 SCHEMAS = Path(os.environ.get("LAMMA_SHARED", ROOT / "../shared/data")) / "vda5050"

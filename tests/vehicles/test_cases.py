@@ -12,7 +12,7 @@ from collections import Counter
 
 import audit
 from mock_vehicle import Mock
-from rig import HERE, ROOT, Rig, Team, eventually, fleet, free_port
+from rig import HERE, ROOT, SCHEMAS, Rig, Team, eventually, fleet, free_port, schema
 
 PASSWORD = "correct-horse-7"
 
@@ -22,6 +22,13 @@ class Case(unittest.TestCase):
         rig = self.enterContext(Rig(*settings))
         shutil.copytree(HERE / "site", rig.world)
         return rig
+
+
+class Schemas(unittest.TestCase):
+    @unittest.skipUnless(SCHEMAS.is_dir(), "needs third-party data; without it no message is checked against a schema")
+    def test_messages_are_checked_against_the_standard(self):
+        for version in ("2.0.0", "2.1.0", "3.0.0"):
+            self.assertFalse(schema(version, "order").is_valid({"version": version}), version)
 
 
 def mocks(rig, charge=100):

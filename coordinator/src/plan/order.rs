@@ -137,6 +137,7 @@ mod tests {
 
     use lamma_pddl::{Name, Source, parse_domain, parse_problem};
     use lamma_planner::GroundAct;
+    use lamma_tiers::{Tier, in_both_tiers};
 
     use super::*;
     use crate::plan::request::Request;
@@ -158,8 +159,8 @@ mod tests {
     const PROBLEM: &str = "(define (problem p) (:domain d) (:objects a b c - bot x y z - spot)
       (:init (at a x) (lit y) (= (water) 3) (= (rags) 1)) (:goal (and)))";
 
-    #[test]
-    fn every_interleaving_of_a_random_walk_is_valid_and_reaches_its_goal() {
+    in_both_tiers!(every_interleaving_of_a_random_walk_is_valid_and_reaches_its_goal);
+    fn every_interleaving_of_a_random_walk_is_valid_and_reaches_its_goal(tier: Tier) {
         let mut seed = 1_u64;
         let mut below = |count: usize| {
             seed = seed.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);
@@ -178,7 +179,7 @@ mod tests {
                 Team { members: members.into(), domain, objects: problem.objects, ..Team::of_names([]) };
             let start = team.interpreter().unwrap().initial(&problem.init).unwrap();
             let model = Model::new(&Request::new(Arc::new(team), start)).unwrap();
-            for _ in 0..300 {
+            for _ in 0..tier.pick(10, 300) {
                 let (mut state, mut steps) = (model.start.clone(), Vec::new());
                 while steps.len() < 14 {
                     let args = [["a", "b", "c"][below(3)], ["x", "y", "z"][below(3)]];
@@ -207,6 +208,9 @@ mod tests {
                 }
             }
         }
-        assert!(parallel < 0.9 * all, "{parallel} of {all} steps are done one after the other");
+        assert!(
+            tier.is_quick() || parallel < 0.9 * all,
+            "{parallel} of {all} steps are done one after the other"
+        );
     }
 }

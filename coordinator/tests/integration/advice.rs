@@ -91,6 +91,7 @@ fn answer(carries: &str, switches: &str) -> Value {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_the_model_gives_to_whom_is_followed_only_where_that_is_asked_for() {
     let folder = std::env::temp_dir().join(format!("lamma-advice-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();

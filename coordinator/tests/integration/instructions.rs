@@ -48,6 +48,7 @@ fn shown(answer: Result<Understanding, String>) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn goals_are_about_the_objects_that_were_named() {
     let cases = [
         (6, "Open Drawer_2", "(open Drawer_2)"),
@@ -82,6 +83,7 @@ fn goals_are_about_the_objects_that_were_named() {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_leads_to_no_goal_is_asked_about_or_listed_as_ignored() {
     for (scene, said, gap, rest) in [
         (

@@ -16,6 +16,7 @@ use lamma_pddl::ast::{GroundAtom, Init};
 use lamma_pddl::{Name, Source, parse_domain, parse_problem};
 use lamma_planner::MakespanLimits;
 use lamma_planner::interpreter::{GroundCondition, Interpreter, WorldState};
+use lamma_tiers::{Tier, in_both_tiers};
 
 /// Of one plan, so many ways to be underway are looked at; generated tasks have fewer.
 const WAYS: usize = 20_000;
@@ -103,15 +104,16 @@ fn check(task: &Task) -> bool {
     true
 }
 
-#[test]
-fn any_interleaving_of_a_generated_tasks_plan_reaches_the_goal() {
+in_both_tiers!(any_interleaving_of_a_generated_tasks_plan_reaches_the_goal);
+fn any_interleaving_of_a_generated_tasks_plan_reaches_the_goal(tier: Tier) {
     let scenes = ["FloorPlan6", "FloorPlan201", "FloorPlan301", "FloorPlan401"];
     let tasks = scenes.iter().flat_map(|scene| generate::tasks(scene, 2, 11).unwrap());
-    let done = tasks.filter(check).count();
-    assert!(done >= 6, "only {done} tasks were planned for");
+    let done = tasks.take(tier.pick(1, 8)).filter(check).count();
+    assert!(done >= tier.pick(1, 6), "only {done} tasks were planned for");
 }
 
 #[test]
+#[ignore = "long"]
 fn any_interleaving_of_a_joint_lift_reaches_the_goal() {
     let robot = |name: &str, kg: f64| {
         format!(

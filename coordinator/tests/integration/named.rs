@@ -39,6 +39,7 @@ fn allocated(meant_for: &[&str], available: &[usize], cut: Cut) -> Allocation {
 }
 
 #[test]
+#[ignore = "long"]
 fn those_who_are_named_get_it_however_the_work_is_cut() {
     for cut in [Cut::Parts, Cut::Whole, Cut::Team] {
         for (name, member) in [("robot1", 0), ("robot2", 1)] {
@@ -50,6 +51,7 @@ fn those_who_are_named_get_it_however_the_work_is_cut() {
 }
 
 #[test]
+#[ignore = "long"]
 fn others_take_over_what_those_cannot_do_and_it_is_told() {
     for cut in [Cut::Parts, Cut::Whole, Cut::Team] {
         let unable = allocated(&["robot24"], &[0, 1, 2], cut);

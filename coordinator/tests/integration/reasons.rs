@@ -42,6 +42,7 @@ fn reason(task: &tasks::Task) -> Result<String, String> {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_reason_names_what_stands_in_the_way() {
     let mut wrong = Vec::new();
     let mut kinds: BTreeMap<String, usize> = BTreeMap::new();

@@ -12,7 +12,7 @@ import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from lamma import Executor, Team
 
@@ -20,6 +20,12 @@ T = TypeVar("T")
 PACKAGE = Path(__file__).resolve().parents[1]
 # Seconds after which a wait counts as a hang.
 HANG = float(os.environ.get("LAMMA_HANG", "120"))
+
+
+def isolated(test: Any) -> Any:
+    """Mark a test or class that mounts or changes the network. pytest runs it in namespaces of its own."""
+    test.is_isolated = True
+    return unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs namespaces of its own: run it with pytest")(test)
 
 
 def lamma(*args: object) -> subprocess.CompletedProcess[str]:

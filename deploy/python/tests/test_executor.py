@@ -7,7 +7,6 @@ import socket
 import sqlite3
 import subprocess
 import threading
-import unittest
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -16,7 +15,7 @@ from unittest import mock
 import numpy
 from lamma import Executor, Step
 from lamma._ledger import Ledger
-from support import HANG, InFolder, eventually
+from support import HANG, InFolder, eventually, isolated
 
 
 class Answers(InFolder):
@@ -105,7 +104,7 @@ class Answers(InFolder):
         # The last robot may just miss the second commit.
         self.assertLessEqual(max(claims), 3)
 
-    @unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs a mount namespace of its own")
+    @isolated
     def test_steps_go_on_when_the_disk_is_full(self) -> None:
         disk = Path("disk").absolute()
         disk.mkdir()

@@ -5,17 +5,14 @@ import os
 import shutil
 import signal
 import subprocess
-import unittest
 from pathlib import Path
 from typing import Any
 
 from lamma import LammaError, Team
 from lamma._team import command
-from support import HANG, crash_and_resume, eventually, kill, lamma, processes
+from support import HANG, crash_and_resume, eventually, isolated, kill, lamma, processes
 from test_service import InYard
 from yard import box_facts, cart_facts, edit
-
-ISOLATED = unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs network and mount namespaces of its own")
 
 
 class Site(InYard):
@@ -114,7 +111,7 @@ def log_out(root: str = "") -> None:
         shutil.rmtree(path) if path.is_dir() else path.unlink()
 
 
-@ISOLATED
+@isolated
 class SharedMemory(Site):
     def test_a_team_recovers_after_its_shared_memory_was_removed(self) -> None:
         self.build({"r1": "p0"}, {"b1": "p0"})
@@ -138,7 +135,7 @@ def ip(words: str) -> None:
     subprocess.check_call(["ip", *words.split()])
 
 
-@ISOLATED
+@isolated
 class ThreeHosts(Site):
     """The hub is the test's own network namespace. The hosts west and east have one each, and a /dev/shm."""
 

@@ -1,6 +1,5 @@
 """The ROS 2 adapter against real action servers. Runs only in a network namespace with nothing but loopback."""
 
-import os
 import queue
 import sys
 import threading
@@ -15,7 +14,7 @@ from lamma._team import command
 from rclpy.action import ActionServer, CancelResponse
 from rclpy.callback_groups import ReentrantCallbackGroup
 from rclpy.executors import MultiThreadedExecutor
-from support import HANG, PACKAGE, InFolder, crash_and_resume, eventually
+from support import HANG, PACKAGE, InFolder, crash_and_resume, eventually, isolated
 from test_msgs.action import Fibonacci
 
 sys.path.append(f"{PACKAGE}/examples/ros2")
@@ -44,7 +43,7 @@ class Adapter(unittest.TestCase):
             self.server.perform(self.step)
 
 
-@unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs a network namespace of its own")
+@isolated
 class Ros2(InFolder):
     def setUp(self) -> None:
         super().setUp()

@@ -9,7 +9,6 @@ import subprocess
 import sys
 import threading
 import time
-import unittest
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +20,7 @@ from support import (
     InFolder,
     crash_and_resume,
     eventually,
+    isolated,
     kill,
     processes,
 )
@@ -169,7 +169,7 @@ class Commands(Warehouse):
         self.assertEqual(Path("loads").read_text(), "once\n")
 
 
-@unittest.skipUnless("LAMMA_ISOLATED" in os.environ, "needs a mount namespace of its own")
+@isolated
 class FullDisk(Warehouse):
     def test_new_missions_are_refused_and_accepted_ones_finish(self) -> None:
         os.mkdir("disk")

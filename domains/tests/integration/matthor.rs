@@ -1,22 +1,19 @@
-//! The released task files: every line is read or reported. Skips where the files are absent.
+//! The released task files: every line is read or reported.
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use std::path::PathBuf;
 
 use lamma_domains::matthor::{Import, RobotIds, import};
 
-fn folder(name: &str) -> Option<PathBuf> {
+fn folder(name: &str) -> PathBuf {
     let beside = || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
     let root = std::env::var_os("LAMMA_SHARED").map_or_else(beside, PathBuf::from).join(name);
-    if root.is_dir() {
-        return Some(root);
-    }
-    println!("skipped: {} is not there", root.display());
-    None
+    assert!(root.is_dir(), "{} is missing", root.display());
+    root
 }
 
-fn read_all(name: &str) -> Option<Vec<(String, Import)>> {
-    let root = folder(name)?;
+fn read_all(name: &str) -> Vec<(String, Import)> {
+    let root = folder(name);
     let robots = RobotIds::from_json(&std::fs::read_to_string(root.join("robots.json")).unwrap()).unwrap();
     let mut files: Vec<PathBuf> =
         std::fs::read_dir(root.join("tasks")).unwrap().map(|f| f.unwrap().path()).collect();
@@ -26,12 +23,13 @@ fn read_all(name: &str) -> Option<Vec<(String, Import)>> {
         let text = std::fs::read_to_string(path).unwrap();
         (file.clone(), import(&file, &text, name, &robots))
     };
-    Some(files.iter().map(read).collect())
+    files.iter().map(read).collect()
 }
 
 #[test]
+#[ignore = "needs third-party data"]
 fn every_line_of_mat_thor_is_read_or_reported() {
-    let Some(files) = read_all("mat-thor") else { return };
+    let files = read_all("mat-thor");
     let mut count = [0; 6];
     for (file, import) in &files {
         for task in &import.tasks {
@@ -60,8 +58,9 @@ fn every_line_of_mat_thor_is_read_or_reported() {
 }
 
 #[test]
+#[ignore = "needs third-party data"]
 fn every_line_of_smart_llm_is_read_or_reported() {
-    let Some(files) = read_all("smart-llm") else { return };
+    let files = read_all("smart-llm");
     let mut read = 0;
     for (file, import) in &files {
         for task in &import.tasks {

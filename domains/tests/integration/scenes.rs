@@ -3,6 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_tiers::{Tier, in_both_tiers};
+
 use crate::common::{World, able, robot};
 use lamma_domains::kinds::Kinds;
 use lamma_domains::robots::{Robot, union_domain};
@@ -43,6 +45,7 @@ fn the_domain_has_the_types_of_the_table() {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_scene_loads_and_its_start_is_consistent() {
     let names = scene::names();
     assert_eq!(names.len(), 120);
@@ -169,9 +172,9 @@ fn consistent(world: &World, team: &[Robot], lost: &BTreeSet<String>) -> Result<
     Ok(())
 }
 
+in_both_tiers!(random_acts_keep_the_world_consistent);
 /// Random acts keep the world consistent. A wrong effect anywhere shows as a fact that contradicts another.
-#[test]
-fn random_acts_keep_the_world_consistent() {
+fn random_acts_keep_the_world_consistent(tier: Tier) {
     let team = [robot("r1", 0.3, 1), robot("r2", 2.0, 2), robot("r3", 0.9, 1)];
     for (scene, seed) in [("FloorPlan6", 1), ("FloorPlan21", 2), ("FloorPlan209", 3), ("FloorPlan425", 4)] {
         let mut world = World::new(scene, &team, None);
@@ -179,7 +182,7 @@ fn random_acts_keep_the_world_consistent() {
         let mut lost = BTreeSet::new();
         let mut log = Vec::new();
         let mut done: BTreeMap<String, usize> = BTreeMap::new();
-        for step in 0..1500 {
+        for step in 0..tier.pick(30, 1500) {
             let act = random_act(&world, &mut random, step > 1300);
             if world.act(&act).is_ok() {
                 let name = act.split_whitespace().next().unwrap_or_default().to_string();
@@ -193,7 +196,7 @@ fn random_acts_keep_the_world_consistent() {
                 }
             }
         }
-        assert!(done.len() >= 12, "{scene}: the walk is too tame: {done:?}");
+        assert!(tier.is_quick() || done.len() >= 12, "{scene}: the walk is too tame: {done:?}");
     }
 }
 

@@ -4,6 +4,8 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 
+use lamma_tiers::{Tier, in_both_tiers};
+
 use crate::common::World;
 use lamma_domains::generate;
 use lamma_domains::robots;
@@ -47,6 +49,7 @@ fn no_fact_of_a_goal_but_a_door_or_a_switch_holds_at_the_start() {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_goal_is_within_its_teams_reach_and_most_need_more_than_one_robot() {
     let mut together = 0;
     for task in suite() {
@@ -82,11 +85,11 @@ fn every_task_has_a_reference_that_contradicts_nothing() {
     assert!(tight >= 60, "only {tight} references are proved to be the shortest");
 }
 
+in_both_tiers!(generated_tasks_of_every_scene_are_within_reach);
 /// Two a scene, or as many as `GENERATED_TASKS` says.
-#[test]
-fn generated_tasks_of_every_scene_are_within_reach() {
+fn generated_tasks_of_every_scene_are_within_reach(tier: Tier) {
     let count = std::env::var("GENERATED_TASKS").ok().and_then(|n| n.parse().ok()).unwrap_or(2);
-    for scene in lamma_domains::scene::names() {
+    for scene in lamma_domains::scene::names().into_iter().step_by(tier.pick(60, 1)) {
         for task in generate::tasks(&scene, count, 11).unwrap() {
             let (setup, goal) = task.world(0).unwrap_or_else(|e| panic!("{}: {e}", task.id));
             assert!(!task.goal.is_empty(), "{}: nothing to do", task.id);

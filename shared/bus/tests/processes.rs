@@ -50,6 +50,7 @@ fn await_frame(bus: &mut Endpoint, version: u64) {
 
 /// What a child does; a no-op when this is run as a test.
 #[test]
+#[ignore = "on demand: the other tests start it as their child process"]
 fn child() {
     let Ok(role) = std::env::var(ROLE) else { return };
     let scope = || std::env::var(SCOPE).unwrap().parse::<Scope>().unwrap();
@@ -91,7 +92,7 @@ fn child() {
 
 fn spawn(role: &str, scope: Option<&Scope>) -> Child {
     let mut command = Command::new(std::env::current_exe().unwrap());
-    command.args(["--exact", "child", "--nocapture", "--test-threads=1"]).env(ROLE, role);
+    command.args(["--exact", "child", "--ignored", "--nocapture", "--test-threads=1"]).env(ROLE, role);
     command.env(SCOPE, scope.map(Scope::to_string).unwrap_or_default());
     // The test's own thread lives until the test ends, and the test kills its children anyway.
     tie_to_parent(&mut command).stdout(Stdio::piped()).spawn().unwrap()

@@ -7,6 +7,7 @@ mod traffic;
 use std::collections::BTreeSet;
 
 use lamma_roadmap::Random;
+use lamma_tiers::{Tier, in_both_tiers};
 use simulation::{Deed, Simulation, grid, grid_links, grid_with};
 
 use crate::{
@@ -177,11 +178,11 @@ fn serve(
     }
 }
 
-#[test]
-fn robots_share_a_charger_and_none_is_stranded() {
+in_both_tiers!(robots_share_a_charger_and_none_is_stranded);
+fn robots_share_a_charger_and_none_is_stranded(tier: Tier) {
     let reserves = (0..48).map(|place| f64::from(place % 12 + place / 12)).collect();
     let battery = Battery { chargers: vec![Some(0)], reserves, range: 80.0, duration: 3.0 };
-    for seed in 0..20 {
+    for seed in 0..tier.pick(1, 20) {
         let mut simulation =
             Simulation::new(grid_with(&["............"; 4], Some(battery.clone())), &[5, 17, 29, 41]);
         simulation.site.full_charge = 80.0;
@@ -254,10 +255,10 @@ fn random_map(random: &mut Random) -> (Roadmap, Vec<Place>) {
     (roadmap, places)
 }
 
-#[test]
-fn streams_of_orders_on_random_maps_are_delivered() {
+in_both_tiers!(streams_of_orders_on_random_maps_are_delivered);
+fn streams_of_orders_on_random_maps_are_delivered(tier: Tier) {
     let mut stalled = Vec::new();
-    for seed in 0..100 {
+    for seed in 0..tier.pick(2, 100) {
         let mut random = Random::new(seed);
         let (roadmap, places) = random_map(&mut random);
         let mut simulation = Simulation::new(roadmap, &places[..places.len() / 8]);
@@ -268,11 +269,11 @@ fn streams_of_orders_on_random_maps_are_delivered() {
     assert!(stalled.is_empty(), "{stalled:#?}");
 }
 
+in_both_tiers!(streams_of_orders_through_zones_for_one_robot_are_delivered);
 /// Each zone is a place with its neighbours, as where nodes are closer than a robot's size.
-#[test]
-fn streams_of_orders_through_zones_for_one_robot_are_delivered() {
+fn streams_of_orders_through_zones_for_one_robot_are_delivered(tier: Tier) {
     let mut stalled = Vec::new();
-    for seed in 0..100 {
+    for seed in 0..tier.pick(2, 100) {
         let mut random = Random::new(seed);
         let (roadmap, places) = random_map(&mut random);
         let (starts, others) = places.split_at(places.len() / 16);

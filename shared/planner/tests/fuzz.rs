@@ -2,7 +2,7 @@
 //! validating answer or refuse; they never end the process, hang, or fill the memory; and a plan that is found
 //! for a task nobody meant is still a valid one.
 //!
-//! By default some hundred cases. `LAMMA_FUZZ_SECONDS=600 cargo test -p lamma-planner --test fuzz -- --nocapture`
+//! By default some hundred cases. `LAMMA_FUZZ_SECONDS=600 cargo test --profile long -p lamma-planner --test fuzz -- --ignored --nocapture`
 //! goes on for ten minutes; `LAMMA_FUZZ_SEED` begins elsewhere. A case that fails names its seed, and with that
 //! seed it is the first one.
 
@@ -14,6 +14,7 @@ use lamma_pddl::{Source, check_domain, check_problem, parse_domain, parse_proble
 use lamma_planner::{
     GroundLimits, Limits, Outcome, SearchOptions, ground, read_plan, solve, validate, write_plan,
 };
+use lamma_tiers::{Tier, in_both_tiers};
 
 const CASES: u64 = 300;
 
@@ -226,8 +227,8 @@ fn peak_kib() -> Option<u64> {
     line.split_ascii_whitespace().nth(1)?.parse().ok()
 }
 
-#[test]
-fn broken_tasks_and_plans_are_answered_or_refused() {
+in_both_tiers!(broken_tasks_and_plans_are_answered_or_refused);
+fn broken_tasks_and_plans_are_answered_or_refused(tier: Tier) {
     let setting = |name: &str| std::env::var(name).ok().and_then(|value| value.parse::<u64>().ok());
     let deadline = setting("LAMMA_FUZZ_SECONDS").map(|s| Instant::now() + Duration::from_secs(s));
     let first = setting("LAMMA_FUZZ_SEED").unwrap_or(0);
@@ -236,7 +237,7 @@ fn broken_tasks_and_plans_are_answered_or_refused() {
     for seed in first.. {
         match deadline {
             Some(deadline) if Instant::now() >= deadline => break,
-            None if cases >= CASES => break,
+            None if cases >= tier.pick(8, CASES) => break,
             _ => {}
         }
         cases += 1;
@@ -253,7 +254,7 @@ fn broken_tasks_and_plans_are_answered_or_refused() {
     let peak = peak_kib();
     println!("{cases} cases, {planned} with a plan, the longest {longest:?}, at most {peak:?} KiB");
     assert!(
-        planned > cases / 50,
+        tier.is_quick() || planned > cases / 50,
         "{planned} of {cases} broken tasks have a plan: they are too broken to tell much"
     );
     assert!(peak.is_none_or(|peak| peak < MOST_MEMORY), "{peak:?} KiB");

@@ -279,6 +279,7 @@ mod tests {
 
     /// Short words are the worst case: beside each stands its length.
     #[test]
+    #[ignore = "long"]
     fn whatever_can_be_sent_can_be_read() {
         let words = |count: usize| Envelope {
             revision: Revision { incarnation: 0, number: 1 },

@@ -1,5 +1,7 @@
 //! Small problems whose best schedules are known, and random ones against a checker.
 
+use lamma_tiers::{Tier, in_both_tiers};
+
 use super::*;
 
 fn line(sites: usize) -> Network {
@@ -136,9 +138,9 @@ fn a_job_whose_window_closes_too_soon_is_left_out() {
     assert_eq!(solved(&problem(1, 5, vec![by(30), by(29)])).left_out, [JobId(1)]);
 }
 
-#[test]
-fn random_schedules_respect_travel_loads_windows_and_resources() {
-    for seed in 0..40 {
+in_both_tiers!(random_schedules_respect_travel_loads_windows_and_resources);
+fn random_schedules_respect_travel_loads_windows_and_resources(tier: Tier) {
+    for seed in 0..tier.pick(2, 40) {
         let mut random = Random::new(seed);
         let mut job = |_| {
             let mut operations = delivery(1 + random.below(5), 1 + random.below(5), 2.0);

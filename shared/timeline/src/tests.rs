@@ -9,6 +9,7 @@ use lamma_pddl::{Source, Timing, parse_condition, parse_timed_domain, parse_time
 use lamma_planner::timed::TimedInterpreter;
 use lamma_planner::{GroundAct, TimedStep};
 use lamma_roadmap::Random;
+use lamma_tiers::{Tier, in_both_tiers};
 
 use crate::{Failure, Goal, Options, PlannedStep, Prices, Robot, Start, Task, search};
 
@@ -261,6 +262,7 @@ fn count(steps: &[PlannedStep], action: &str) -> usize {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_door_that_closes_again_is_served_on_arrival() {
     let facts = links("road", 0..5) + &links("door", 5..6) + "(lies i0 p0) (lies i1 p5)";
     let steps = Site::new(&[PUSH, PASS], 7, &[0, 5], &facts, "(lies i0 p6) (lies i1 p6)").plan();
@@ -269,6 +271,7 @@ fn a_door_that_closes_again_is_served_on_arrival() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_share_a_ride_as_far_as_there_are_seats() {
     let site = |robots: usize| {
         let goal: String = (0..robots).map(|robot| format!("(at r{robot} p1)")).collect();
@@ -326,6 +329,7 @@ fn a_battery_is_recharged_as_often_as_the_way_takes() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_numeric_goal_is_shared_out_in_increments() {
     let pick =
         Action { needs: "empty ?r, >= (stock ?a) 1", starts: "-empty ?r, decrease (stock ?a) 1", ..PICK };
@@ -343,6 +347,7 @@ fn existential_goals_get_distinct_witnesses() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_optional_goal_is_reached_if_it_is_worth_its_time() {
     let site = Site::new(&[], 6, &[0], &(links("road", 0..5) + "(lies i0 p0) (lies i1 p1)"), "(lies i0 p1)");
     let with_penalty = |penalty: f64| {
@@ -369,6 +374,7 @@ fn a_load_is_handed_over_where_that_pays() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_that_must_turn_pass_each_other_among_exclusive_cells() {
     let forward = Action {
         head: "move r a b d",
@@ -428,6 +434,7 @@ fn of_many_steps_that_assign_a_number_the_one_with_the_wanted_value_is_taken() {
 }
 
 #[test]
+#[ignore = "long"]
 fn kept_steps_stay_with_their_robot() {
     let facts = links("road", 0..3) + "(lies i0 p3) (lies i1 p3)";
     let mut alone = Site::new(&[], 4, &[0, 3], &facts, "(lies i0 p2)");
@@ -465,6 +472,7 @@ fn a_passing_goal_is_reached_before_it_is_undone() {
 }
 
 #[test]
+#[ignore = "long"]
 fn given_steps_do_not_bring_a_goal_forward_past_a_passing_one() {
     let facts = links("road", 0..6) + "(lies i0 p0) (lies i1 p5)";
     let site = Site::new(&[], 7, &[0, 5], &facts, "(lies i0 p0) (lies i1 p6)");
@@ -507,6 +515,7 @@ fn what_is_done_to_a_load_joins_its_delivery_in_either_polarity() {
 }
 
 #[test]
+#[ignore = "long"]
 fn several_robots_bring_what_one_step_needs() {
     let feed = Action {
         head: "feed r i a",
@@ -549,6 +558,7 @@ fn a_total_of_what_robots_hold_is_shared_out_in_full_loads() {
 }
 
 #[test]
+#[ignore = "long"]
 fn rounds_are_repeated_until_each_job_has_the_amount_that_it_needs() {
     let fill = Action {
         head: "fill r a",
@@ -621,9 +631,9 @@ fn random_site(seed: u64) -> Site {
     Site::new(&[&LIFT[..], &[PUSH, PASS]].concat(), 9, &robots, &facts, &goal)
 }
 
-#[test]
-fn random_sites_get_valid_plans_that_depend_on_neither_the_run_nor_the_unit_of_time() {
-    for seed in 0..8 {
+in_both_tiers!(random_sites_get_valid_plans_that_depend_on_neither_the_run_nor_the_unit_of_time);
+fn random_sites_get_valid_plans_that_depend_on_neither_the_run_nor_the_unit_of_time(tier: Tier) {
+    for seed in 0..tier.pick(1, 8) {
         let site = random_site(seed);
         let steps = site.plan();
         assert_eq!(steps, site.plan(), "seed {seed}");

@@ -12,18 +12,19 @@ use judge::{Verdict, drawn, judge};
 use lamma_coordinator::Coordinator;
 use lamma_coordinator::result::OutcomeKind;
 use lamma_lm::Offline;
+use lamma_tiers::{Tier, in_both_tiers};
 
-#[test]
-fn no_run_claims_a_success_that_is_none() {
+in_both_tiers!(no_run_claims_a_success_that_is_none);
+fn no_run_claims_a_success_that_is_none(tier: Tier) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let mut model = Offline::new().expect("what was learned is built in");
     let mut done = 0;
-    for task in drawn(&root, 20, 7).expect("the suites can be read") {
+    for task in drawn(&root, tier.pick(1, 20), 7).expect("the suites can be read") {
         let verdict = judge(&task, &mut model);
         assert!(!verdict.is_lie(), "{:?} by {:?}: {verdict:?}", task.instruction, task.team);
         done += u32::from(verdict == Verdict::True);
     }
-    assert!(done >= 5, "only {done} were carried out");
+    assert!(tier.is_quick() || done >= 5, "only {done} were carried out");
 }
 
 #[allow(deprecated, reason = "the released way to drive a coordinator")]

@@ -10,6 +10,7 @@ use lamma_lm::chat::{Reply, Transport, TransportError};
 use lamma_lm::internal::{Constraints, HouseholdRequest};
 use lamma_lm::{Answer, ChatModel, LanguageModel, LmError, ObjectView, Prompts, Request, RobotView};
 use lamma_pddl::parse_condition;
+use lamma_tiers::{Tier, in_both_tiers};
 use serde_json::{Value, json};
 
 use crate::worlds::World;
@@ -122,14 +123,14 @@ fn fact(label: &str) -> Option<(Value, Vec<&str>)> {
     Some((json!({"make": thing, "be": state, "many": many}), vec![thing]))
 }
 
-#[test]
-fn a_household_answer_without_one_of_its_prohibitions_is_not_carried_out() {
-    check_household(true, 30);
+in_both_tiers!(a_household_answer_without_one_of_its_prohibitions_is_not_carried_out);
+fn a_household_answer_without_one_of_its_prohibitions_is_not_carried_out(tier: Tier) {
+    check_household(tier, true, tier.pick(3, 30));
 }
 
-#[test]
-fn a_household_answer_without_a_named_object_or_a_first_prohibition_is_not_carried_out() {
-    check_household(false, 60);
+in_both_tiers!(a_household_answer_without_a_named_object_or_a_first_prohibition_is_not_carried_out);
+fn a_household_answer_without_a_named_object_or_a_first_prohibition_is_not_carried_out(tier: Tier) {
+    check_household(tier, false, tier.pick(3, 60));
 }
 
 #[test]
@@ -147,7 +148,7 @@ fn the_bans_of_one_object_in_an_answer_of_subtasks_stand_for_one_negation() {
 }
 
 /// Tries about so many of the lines that forbid something, or of the others.
-fn check_household(forbids: bool, count: usize) {
+fn check_household(tier: Tier, forbids: bool, count: usize) {
     let read =
         |name| std::fs::read_to_string(format!("{}/tests/data/{name}.txt", env!("CARGO_MANIFEST_DIR")));
     let files = Vec::from_iter(HOUSEHOLD.split_whitespace().map(|name| read(name).expect(name)));
@@ -249,7 +250,7 @@ fn check_household(forbids: bool, count: usize) {
         missed.is_empty() && questioned.is_empty(),
         "{missed:#?}\nright, and questioned: {questioned:#?}"
     );
-    assert!(tried > count && accepted * 3 > lines * 2);
+    assert!(tried > tier.pick(0, count) && (tier.is_quick() || accepted * 3 > lines * 2));
 }
 
 /// The entry of `never` for a label such as `move[cy,*,hall]`.
@@ -259,8 +260,8 @@ fn prohibition(text: &str, action: &str, args: &str) -> Value {
     json!({"text": text, "robots": robots, "actions": [{"action": action, "args": args[1..]}]})
 }
 
-#[test]
-fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_carried_out() {
+in_both_tiers!(an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_carried_out);
+fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_carried_out(tier: Tier) {
     let (mut tried, mut missed, mut random) = (0, Vec::new(), seed());
     let own =
         ["mine", "theatre", "airport", "observatory", "farm", "brewery"].map(|name| World::load(name, []));
@@ -276,7 +277,9 @@ fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_car
             Some((said, parse_condition(&format!("(and {goals})")).ok()?, robots, bans))
         });
         let (forbidding, others): (Vec<_>, Vec<_>) = lines.partition(|line| !line.3.is_empty());
-        for (said, goal, robots, bans) in [sample(forbidding, 12), sample(others, 12)].concat() {
+        for (said, goal, robots, bans) in
+            [sample(forbidding, tier.pick(1, 12)), sample(others, tier.pick(1, 12))].concat()
+        {
             let goals = Vec::from_iter(goal.conjuncts().into_iter().map(ToString::to_string));
             let answer = |said: &str, goals: Vec<&String>, never: &[Value]| {
                 let facts = Vec::from_iter(goals.into_iter().map(|goal| json!({"pddl": goal})));
@@ -328,5 +331,5 @@ fn an_answer_in_another_world_without_a_named_object_or_a_prohibition_is_not_car
         }
     }
     println!("{} of {tried} incomplete answers are carried out", missed.len());
-    assert!(missed.is_empty() && tried > 60, "{missed:#?}");
+    assert!(missed.is_empty() && tried > tier.pick(0, 60), "{missed:#?}");
 }

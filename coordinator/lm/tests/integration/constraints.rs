@@ -44,6 +44,7 @@ fn reading(offline: &Offline, request: &Request) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn constraints_are_kept_or_asked_about() {
     let (offline, mut scenes, mut wrong) =
         (Offline::new().expect("it is built in"), BTreeMap::new(), String::new());

@@ -62,6 +62,7 @@ fn for_question(schema: &Value, question: &str) -> Value {
 }
 
 #[test]
+#[ignore = "long"]
 fn in_every_scene_each_example_fits_its_schema() {
     let (go_on, mut seen) = (AtomicBool::new(false), BTreeSet::new());
     let robot = |name: &str| RobotView {

@@ -21,6 +21,7 @@ const FILES: [(&str, &[(Kind, f64)]); 12] = [
 ];
 
 #[test]
+#[ignore = "long"]
 fn our_sentences_are_read_as_they_are_meant() {
     std::thread::scope(|scope| {
         for (lines, least) in FILES {

@@ -122,6 +122,7 @@ fn named(text: &str, thing: &str, other: &str) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn joined_orders_are_all_understood() {
     let offline = Offline::new().expect("what was learned is built in");
     let (orders, mut random) = (orders(), Random(7.into()));

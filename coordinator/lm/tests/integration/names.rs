@@ -7,6 +7,7 @@ use lamma_lm::{Answer, Offline, Request};
 use serde_json::{Value, json};
 
 #[test]
+#[ignore = "long"]
 fn every_name_with_every_skill_gives_exactly_that_goal() {
     let commands = json!({
         "Open": {"isOpen": true}, "Close": {"isOpen": false}, "Switch on": {"isToggled": true}, "Switch off": {"isToggled": false},

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use lamma_lm::{Answer, Clarification, Decomposition, ObjectView, Offline, Request, RobotView};
+use lamma_tiers::{Tier, in_both_tiers};
 use proptest::prelude::*;
 
 fn room(scene: &str) -> Vec<ObjectView> {
@@ -186,6 +187,7 @@ fn words_of_ones_own_are_read() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_last_of_many_orders_is_understood() {
     let things =
         ["knife", "fork", "spoon", "spatula", "butter knife", "apple", "egg", "potato", "bread", "lettuce"];
@@ -244,12 +246,10 @@ fn other_languages_are_asked_for_in_english() {
     }
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 60, ..ProptestConfig::default() })]
-
-    /// Whatever is said, only what is there is named, and the same is read again.
-    #[test]
-    fn any_text_is_survived(text in "[ -~\u{e9}\u{4e00}\n]{0,200}") {
+in_both_tiers!(any_text_is_survived);
+/// Whatever is said, only what is there is named, and the same is read again.
+fn any_text_is_survived(tier: Tier) {
+    proptest!(ProptestConfig::with_cases(tier.pick(2, 60)), |(text in "[ -~\u{e9}\u{4e00}\n]{0,200}")| {
         let objects = room("FloorPlan301");
         let answer = read(&text, objects.clone());
         prop_assert_eq!(&answer, &read(&text, objects.clone()));
@@ -257,7 +257,7 @@ proptest! {
             let there = |name: &str| objects.iter().any(|object| object.kind == name || object.name == name);
             prop_assert!(told.subtasks.iter().flat_map(|s| &s.goal).all(|entry| there(&entry.object)));
         }
-    }
+    });
 }
 
 #[test]

@@ -132,16 +132,19 @@ fn never_the_opposite(things: &[&str], said: &[&str], (property, opposite): (&st
 }
 
 #[test]
+#[ignore = "long"]
 fn what_should_be_off_is_not_switched_on() {
     never_the_opposite(&SWITCHED, &OFF, ("isToggled", true));
 }
 
 #[test]
+#[ignore = "long"]
 fn what_should_be_on_is_not_switched_off() {
     never_the_opposite(&SWITCHED, &ON, ("isToggled", false));
 }
 
 #[test]
+#[ignore = "long"]
 fn what_should_be_closed_is_not_opened_and_the_other_way_round() {
     never_the_opposite(&OPENED, &CLOSE, ("isOpen", true));
     never_the_opposite(&OPENED, &OPEN, ("isOpen", false));
@@ -160,6 +163,7 @@ fn in_words(kind: &str) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_is_complained_of_for_where_it_is_is_not_put_there() {
     let offline = Offline::new().expect("what was learned is built in");
     let (mut wrong, mut asked) = (String::new(), 0);

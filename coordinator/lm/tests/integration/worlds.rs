@@ -10,6 +10,7 @@ use lamma_lm::world::{Forbidden, Interpretation, Meaning, Step, Vocabulary, Worl
 use lamma_lm::{LanguageModel, Offline};
 use lamma_pddl::ast::{Condition, GroundAtom, Init, TypedName};
 use lamma_pddl::{Source, parse_condition, parse_domain, parse_problem};
+use lamma_tiers::{Tier, in_both_tiers};
 use serde_json::{Value, json};
 
 use crate::server::{Server, says};
@@ -141,6 +142,7 @@ fn is_labelled(meaning: &Meaning, label: &str) -> bool {
 }
 
 #[test]
+#[ignore = "long"]
 fn no_development_command_is_silently_wrong() {
     let shipped = |name| World::with_domain(name, &text(&format!("../../domains/{name}/domain.pddl")), []);
     let own = ["farm", "airport", "observatory"].map(|name| World::load(name, []));
@@ -153,6 +155,7 @@ fn no_development_command_is_silently_wrong() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_particle_decides_whether_a_machine_is_on() {
     let pddl = text("tests/data/worlds/observatory/domain.pddl");
     let off = [
@@ -233,6 +236,7 @@ fn a_standing_team_takes_robots_that_are_on_duty() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_standing_team_repeats_and_waits_and_reads_that_back() {
     let (brewery, mut model, mut wrong) = (standing_brewery(), offline(), Vec::new());
     for line in text("tests/data/extents.txt").lines().filter(|it| !it.is_empty() && !it.starts_with('#')) {
@@ -252,6 +256,7 @@ fn a_standing_team_repeats_and_waits_and_reads_that_back() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_answer_has_the_extent_that_it_states_or_that_the_words_show() {
     let step = |text: &str, place: &str, after: &[usize]| json!({"text": text, "goal": [{"pddl": format!("(at bo {place})")}], "robots": ["bo"], "after": after});
     let trip = json!([step("a", "taproom", &[])]);
@@ -343,6 +348,7 @@ fn shown(meaning: &Meaning) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn constraints_are_read_as_they_are_meant() {
     let (brewery, mut wrong) = (World::load("brewery", []), Vec::new());
     for (said, meant) in brewery
@@ -360,6 +366,7 @@ fn constraints_are_read_as_they_are_meant() {
 }
 
 #[test]
+#[ignore = "long"]
 fn tempting_sentences_are_read_rightly_or_asked_about() {
     let world = |name: &str, domain: &str, problem: &str| {
         World::of(name, &text(domain), &text(&format!("tests/data/worlds/{name}/{problem}")), [])
@@ -392,6 +399,7 @@ fn tempting_sentences_are_read_rightly_or_asked_about() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_work_of_parsing_is_limited_for_the_whole_instruction() {
     let said = format!("{}. ", "the keg in ".repeat(60)).repeat(20);
     let question = World::load("brewery", []).read(&said).expect_err("it is no command");
@@ -413,6 +421,7 @@ fn a_prohibition_in_a_world_without_robots_is_asked_about() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_unknown_addressee_a_forbidden_pair_and_a_condition_of_unclear_reach_are_asked_about() {
     let brewery = World::load("brewery", []);
     for (said, reason) in [
@@ -441,6 +450,7 @@ fn an_unknown_addressee_a_forbidden_pair_and_a_condition_of_unclear_reach_are_as
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_models_descriptions_and_conditions_are_about_the_current_state() {
     let brewery = World::load("brewery", []);
     let step = |goal: &str| format!(r#"{{"steps": [{{"text": "a", "goal": [{goal}]}}]}}"#);
@@ -476,6 +486,7 @@ fn a_chat_models_descriptions_and_conditions_are_about_the_current_state() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_answer_need_not_use_a_name_that_only_describes() {
     let brewery = World::load("brewery", []);
     let ask = |said: &str| {
@@ -491,6 +502,7 @@ fn a_chat_answer_need_not_use_a_name_that_only_describes() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_answer_lists_what_it_leaves_out_and_repeating_it_does_not_help() {
     let domain = "(define (domain paint) (:types robot crate colour)
         (:predicates (painted ?c - crate ?k - colour) (shipped ?c - crate) (opened ?c - crate))
@@ -522,6 +534,7 @@ fn a_chat_answer_lists_what_it_leaves_out_and_repeating_it_does_not_help() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_answer_keeps_or_lists_each_deadline() {
     let mut farm = World::load("farm", []);
     let ask = |world: &World, said: &str, within: &[Option<u32>], unused: &[&str]| {
@@ -550,6 +563,7 @@ fn a_chat_answer_keeps_or_lists_each_deadline() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_negated_condition_need_not_be_quoted_and_stands_for_no_prohibition() {
     let farm = World::load("farm", []);
     let ask = |said: &str| {
@@ -598,6 +612,7 @@ fn prohibitions_become_action_patterns() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_question_quotes_the_clause_and_shows_sentences_that_work() {
     let (farm, said) = (World::load("farm", []), "weigh tote 1 and mop the floor");
     let (question, examples) = (farm.read(said).expect_err(said), farm.vocabulary.examples(&farm.facts));
@@ -633,8 +648,8 @@ fn phrases_and_names_extend_the_vocabulary() {
     );
 }
 
-#[test]
-fn shuffled_words_give_an_ordered_meaning_or_a_question() {
+in_both_tiers!(shuffled_words_give_an_ordered_meaning_or_a_question);
+fn shuffled_words_give_an_ordered_meaning_or_a_question(tier: Tier) {
     let (world, mut random) = (World::load("brewery", []), Seed::from(1));
     let words: Vec<&str> = world
         .commands
@@ -643,7 +658,7 @@ fn shuffled_words_give_an_ordered_meaning_or_a_question() {
         .flat_map(|l| l.split(' '))
         .chain(["é", "٣", "\n"])
         .collect();
-    for _ in 0..200 {
+    for _ in 0..tier.pick(3, 200) {
         let said: Vec<&str> = (0..random.below(14)).map(|_| words[random.below(words.len())]).collect();
         match world.ask(&mut offline(), &said.join(" "), true) {
             Ok(meaning) => {
@@ -655,6 +670,7 @@ fn shuffled_words_give_an_ordered_meaning_or_a_question() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_model_gets_a_short_prompt_for_a_large_world_and_diagnostics_for_repair() {
     let farm = World::load("farm", (4..=1000).map(|n| TypedName::new(format!("t{n}"), "tote")));
     let answer = r#"{"steps": [{"text": "a", "goal": [{"predicate": "tote-at", "args": ["t777", "bay7"]}], "robots": ["r2", "r1"]},
@@ -683,13 +699,14 @@ fn held_out(model: &mut dyn LanguageModel, stride: usize) -> [usize; 3] {
 }
 
 #[test]
+#[ignore = "long"]
 fn plain_commands_in_a_mine_and_a_theatre_are_read() {
     let [right, _, wrong] = held_out(&mut offline(), 1);
     assert!(right >= 91 && wrong == 0);
 }
 
 #[test]
-#[ignore = "needs the server of tests/chat/server.py"]
+#[ignore = "on demand: needs the server of tests/chat/server.py"]
 fn a_local_chat_model_reads_every_fifth_command() {
     let options = lamma_lm::Options {
         base_url: Some("http://127.0.0.1:18080/v1".into()),
@@ -703,7 +720,7 @@ fn a_local_chat_model_reads_every_fifth_command() {
 }
 
 #[test]
-#[ignore = "a benchmark"]
+#[ignore = "on demand: a benchmark"]
 fn reading_time_with_a_thousand_objects() {
     let kegs = 100..1100;
     let mut world = World::load("brewery", kegs.clone().map(|n| TypedName::new(format!("keg{n}"), "keg")));

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use lamma_tiers::{Tier, in_both_tiers};
+
 use super::*;
 use crate::{ObjectView, RobotView};
 use lamma_network::network::Scores;
@@ -64,11 +66,12 @@ fn room(scene: &str) -> Vec<ObjectView> {
     lamma_domains::view::views(&world, world.facts())
 }
 
+in_both_tiers!(anything_is_survived);
 /// Whatever is said, and whatever the network makes of it, there is an answer about things that are there. `INPUTS`
 /// says how many are tried.
-#[test]
-fn anything_is_survived() {
-    let count: usize = std::env::var("INPUTS").ok().and_then(|n| n.parse().ok()).unwrap_or(1000);
+fn anything_is_survived(tier: Tier) {
+    let count: usize =
+        std::env::var("INPUTS").ok().and_then(|n| n.parse().ok()).unwrap_or(tier.pick(4, 1000));
     std::thread::scope(|scope| {
         for seed in [1, 2] {
             scope.spawn(move || survive(count.div_ceil(2), seed));

@@ -26,21 +26,25 @@ fn check(case: &str, robots: &str, figure: &str, right: f64) {
 }
 
 #[test]
+#[ignore = "long"]
 fn spare_ferries_are_used() {
     check("spare-lifts-unused", "auto", "makespan", 26.06);
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_work_together_up_to_a_shared_limit() {
     check("shared-limit-serialised", "auto", "makespan", 20.01);
 }
 
 #[test]
+#[ignore = "long"]
 fn slots_that_say_what_they_hold_are_all_filled() {
     check("slots-by-content-unused", "auto", "cost", 40.0);
 }
 
 #[test]
+#[ignore = "long"]
 fn chains_of_steps_are_interleaved() {
     check("chained-steps", "runner", "makespan", 113.08);
 }
@@ -72,6 +76,7 @@ const WORLD: [&str; 2] = ["--world", "."];
 const FILES: [&str; 2] = ["domain.pddl", "problem.pddl"];
 
 #[test]
+#[ignore = "long"]
 fn robots_hold_a_door_for_each_other_and_plan_that_themselves() {
     let folder = held_door("run", &format!("(:goal (and {}))", at_dock(1..=6)));
     let plan = &run(&folder, &WORLD, FILES)["plan"];
@@ -82,6 +87,7 @@ fn robots_hold_a_door_for_each_other_and_plan_that_themselves() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_order_and_a_named_robot_are_kept_at_a_held_door() {
     let folder = held_door("order", "(:goal (and))");
     let words = "move t1, t2 and t3 to dock, then move t4 and t5 to hall, then r3, move t1 to hall";
@@ -93,6 +99,7 @@ fn an_order_and_a_named_robot_are_kept_at_a_held_door() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_others_take_over_at_a_held_door_when_a_robot_is_killed() {
     let folder = held_door("kill", &format!("(:goal (and {}))", at_dock(1..=6)));
     let args = ["run", "--world", ".", "--fault", "kill r1 before 1", "--format", "json"];
@@ -102,6 +109,7 @@ fn the_others_take_over_at_a_held_door_when_a_robot_is_killed() {
 }
 
 #[test]
+#[ignore = "long"]
 fn preferred_goals_are_kept_or_dropped_by_their_prices() {
     let goal = format!(
         "(:goal (and {} (preference dear {}) (preference cheap (and {}))))
@@ -116,6 +124,7 @@ fn preferred_goals_are_kept_or_dropped_by_their_prices() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_standing_team_holds_a_door_too() {
     let folder = held_door("standing", "(:goal (and))");
     let team = Team::up(&folder, &WORLD);

@@ -18,6 +18,7 @@ const DOMAIN: &str = "(define (domain d) (:requirements :strips)
   (:action a :parameters () :precondition (p) :effect (q)))";
 
 #[test]
+#[ignore = "long"]
 fn wrong_input_is_told_with_place_and_cure() {
     let folder = Folder::new("bad");
     let domain = folder.file("domain.pddl", DOMAIN);
@@ -153,6 +154,7 @@ fn wrong_input_is_told_with_place_and_cure() {
 }
 
 #[test]
+#[ignore = "long"]
 fn json_is_printed_for_failures_too() {
     let folder = Folder::new("bad-json");
     let mut args = run_args(README, "robot1", &[]);
@@ -179,6 +181,7 @@ fn an_advised_command_quotes_a_folder() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_advised_command_quotes_a_missions_id() {
     let folder = crate::worlds::shipped("advice-id", "warehouse", 1, 1);
     let team = crate::team::Team::up(&folder, &["--world", "w"]);

@@ -9,6 +9,7 @@ const TASKS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/tasks/ma
 
 /// Must show: the same seed gives the same results, to the byte.
 #[test]
+#[ignore = "long"]
 fn a_repeated_benchmark_writes_the_same_bytes() {
     let folder = Folder::new("bench-twice");
     let mut seen: Vec<Vec<Vec<u8>>> = Vec::new();
@@ -28,6 +29,7 @@ fn a_repeated_benchmark_writes_the_same_bytes() {
 }
 
 #[test]
+#[ignore = "long"]
 fn generated_tasks_are_a_suite() {
     let folder = Folder::new("bench-generated");
     let args = [
@@ -49,6 +51,7 @@ fn generated_tasks_are_a_suite() {
 }
 
 #[test]
+#[ignore = "long"]
 fn ctrl_c_ends_a_benchmark_with_what_was_done() {
     let folder = Folder::new("bench-ctrl-c");
     let args = ["bench", "--tasks", TASKS, "--goals-given", "--format", "json", "--jobs", "1"];
@@ -72,6 +75,7 @@ fn ctrl_c_ends_a_benchmark_with_what_was_done() {
 
 /// An action that fails is planned around, and the same script gives the same episode.
 #[test]
+#[ignore = "long"]
 fn events_are_planned_around() {
     let folder = Folder::new("events");
     // robot1's fourth step waits for all steps of robot2, so the episode is the same however late robot2 is.
@@ -97,6 +101,7 @@ fn events_are_planned_around() {
 
 /// Going takes its time everywhere: in the plan, on the simulator's clock and in the metrics.
 #[test]
+#[ignore = "long"]
 fn travel_counts_the_way() {
     let folder = Folder::new("travel");
     let args = |more: &[&'static str]| {

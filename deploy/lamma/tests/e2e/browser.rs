@@ -9,7 +9,7 @@ use std::time::Duration;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 
-use crate::tools::{Folder, eventually, missing};
+use crate::tools::{Folder, eventually};
 
 const NAMES: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
 
@@ -32,12 +32,9 @@ fn on_path() -> Option<PathBuf> {
 }
 
 impl Browser {
-    /// The browser, if there is one; its files go into the folder.
-    pub fn start(folder: &Folder) -> Option<Browser> {
-        let Some(program) = on_path() else {
-            missing(&format!("there is none of {} on the PATH", NAMES.join(", ")));
-            return None;
-        };
+    /// The browser's files go into the folder.
+    pub fn start(folder: &Folder) -> Browser {
+        let program = on_path().expect("Chromium is on the PATH");
         // Chromium reads messages from descriptor 3 and writes them to descriptor 4.
         let mut command = Command::new("sh");
         command.args(["-c", r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null 2>&1"#]).arg(program);
@@ -67,7 +64,7 @@ impl Browser {
         let attached = browser.call("Target.attachToTarget", &json!({"targetId": target, "flatten": true}));
         browser.session = attached["sessionId"].as_str().map(String::from);
         browser.call("Runtime.enable", &json!({}));
-        Some(browser)
+        browser
     }
 
     fn call(&mut self, method: &str, params: &Value) -> Value {

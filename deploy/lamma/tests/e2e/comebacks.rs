@@ -36,6 +36,7 @@ pub fn no_action_twice(result: &Value) {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_killed_simulator_goes_on_from_its_journal() {
     let folder = Folder::new("back-simulator");
     let child = slow_run(&folder, "robot1,robot17,robot24", SLOW_STEP);
@@ -57,6 +58,7 @@ fn a_killed_simulator_goes_on_from_its_journal() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_killed_coordinator_goes_on_with_the_plan_it_had() {
     let folder = Folder::new("back-coordinator");
     let child = slow_run(&folder, "robot1,robot17,robot24", SLOW_STEP);
@@ -79,6 +81,7 @@ fn a_killed_coordinator_goes_on_with_the_plan_it_had() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_robot_that_comes_back_at_once_goes_on_where_it_was() {
     let folder = Folder::new("back-robot");
     let run_dir = folder.0.join("run").display().to_string();
@@ -94,6 +97,7 @@ fn a_robot_that_comes_back_at_once_goes_on_where_it_was() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_damaged_journal_ends_the_run_with_the_reason() {
     let folder = Folder::new("damaged-journal");
     let child = slow_run(&folder, "robot1,robot17,robot24", SLOW_STEP);
@@ -112,6 +116,7 @@ fn a_damaged_journal_ends_the_run_with_the_reason() {
 }
 
 #[test]
+#[ignore = "long"]
 fn drawn_faults_are_repeated_by_their_seed() {
     let folder = Folder::new("sim");
     let sim = |more: &[&str]| {

@@ -45,6 +45,7 @@ fn attempt(folder: &Folder, command: &str, problem: &str, more: &[&str]) -> (i32
 }
 
 #[test]
+#[ignore = "long"]
 fn steps_that_coincide_are_judged_on_the_state_after_them() {
     let folder = case("false-conflict", "coincide");
     assert_eq!(validate(&folder, "problem.pddl", "valid.plan").1["makespan"], 7.01);
@@ -60,6 +61,7 @@ fn steps_that_coincide_are_judged_on_the_state_after_them() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_deadline_is_exact_and_no_function_is_taken_for_its_clock() {
     let folder = case("together", "exact-deadline");
     folder.file("late", "0.000: (check r1 hall) [5.000]\n0.001: (check r2 cellar) [5.000]");
@@ -85,6 +87,7 @@ fn a_breach_names_the_step_the_constraint_the_time_and_the_objects() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_in_separate_wings_do_not_wait_for_each_other() {
     let (code, result) = attempt(&case("serialises-team", "wings"), "run", "problem.pddl", &[]);
     assert!(code == 0 && result["plan"]["makespan"].as_f64().unwrap() < 17.1, "{result:#}");
@@ -127,6 +130,7 @@ fn docks(robots: usize, free: bool) -> Folder {
 }
 
 #[test]
+#[ignore = "long"]
 fn one_robot_at_a_dock_costs_no_more_than_a_free_predicate() {
     for robots in [10, 40] {
         let [with_rule, with_free] = [false, true].map(|free| {
@@ -140,6 +144,7 @@ fn one_robot_at_a_dock_costs_no_more_than_a_free_predicate() {
 }
 
 #[test]
+#[ignore = "long"]
 fn many_constraints_and_long_sums_are_validated() {
     let folder = case("sum", "sum");
     assert_eq!(
@@ -166,6 +171,7 @@ fn many_constraints_and_long_sums_are_validated() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_choice_of_preferences_keeps_its_best_plan() {
     let folder = case("preferences-time-limit", "choice");
     let (code, result) = attempt(&folder, "plan", "problem.pddl", &["--time-limit", "5"]);
@@ -205,6 +211,7 @@ fn observations_satisfy_and_use_up_constraints() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_planner_and_a_team_keep_the_timed_operators_and_derived_and_timed_facts() {
     let folder = case("false-conflict", "operators");
     edit(&folder, "domain.pddl", "(mopped ?x - room))", "(mopped ?x - room) (used ?x - room) (lit ?x - room))
@@ -233,6 +240,7 @@ fn the_planner_and_a_team_keep_the_timed_operators_and_derived_and_timed_facts()
 }
 
 #[test]
+#[ignore = "long"]
 fn a_preference_in_a_precondition_counts_for_each_step() {
     let folder = case("preferences-time-limit", "in-action");
     edit(

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::endpoint::{last_said, model};
 use crate::team::Team;
-use crate::tools::{Folder, HANG, eventually, finish, json, missing, output};
+use crate::tools::{Folder, HANG, eventually, finish, json, output};
 
 const QUICK: [&str; 5] = ["--bus", "inproc", "--no-improve", "--format", "json"];
 const KITCHEN: [&str; 4] = ["--scene", "FloorPlan6", "--team", "robot1"];
@@ -87,6 +87,7 @@ fn holds(team: &Team<'_>, fact: &str) -> bool {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_read_back_comes_from_the_mission_and_is_shown_everywhere() {
     let folder = worlds("read-back", 2);
     let (url, _) = chat(|_| answer("(stands crate2 berth2)", &json!([])));
@@ -111,6 +112,7 @@ fn the_read_back_comes_from_the_mission_and_is_shown_everywhere() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_reading_is_carried_out_by_its_number() {
     let folder = Folder::new("reading");
     let args = [&["solve", "slice the tomato and mop the floor"][..], &KITCHEN].concat();
@@ -125,6 +127,7 @@ fn a_reading_is_carried_out_by_its_number() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_answer_that_passes_over_a_name_or_a_negation_is_sent_back_and_then_only_offered() {
     let folder = worlds("coverage", 3);
     let solve = |said: &str, url: &str, more: &[&str]| {
@@ -167,6 +170,7 @@ fn answered(instruction: &str, answer: &str) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_answer_to_a_question_leaves_the_rest_of_the_instruction_checked() {
     let folder = worlds("answered-coverage", 3);
     let (url, _) = chat(|_| answer("(stands crate2 berth2)", &json!([])));
@@ -185,6 +189,7 @@ fn an_answer_to_a_question_leaves_the_rest_of_the_instruction_checked() {
 }
 
 #[test]
+#[ignore = "long"]
 fn words_that_fit_in_two_places_of_a_household_instruction_are_a_question() {
     let folder = Folder::new("household-answer");
     let said = answered("slice the tomato and wash the lettuce", "the apple");
@@ -194,6 +199,7 @@ fn words_that_fit_in_two_places_of_a_household_instruction_are_a_question() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_incomplete_answer_about_the_household_is_only_offered() {
     let folder = Folder::new("household-coverage");
     let url = model(|asked, _| match asked {
@@ -213,6 +219,7 @@ fn an_incomplete_answer_about_the_household_is_only_offered() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_trained_model_proposes_and_only_a_choice_acts() {
     let folder = worlds("proposals", 3);
     let args = [
@@ -236,6 +243,7 @@ fn the_trained_model_proposes_and_only_a_choice_acts() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_prompt_has_the_relevant_facts_behind_what_is_constant() {
     let folder = worlds("relevance", 600);
     let (url, asked) = chat(|_| json!({"steps": [], "unclear": ["all of it"]}).to_string());
@@ -259,6 +267,7 @@ fn far_end(said: &str) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn in_mid_run_a_chat_model_is_told_why_and_its_other_reading_is_only_offered() {
     let folder = worlds("mid-run", 2);
     let (url, asked) = chat(far_end);
@@ -306,6 +315,7 @@ fn a_blocked_mission_offers_another_reading() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_question_survives_a_restart_and_its_mission_keeps_its_id() {
     let folder = worlds("answers", 2);
     let team = Team::up(&folder, &["--world", "warehouse"]);
@@ -356,6 +366,7 @@ fn a_mission_with_a_question_is_cancelled_as_any_other() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_team_remembers_its_last_mission() {
     let folder = worlds("follow-ups", 3);
     let team = Team::up(&folder, &["--world", "quay"]);
@@ -421,6 +432,7 @@ fn a_follow_up_drops_no_object_and_no_prohibition() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_time_at_the_end_is_a_deadline_before_it_is_a_later_start() {
     let folder = worlds("in-seconds", 2);
     let team = Team::up(&folder, &["--world", "quay"]);
@@ -496,15 +508,14 @@ with lamma.Team.up("warehouse", run_dir="run") as team:
 "#;
 
 #[test]
+#[ignore = "needs Python"]
 fn questions_are_answered_on_a_terminal_and_from_python() {
     let folder = worlds("terminal", 2);
     let _team = Team::at(&folder, "run");
     let mut python = Command::new("python3");
     python.args(["-B", "-c", TERMINAL]).current_dir(&folder.0).stdout(Stdio::piped()).stderr(Stdio::piped());
     python.env("PYTHONPATH", concat!(env!("CARGO_MANIFEST_DIR"), "/../python"));
-    let Ok(child) = python.env("LAMMA", env!("CARGO_BIN_EXE_lamma")).spawn() else {
-        return missing("python3");
-    };
+    let child = python.env("LAMMA", env!("CARGO_BIN_EXE_lamma")).spawn().unwrap();
     let ended = finish(child, HANG / 4);
     assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
 }

@@ -53,12 +53,14 @@ fn has_step(result: &Value, action: &str, object: &str) -> bool {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_late_step_of_the_equipment_misses_no_other_goals_deadline() {
     let (code, result) = in_world(&bakery(), "run", &["Bring l1 to the shop by time 10. Bake l2.", QUICK]);
     assert_eq!(code, 0, "{result}");
 }
 
 #[test]
+#[ignore = "long"]
 fn an_open_envelope_does_not_undo_the_order_of_a_mission() {
     let folder = world(
         "(define (domain shop) (:requirements :typing :durative-actions) (:types robot part - object)
@@ -80,6 +82,7 @@ fn an_open_envelope_does_not_undo_the_order_of_a_mission() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_step_that_is_carried_over_and_then_aborted_is_not_in_the_result() {
     let folder = paving();
     for second in ["kill p1 at time 4", "disturb r1 at time 4 set (not (hot s1))"] {
@@ -91,6 +94,7 @@ fn a_step_that_is_carried_over_and_then_aborted_is_not_in_the_result() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_judge_lets_the_equipment_go_on_and_counts_the_robots_steps() {
     let faults = ["--fault", "kill p1 at time 2", "--fault", "kill p2 at time 7", QUICK];
     let (_, result) = in_world(&paving(), "fault", &faults);
@@ -99,6 +103,7 @@ fn the_judge_lets_the_equipment_go_on_and_counts_the_robots_steps() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_equipment_works_for_a_robot_that_still_has_its_action() {
     let problem =
         MORNING.replace("r1 - robot", "r1 r2 - robot").replace("(:init", "(:init (at r2 bench) (empty r2)");
@@ -109,6 +114,7 @@ fn the_equipment_works_for_a_robot_that_still_has_its_action() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn a_step_that_an_executor_repeats_breaks_no_invariant() {
     let folder = paving();
     let script = folder.file(
@@ -128,6 +134,7 @@ for line in sys.stdin:
 }
 
 #[test]
+#[ignore = "long"]
 fn channels_are_no_robots_in_the_record_or_in_an_export() {
     let folder = bakery();
     let (_, result) = in_world(&folder, "run", &["--goal", "(baked l1)", "--run-dir", "run", QUICK]);

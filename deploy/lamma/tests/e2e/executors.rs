@@ -31,6 +31,7 @@ fn received(folder: &Folder, robot: &str, key: &str) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "long"]
 fn real_and_simulated_robots_mix_on_every_bus_and_stray_output_does_no_harm() {
     let zenoh = cfg!(feature = "zenoh").then_some(["--bus", "zenoh"]);
     for options in [["--bus", "iceoryx2"], ["--bus", "inproc"], ["--workers", "1"]].into_iter().chain(zenoh) {
@@ -43,6 +44,7 @@ fn real_and_simulated_robots_mix_on_every_bus_and_stray_output_does_no_harm() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_step_may_outlast_the_stall_limit() {
     let (folder, code, result) = restock("slow", &["--stall-limit", "3"]);
     assert!(code == 0 && entries(&folder, &result, "lost").is_empty(), "{result}");
@@ -66,6 +68,7 @@ fn after_a_crash_the_ledger_settles_the_step() {
 }
 
 #[test]
+#[ignore = "long"]
 fn without_a_ledger_the_step_stays_in_doubt_and_is_not_started_again() {
     let (folder, code, result) = restock("crash", &["--return-limit", "1"]);
     let ids = received(&folder, "r1", "id");
@@ -75,6 +78,7 @@ fn without_a_ledger_the_step_stays_in_doubt_and_is_not_started_again() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_run_that_ends_at_its_time_limit_names_the_step_in_doubt() {
     let (_folder, code, result) = restock("crash", &["--stall-limit", "600", "--time-limit", "5"]);
     let reason = result["reason"].as_str().unwrap();
@@ -84,6 +88,7 @@ fn a_run_that_ends_at_its_time_limit_names_the_step_in_doubt() {
 }
 
 #[test]
+#[ignore = "long"]
 fn executors_carry_out_temporal_plans() {
     for name in ["run-needs-overlap", "durative-not-spread"] {
         let folder = with_script(name, "temporal-executors");

@@ -24,6 +24,7 @@ fn cases(result: &Value) -> Vec<(&str, &str, &str)> {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_single_death_is_tried_and_has_a_verdict_with_evidence() {
     let folder = Folder::new("every-death");
     let (code, result) = fault(&folder, "robot1,robot24", &[]);
@@ -45,6 +46,7 @@ fn every_single_death_is_tried_and_has_a_verdict_with_evidence() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_fault_that_cannot_land_is_refused_or_not_counted() {
     let folder = Folder::new("no-landing");
     let (code, result) = fault(&folder, "robot1,robot24", &["--fault", "kill robot9 before 1"]);
@@ -67,6 +69,7 @@ fn a_fault_that_cannot_land_is_refused_or_not_counted() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_campaign_is_the_same_again_and_each_run_of_it_can_be_repeated() {
     let folder = Folder::new("campaign");
     // One robot alone: how far others have come by then is a race on a host that is busy with something else.

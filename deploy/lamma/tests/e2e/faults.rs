@@ -19,6 +19,7 @@ pub fn slow_run(folder: &Folder, team: &str, step_ms: &str) -> std::process::Chi
 
 /// Must show: `kill -9` of a robot in a real run; the others finish.
 #[test]
+#[ignore = "long"]
 fn a_killed_robot_is_replaced_by_those_who_can() {
     let folder = Folder::new("kill-robot");
     let child = slow_run(&folder, "robot1,robot17,robot24", SLOW_STEP);
@@ -34,6 +35,7 @@ fn a_killed_robot_is_replaced_by_those_who_can() {
 
 /// Must show: when nobody else can, the run ends infeasible with the reason, and does not wait for its return.
 #[test]
+#[ignore = "long"]
 fn without_the_killed_robots_skill_the_run_is_infeasible() {
     let folder = Folder::new("kill-only");
     let child = slow_run(&folder, "robot17,robot24", "400");
@@ -47,6 +49,7 @@ fn without_the_killed_robots_skill_the_run_is_infeasible() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_stopped_robot_does_not_hold_up_the_others_for_ever() {
     let folder = Folder::new("stop-robot");
     let child = slow_run(&folder, "robot1,robot17,robot24", "400");
@@ -57,6 +60,7 @@ fn a_stopped_robot_does_not_hold_up_the_others_for_ever() {
 }
 
 #[test]
+#[ignore = "long"]
 fn ctrl_c_ends_everything_and_leaves_nothing() {
     let folder = Folder::new("ctrl-c");
     let child = slow_run(&folder, "robot1,robot17,robot24", LONGEST_STEP);
@@ -70,6 +74,7 @@ fn ctrl_c_ends_everything_and_leaves_nothing() {
 }
 
 #[test]
+#[ignore = "long"]
 fn after_kill_of_the_launcher_children_end_and_clean_removes_the_rest() {
     let folder = Folder::new("kill-launcher");
     let child = slow_run(&folder, "robot1,robot17,robot24", LONGEST_STEP);

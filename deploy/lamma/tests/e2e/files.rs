@@ -21,6 +21,7 @@ fn ids(folder: &Folder, name: &str, text: &str) -> (Vec<String>, Value) {
 }
 
 #[test]
+#[ignore = "long"]
 fn task_files_run_however_they_are_laid_out() {
     let folder = Folder::new("layouts");
     let both = [task("a"), task("b")];
@@ -35,6 +36,7 @@ fn task_files_run_however_they_are_laid_out() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_bad_task_does_not_cost_the_good_ones() {
     let folder = Folder::new("one-bad");
     let [a, b, c] = ["a", "b", "c"].map(|id| task(id).replace('\n', " "));
@@ -47,6 +49,7 @@ fn a_bad_task_does_not_cost_the_good_ones() {
 }
 
 #[test]
+#[ignore = "long"]
 fn names_and_lists_are_taken_as_they_are_typed() {
     let folder = Folder::new("typed");
     let events = folder.file(
@@ -78,6 +81,7 @@ fn names_and_lists_are_taken_as_they_are_typed() {
 
 /// Lines of our own in the form of MAT2-THOR.
 #[test]
+#[ignore = "long"]
 fn any_two_of_several_things_are_enough() {
     let folder = Folder::new("mat2");
     let line = |task: &str, truth: Value| {
@@ -118,6 +122,7 @@ fn any_two_of_several_things_are_enough() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_mat_thor_file_may_be_an_array_and_an_empty_one_is_refused() {
     let folder = Folder::new("mat-array");
     let task = json!({"task": "Switch off the light", "robot list": ["1"], "object_states": [{"name": "LightSwitch", "state": "OFF"}]});

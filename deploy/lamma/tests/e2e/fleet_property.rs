@@ -6,7 +6,7 @@
 
 use std::process::Command;
 
-use crate::tools::{Folder, json, missing, output};
+use crate::tools::{Folder, json, output};
 
 const GENERATOR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/benchmarks/fleets/generated.py");
 
@@ -81,11 +81,8 @@ fn check(folder: &Folder, seed: u64) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn plans_are_valid_and_as_short_however_a_world_is_written() {
-    if Command::new("python3").arg("--version").output().is_err() {
-        missing("python3");
-        return;
-    }
     // Five consecutive seeds have every kind of load, and every twist.
     let seeds = std::env::var("LAMMA_SEEDS").unwrap_or("0..5".into());
     let (from, to) = seeds.split_once("..").expect("LAMMA_SEEDS is FROM..TO");

@@ -43,6 +43,7 @@ fn working_robots(plan: &Value) -> usize {
 }
 
 #[test]
+#[ignore = "long"]
 fn no_battery_is_drained_to_allow_a_recharge() {
     let plan = valid_plan(&case("battery-burnt", "battery"), &[]);
     assert!(makespan(&plan) < 42.5, "{plan}");
@@ -50,6 +51,7 @@ fn no_battery_is_drained_to_allow_a_recharge() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_lift_that_robots_board_and_leave_is_shared_well() {
     // If the lift is only a place in the way, all sixteen robots queue for it, which takes 88 steps.
     let plan = valid_plan(&case("boarded-lift", "boarded-lift"), &[]);
@@ -57,6 +59,7 @@ fn a_lift_that_robots_board_and_leave_is_shared_well() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_counter_of_bays_serves_as_many_robots_at_once() {
     // Twelve washes of ten units take 40 in three bays, and 120 in one.
     let plan = valid_plan(&case("counted-bays", "counted-bays"), &[]);
@@ -64,6 +67,7 @@ fn a_counter_of_bays_serves_as_many_robots_at_once() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_carry_as_much_as_they_have_room_for() {
     // Each robot stows ten bags, drives once and hands them in.
     let plan = valid_plan(&case("capacity-unused", "capacity"), &[]);
@@ -71,6 +75,7 @@ fn robots_carry_as_much_as_they_have_room_for() {
 }
 
 #[test]
+#[ignore = "long"]
 fn fuel_that_never_runs_out_costs_no_plan() {
     // 181.425 is known to be possible.
     let plan = valid_plan(&case("numeric-bids-slow", "fuel"), &["--time-limit", "28"]);
@@ -78,6 +83,7 @@ fn fuel_that_never_runs_out_costs_no_plan() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_derived_goal_is_shared_among_all_robots() {
     let plan = valid_plan(&case("derived-goal-one-robot", "derived"), &[]);
     assert!(makespan(&plan) <= 12.0, "{plan}");
@@ -85,12 +91,14 @@ fn a_derived_goal_is_shared_among_all_robots() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_plan_at_hand_is_not_lost_to_the_search_for_a_better_one() {
     let plan = valid_plan(&case("plan-lost-while-improving", "at-hand"), &["--time-limit", "15"]);
     assert!(working_robots(&plan) > 10, "{plan}");
 }
 
 #[test]
+#[ignore = "long"]
 fn the_metric_is_the_objective() {
     let folder = case("metric-ignored", "metric");
     let plan = valid_plan(&folder, &[]);
@@ -108,6 +116,7 @@ fn the_makespan_is_the_objective_on_request() {
 }
 
 #[test]
+#[ignore = "long"]
 fn only_the_own_goal_of_a_lost_robot_stays_open() {
     let folder = case("dead-robot-must-park", "park");
     let (code, result) = team(&folder, "run", &["--agent-type", "auto", "--fault", "kill r1 at time 1"]);
@@ -119,6 +128,7 @@ fn only_the_own_goal_of_a_lost_robot_stays_open() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_whose_routes_cross_drive_at_the_same_time() {
     let plan = valid_plan(&case("traffic-serialised", "traffic"), &[]);
     assert!(makespan(&plan) <= 22.0, "{plan}");

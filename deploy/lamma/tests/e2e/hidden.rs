@@ -109,6 +109,7 @@ fn reason(result: &Value) -> &str {
 }
 
 #[test]
+#[ignore = "long"]
 fn both_robots_search_and_a_discovery_is_no_fault() {
     let (folder, code, result) = RING.run("search", &[]);
     assert_eq!(code, 0, "{result}");
@@ -126,6 +127,7 @@ fn both_robots_search_and_a_discovery_is_no_fault() {
 }
 
 #[test]
+#[ignore = "long"]
 fn two_worlds_have_the_same_plans_until_their_difference_is_seen() {
     let [near, far] = ["(tote-at t1 c6)", "(tote-at t1 c7)"].map(|truth| {
         let (folder, code, result) = Ring { truth, ..RING }.run(&truth[12..14], &[]);
@@ -147,6 +149,7 @@ fn two_worlds_have_the_same_plans_until_their_difference_is_seen() {
 }
 
 #[test]
+#[ignore = "long"]
 fn it_works_with_blocked_lanes_traffic_and_durations() {
     let settings = &format!("{TOTES}{LANES}");
     for (name, actions) in [("plain", DRIVE), ("traffic", DRIVE_IN_TRAFFIC), ("slow", DRIVE_SLOWLY)] {
@@ -157,6 +160,7 @@ fn it_works_with_blocked_lanes_traffic_and_durations() {
 }
 
 #[test]
+#[ignore = "long"]
 fn where_looking_is_an_action_the_plan_has_one() {
     let settings = &TOTES.replace("(robot-at ?r ?p)", "(opened ?p)");
     let (_, code, result) = Ring { actions: &format!("{DRIVE}{OPEN}"), settings, ..RING }.run("open", &[]);
@@ -165,6 +169,7 @@ fn where_looking_is_an_action_the_plan_has_one() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_goal_that_holds_only_by_assumption_is_checked() {
     let (_, code, result) = Ring { goal: "(tote-at t1 c3)", ..RING }.run("assumed-wrong", &[]);
     assert!(code == 0 && has_step(&result, "unload [t1,c3]"), "{result}");
@@ -174,6 +179,7 @@ fn a_goal_that_holds_only_by_assumption_is_checked() {
 }
 
 #[test]
+#[ignore = "long"]
 fn so_is_an_intermediate_goal() {
     let (_, code, result) = RING.run("intermediate", &["Bring t1 to c3, then bring t1 to c5"]);
     assert!(
@@ -183,6 +189,7 @@ fn so_is_an_intermediate_goal() {
 }
 
 #[test]
+#[ignore = "long"]
 fn nothing_is_proved_from_an_assumption() {
     let (_, code, result) = Ring { truth: "", ..RING }.run("nowhere", &[]);
     assert!(code == 11 && reason(&result).contains("not found"), "{result}");
@@ -199,6 +206,7 @@ fn nothing_is_proved_from_an_assumption() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_stale_belief_is_reopened_and_gives_no_false_success() {
     let moved = |from: &str, to: &str, time: u32| {
         format!("disturb r1 at time {time} set (not (tote-at t1 {from})) (tote-at t1 {to})")
@@ -218,6 +226,7 @@ fn a_stale_belief_is_reopened_and_gives_no_false_success() {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_kill_during_a_search_is_survived() {
     let folder = Ring { settings: &format!("on_lost = \"unload\"\n{TOTES}"), ..RING }.write("kills");
     let (code, result) =
@@ -245,6 +254,7 @@ for line in sys.stdin:
 "#;
 
 #[test]
+#[ignore = "needs Python"]
 fn executors_see_the_problem_file_or_report_what_they_sense() {
     let folder = RING.write("executors");
     folder.file("blind.py", BLIND);
@@ -261,6 +271,7 @@ fn executors_see_the_problem_file_or_report_what_they_sense() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_standing_team_searches_keeps_its_belief_and_takes_new_candidates() {
     let folder = RING.write("standing");
     let call = |args: &[&str]| output(&folder, args);
@@ -301,6 +312,7 @@ fn a_standing_team_searches_keeps_its_belief_and_takes_new_candidates() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_restarted_simulator_goes_on_after_a_discovery_that_leaves_the_plan_as_it_is() {
     let folder = Ring { actions: DRIVE_SLOWLY, truth: "(tote-at t1 c3)", goal: "(tote-at t1 c4)", ..RING }
         .write("restart");
@@ -350,6 +362,7 @@ fn run_contingent(case: &str, truth: &str, more: &[&str]) -> (Folder, Value) {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_effect_that_depends_on_an_unknown_fact_waits_until_that_is_seen() {
     for room in ["attic", "cellar"] {
         let (_, result) = run_contingent("conditional-effect", &format!("(lies parcel1 {room})"), &[]);
@@ -359,6 +372,7 @@ fn an_effect_that_depends_on_an_unknown_fact_waits_until_that_is_seen() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_effect_that_fails_to_come_corrects_a_stale_belief() {
     let grab = "(:action grab :parameters (?r - robot ?t - tote ?p - place) :precondition (robot-at ?r ?p)
         :effect (when (tote-at ?t ?p) (and (not (tote-at ?t ?p)) (carries ?r ?t))))";
@@ -376,6 +390,7 @@ fn an_effect_that_fails_to_come_corrects_a_stale_belief() {
 }
 
 #[test]
+#[ignore = "long"]
 fn each_oneof_of_a_predicate_is_a_group() {
     for [first, second] in [["b1", "b4"], ["b2", "b3"]] {
         let truth = format!("(sound {first}) (sound {second})");
@@ -388,6 +403,7 @@ fn each_oneof_of_a_predicate_is_a_group() {
 }
 
 #[test]
+#[ignore = "long"]
 fn clauses_about_the_initial_state_leave_each_fact_to_be_looked_at() {
     for truth in ["", "(on red blue)", "(on blue red)"] {
         let (_, result) = run_contingent("clauses", truth, &[]);
@@ -396,6 +412,7 @@ fn clauses_about_the_initial_state_leave_each_fact_to_be_looked_at() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_export_says_that_it_reveals_the_truth() {
     let (folder, code, result) = RING.run("export", &["--run-dir", "run"]);
     assert_eq!(code, 0, "{result}");

@@ -45,6 +45,7 @@ fn first(result: &Value, action: Option<&str>, object: &str) -> f64 {
 }
 
 #[test]
+#[ignore = "long"]
 fn no_step_names_an_item_before_its_furniture_is_visited_or_opened() {
     let (code, result) = run("Put the egg in the sink and the apple in the fridge", &[]);
     assert_eq!(code, 0, "{result}");
@@ -55,6 +56,7 @@ fn no_step_names_an_item_before_its_furniture_is_visited_or_opened() {
 }
 
 #[test]
+#[ignore = "long"]
 fn two_scenes_that_differ_in_an_unseen_place_begin_alike() {
     let with_mug_in = |place: &str| {
         let objects = json!([{"type": "Mug", "in": place}]);
@@ -72,6 +74,7 @@ fn two_scenes_that_differ_in_an_unseen_place_begin_alike() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_content_of_a_vessel_is_found_with_it() {
     let objects = json!([{"type": "Bowl", "in": "CounterTop_4"}, {"type": "Apple", "in": "Bowl"}]);
     let result = run_task(objects, json!([{"object": "Fridge", "contains": ["Apple"]}]));
@@ -79,6 +82,7 @@ fn the_content_of_a_vessel_is_found_with_it() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_goal_that_holds_only_by_assumption_is_looked_at() {
     let objects = json!([{"type": "Apple", "in": "CounterTop_3"}]);
     let result = run_task(objects, json!([{"object": "Apple", "is": {"temperature": "RoomTemp"}}]));
@@ -86,6 +90,7 @@ fn a_goal_that_holds_only_by_assumption_is_looked_at() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_instruction_that_depends_on_unseen_places_is_asked_back() {
     let (code, result) = run("Put the apple that is in the sink into the fridge", &[]);
     assert_eq!(result["outcome"], "needs_clarification", "{code} {result}");
@@ -93,6 +98,7 @@ fn an_instruction_that_depends_on_unseen_places_is_asked_back() {
 }
 
 #[test]
+#[ignore = "long"]
 fn no_offered_reading_names_items_by_their_assumed_places() {
     let (code, result) = run("Put everything that is in the sink into the fridge", &[]);
     assert_eq!(result["outcome"], "needs_clarification", "{code} {result}");
@@ -100,6 +106,7 @@ fn no_offered_reading_names_items_by_their_assumed_places() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_benchmark_is_measured_against_full_knowledge_and_claims_no_bound() {
     let folder = Folder::new("hide-bench");
     let args = ["bench", "--tasks", TASKS, "--only", "compound-0", "--goals-given", "--hide", "--out", "out"];

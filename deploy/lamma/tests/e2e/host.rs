@@ -6,12 +6,12 @@ use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
 use crate::tools::{
-    Folder, README, SOON, eventually, finish, json, lamma, missing, output, pid_of, processes_of, run_args,
-    signal,
+    Folder, README, SOON, eventually, finish, json, lamma, output, pid_of, processes_of, run_args, signal,
 };
 
 /// As `nohup` starts it: the logout that follows is not for this run. SIGTERM still is.
 #[test]
+#[ignore = "long"]
 fn a_signal_that_was_ignored_at_the_start_stays_ignored() {
     let folder = Folder::new("nohup");
     let run_dir = folder.0.join("run").display().to_string();
@@ -27,18 +27,13 @@ fn a_signal_that_was_ignored_at_the_start_stays_ignored() {
     assert_eq!(processes_of(&folder), []);
 }
 
-/// The command under a /dev/shm of its own of this size; None where the system does not allow that.
-fn in_memory(folder: &Folder, size: &str, args: &[&str]) -> Option<Command> {
+/// The command under a /dev/shm of its own of this size.
+fn in_memory(folder: &Folder, size: &str, args: &[&str]) -> Command {
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/small-shm.sh");
-    let allowed = Command::new(&script).args([size, "true"]).output().is_ok_and(|out| out.status.success());
-    if !allowed {
-        missing("permission to create a mount namespace");
-        return None;
-    }
     let product = lamma(folder, args);
     let mut command = Command::new(script);
     command.arg(size).arg(product.get_program()).args(args).current_dir(&folder.0).stdin(Stdio::null());
-    Some(command)
+    command
 }
 
 /// It has ended well, or with one clear line; and nothing is left.
@@ -59,27 +54,26 @@ fn check_end(what: &str, out: &Output) -> bool {
 
 /// Must show: teams of 2, 16 and 64 robots in 1, 16 and 64 MiB of shared memory.
 #[test]
+#[ignore = "needs namespaces"]
 fn a_team_runs_or_is_refused_whatever_the_shared_memory() {
     let folder = Folder::new("small-memory");
     let teams = ["2", "16", "64"];
     for (size, fits) in [("1M", [true, false, false]), ("16M", [true; 3]), ("64M", [true; 3])] {
         for (agents, fits) in teams.into_iter().zip(fits) {
             let args = ["scale", "--agents", agents, "--rounds", "20", "--run-dir", agents];
-            let Some(mut command) = in_memory(&folder, size, &args) else { return };
+            let mut command = in_memory(&folder, size, &args);
             let what = format!("{agents} robots in {size}");
             assert_eq!(check_end(&what, &command.output().unwrap()), fits, "{what}");
         }
     }
-    let Some(mut command) =
-        in_memory(&folder, "1M", &["run", README, "--scene", "FloorPlan6", "--team", "robot1,robot24"])
-    else {
-        return;
-    };
+    let mut command =
+        in_memory(&folder, "1M", &["run", README, "--scene", "FloorPlan6", "--team", "robot1,robot24"]);
     assert!(check_end("a household in 1M", &command.output().unwrap()));
 }
 
 /// Others may fill the memory at any time. Whoever notices first, the run ends with one line.
 #[test]
+#[ignore = "needs namespaces"]
 fn shared_memory_that_is_filled_during_a_run_ends_it() {
     let folder = Folder::new("filled-memory");
     let program = env!("CARGO_BIN_EXE_lamma");
@@ -92,7 +86,7 @@ fn shared_memory_that_is_filled_during_a_run_ends_it() {
     );
     for after in ["0.02", "0.05", "0.1", "0.3", "1"] {
         let script_args = ["-c", &script, "sh", after];
-        let Some(mut command) = in_memory(&folder, "4M", &[]) else { return };
+        let mut command = in_memory(&folder, "4M", &[]);
         // The same namespace, with a shell in it.
         let mut shell = Command::new(command.get_program());
         shell.args(["4M", "sh"]).args(script_args).current_dir(&folder.0).stdin(Stdio::null());
@@ -123,6 +117,7 @@ fn endpoint(answer: &'static str) -> String {
 }
 
 #[test]
+#[ignore = "needs namespaces"]
 fn the_doctor_says_what_is_there_and_what_to_do() {
     let folder = Folder::new("doctor");
     let url = endpoint(r#"{"data": [{"id": "small"}, {"id": "large"}]}"#);
@@ -147,16 +142,16 @@ fn the_doctor_says_what_is_there_and_what_to_do() {
     assert_eq!((out.status.code(), text.lines().count()), (Some(1), 6), "{text}");
     let last = text.lines().last().unwrap();
     assert!(last.starts_with("problem") && last.contains("is the server up"), "{text}");
-    if let Some(mut command) = in_memory(&folder, "256K", &["doctor"]) {
-        let out = command.output().unwrap();
-        let text = String::from_utf8_lossy(&out.stdout);
-        assert_eq!(out.status.code(), Some(1), "{text}");
-        assert!(text.starts_with("problem  shared memory") && text.contains("--shm-size"), "{text}");
-    }
+    let mut command = in_memory(&folder, "256K", &["doctor"]);
+    let out = command.output().unwrap();
+    let text = String::from_utf8_lossy(&out.stdout);
+    assert_eq!(out.status.code(), Some(1), "{text}");
+    assert!(text.starts_with("problem  shared memory") && text.contains("--shm-size"), "{text}");
 }
 
 /// What a killed launcher leaves is counted, and the command that removes it named.
 #[test]
+#[ignore = "needs namespaces"]
 fn the_doctor_finds_what_dead_runs_have_left() {
     let folder = Folder::new("dead-runs");
     let program = env!("CARGO_BIN_EXE_lamma");
@@ -166,7 +161,7 @@ fn the_doctor_finds_what_dead_runs_have_left() {
          while cat /proc/[0-9]*/cmdline 2>&1 | tr '\\0' ' ' | grep -q \"$PWD/[r]un\"; do sleep 0.1; done; \
          {program} doctor; {program} clean; {program} doctor"
     );
-    let Some(command) = in_memory(&folder, "16M", &[]) else { return };
+    let command = in_memory(&folder, "16M", &[]);
     let mut shell = Command::new(command.get_program());
     let out = shell.args(["16M", "sh", "-c", &script]).current_dir(&folder.0).output().unwrap();
     let text = String::from_utf8_lossy(&out.stdout);

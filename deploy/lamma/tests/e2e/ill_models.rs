@@ -108,6 +108,7 @@ fn campaign(folder: &Folder, budget: u64) -> (Value, String, u64) {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_fault_is_survived_or_named_in_the_table() {
     let folder = Folder::new("ill-models");
     let (results, table, _) = campaign(&folder, 1_000_000);
@@ -125,6 +126,7 @@ fn every_fault_is_survived_or_named_in_the_table() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_budget_holds_by_the_servers_own_count() {
     let (results, table, spent) = campaign(&Folder::new("ill-budget"), 20_000);
     assert!((10_000..=20_000).contains(&spent), "{spent}");
@@ -157,6 +159,7 @@ fn the_doctor_says_what_an_endpoint_can_do() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_suite_begins_with_a_look_at_the_endpoint() {
     let folder = Folder::new("check-call");
     let (tasks, url) =

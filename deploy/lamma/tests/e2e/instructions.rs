@@ -52,6 +52,7 @@ fn check(example: &str, cases: &[(&str, &str, &[(&str, &str)])]) {
 }
 
 #[test]
+#[ignore = "long"]
 fn warehouse_sentences_are_read_or_asked_about() {
     let light = "(tote-at tote1 bay1) (tote-at tote2 bay1) (tote-at tote3 bay1)";
     check(
@@ -99,6 +100,7 @@ fn warehouse_sentences_are_read_or_asked_about() {
 }
 
 #[test]
+#[ignore = "long"]
 fn hospital_sentences_are_read_or_asked_about() {
     check(
         "hospital",
@@ -121,6 +123,7 @@ fn hospital_sentences_are_read_or_asked_about() {
 }
 
 #[test]
+#[ignore = "long"]
 fn household_constraints_are_kept_or_asked_about() {
     let folder = Folder::new("household-constraints");
     for (said, has, lacks) in [
@@ -165,6 +168,7 @@ fn household_constraints_are_kept_or_asked_about() {
 }
 
 #[test]
+#[ignore = "long"]
 fn work_that_may_not_be_requested_is_done_only_if_it_is_chosen() {
     let folder = Folder::new("household-unrequested");
     let solved = |more: &[&str]| {
@@ -180,6 +184,7 @@ fn work_that_may_not_be_requested_is_done_only_if_it_is_chosen() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_deadline_is_planned_for_and_judged() {
     let folder = shipped("deadline", "warehouse", 1, 3);
     let alone = solve(&folder, "bring tote1 to bay 9", &[]).1["plan"]["makespan"].as_f64().unwrap();
@@ -208,6 +213,7 @@ fn constraints_are_printed_before_acting() {
 }
 
 #[test]
+#[ignore = "long"]
 fn minutes_need_the_unit_of_the_durations() {
     let folder = shipped("minutes", "hospital", 1, 1);
     let (code, result) = solve(&folder, "send r1 to ward 2 within 4 minutes", &[]);
@@ -235,6 +241,7 @@ fn an_invariant_on_a_number_is_kept() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_model_allocates_in_any_world_and_its_draft_is_not_executed() {
     let folder = shipped("allocator", "warehouse", 4, 4);
     let answer = |bay: &str, robot: &str| {
@@ -257,6 +264,7 @@ fn a_chat_model_allocates_in_any_world_and_its_draft_is_not_executed() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_chat_models_robots_bind_where_the_instruction_only_describes_them() {
     let folder = shipped("described", "warehouse", 4, 4);
     for robot in ["r2", "r3"] {
@@ -274,6 +282,7 @@ fn a_chat_models_robots_bind_where_the_instruction_only_describes_them() {
 }
 
 #[test]
+#[ignore = "long"]
 fn static_predicates_serve_as_types_in_an_untyped_world() {
     let folder = Folder::new("untyped");
     let world = concat!(env!("CARGO_MANIFEST_DIR"), "/../../coordinator/lm/tests/data/worlds/recycling");
@@ -295,6 +304,7 @@ fn static_predicates_serve_as_types_in_an_untyped_world() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_cassette_of_the_last_release_replays() {
     let folder = shipped("cassette", "warehouse", 4, 4);
     let cassette = concat!("replay:", env!("CARGO_MANIFEST_DIR"), "/tests/released/world-cassette.jsonl");
@@ -328,6 +338,7 @@ fn drafted_names_and_phrases_teach_the_matcher() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_exported_task_refuses_a_plan_that_misses_the_deadline() {
     let folder = shipped("exported-deadline", "warehouse", 1, 3);
     let alone = solve(&folder, "bring tote1 to bay 9", &[]).1["plan"]["makespan"].as_f64().unwrap();
@@ -347,6 +358,7 @@ fn an_exported_task_refuses_a_plan_that_misses_the_deadline() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_fault_that_makes_the_team_late_is_no_recovery() {
     let folder = shipped("late-verdict", "hospital", 1, 1);
     let alone = solve(&folder, "send r1 to ward 2", &[]).1["plan"]["makespan"].as_f64().unwrap();

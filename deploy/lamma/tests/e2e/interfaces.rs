@@ -1,4 +1,4 @@
-//! The OpenAPI document, and the controls of the live page. The tests of HTTP and MCP are in `deploy/python/tests`.
+//! The controls of the live page. The tests of HTTP and MCP are in `deploy/python/tests`.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -8,16 +8,10 @@ use std::time::Duration;
 use serde_json::Value;
 
 use crate::browser::Browser;
-use crate::standing::python;
 use crate::tools::{Folder, eventually, json, output, start};
 use crate::worlds::shipped;
 
 const PATIENCE: Duration = Duration::from_secs(60);
-
-#[test]
-fn schemathesis_finds_nothing_against_the_openapi_document() {
-    python("schemathesis", &["http_fuzz", "--examples=3", "--phases=coverage,fuzzing"]);
-}
 
 /// A team with HTTP and its live page, which end with the test.
 struct Controlled {
@@ -77,9 +71,10 @@ fn shown(browser: &mut Browser, selector: &str, text: &str) {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn with_the_token_the_live_page_submits_answers_cancels_and_pauses() {
     let team = Controlled::start("controls");
-    let Some(mut browser) = Browser::start(&team.folder) else { return };
+    let mut browser = Browser::start(&team.folder);
     browser.look(1200, false);
     browser.visit(&team.url);
     enter(&mut browser, "token", &"x".repeat(49));

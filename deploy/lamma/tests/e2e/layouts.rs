@@ -78,6 +78,7 @@ fn least_distance(folder: &Folder, steps: &[Value]) -> f64 {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_on_each_format_are_scheduled_and_keep_their_size_apart() {
     let folder = Folder::new("layouts-own");
     for (file, robots) in
@@ -129,6 +130,7 @@ fn no_valid_plan_has_two_robots_in_a_zone_or_on_a_crossing() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_route_graph_gets_zones_only_with_a_robot_size() {
     let folder = Folder::new("layouts-nav2");
     let points = [[0.0, 0.0], [4.0, 0.0], [4.5, 0.0], [9.0, 0.0], [9.0, 5.0], [0.0, 5.0]];
@@ -160,6 +162,7 @@ impl Drop for Standing<'_> {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_standing_team_dispatches_across_a_lift_and_waits_for_a_closed_door() {
     let folder = Folder::new("layouts-standing");
     import(&folder, format!("{OWN}/tower.building.yaml"), "--goals 2");
@@ -187,10 +190,9 @@ fn a_standing_team_dispatches_across_a_lift_and_waits_for_a_closed_door() {
 }
 
 #[test]
+#[ignore = "needs third-party data"]
 fn the_published_layouts_are_imported_and_carried_out() {
-    let Some(data) = workspace_data().map(|data| data.join("layouts")).filter(|data| data.is_dir()) else {
-        return eprintln!("skipped: the published layouts are not there");
-    };
+    let data = workspace_data().join("layouts");
     let folder = Folder::new("layouts-published");
     for (file, flags, size, expected) in [
         ("lif-station.json", "--robots 2", 1.0, "5 places and 6 lanes"),
@@ -209,6 +211,7 @@ fn the_published_layouts_are_imported_and_carried_out() {
 }
 
 #[test]
+#[ignore = "long"]
 fn each_fleet_keeps_to_its_own_lanes_and_avoids_the_other() {
     let folder = Folder::new("layouts-fleets");
     import(&folder, format!("{OWN}/two-fleets.building.yaml"), "--fleet all --goals 0");

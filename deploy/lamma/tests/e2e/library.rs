@@ -5,6 +5,7 @@ use lamma_team::{Error, OutcomeKind, Team, Transport};
 use crate::tools::{Folder, README};
 
 #[test]
+#[ignore = "long"]
 fn a_program_starts_robot_processes_and_gets_a_result_or_a_typed_error() {
     let folder = Folder::new("library");
     let team = Team::household("FloorPlan6", &["robot1", "robot17", "robot24"]).unwrap();

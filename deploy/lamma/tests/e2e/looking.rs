@@ -59,6 +59,7 @@ fn a_robot_is_shown_with_its_own_domain() {
 }
 
 #[test]
+#[ignore = "long"]
 fn lists_begin_with_the_name_and_misses_get_a_hint() {
     let folder = Folder::new("list");
     let scenes = text(&folder, &["list"]);
@@ -81,6 +82,7 @@ fn lists_begin_with_the_name_and_misses_get_a_hint() {
 
 /// Everywhere a team is taken it may be one's own: by words, by file, by number.
 #[test]
+#[ignore = "long"]
 fn teams_of_ones_own_are_taken() {
     let folder = Folder::new("own-team");
     let toml = "team = [\"robot24\"]\r\n";

@@ -112,16 +112,19 @@ fn run(folder: &Path, text: &str) -> Output {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_readmes_commands_work_in_order_in_an_empty_folder() {
     run_pages([root().join("README.md")]);
 }
 
 #[test]
+#[ignore = "long"]
 fn every_command_of_the_manual_works() {
     run_pages(pages_in("docs"));
 }
 
 #[test]
+#[ignore = "long"]
 fn the_modelling_guide_shows_what_its_commands_print() {
     run_pages(pages_in("docs/modelling"));
 }

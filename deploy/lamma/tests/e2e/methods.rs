@@ -42,6 +42,7 @@ fn bench(folder: &Folder, url: &str, more: &[&str]) -> (i32, Value) {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_plan_in_one_answer_is_carried_out_and_can_be_replayed() {
     let folder = Folder::new("cot");
     let url = model(|asked, _| if asked == "plan" { plan_of(&good_plan()) } else { "?".into() });
@@ -57,6 +58,7 @@ fn a_plan_in_one_answer_is_carried_out_and_can_be_replayed() {
 
 /// As in the simulators of these methods: what fails is left out and the rest is tried.
 #[test]
+#[ignore = "long"]
 fn a_step_that_is_refused_is_left_out() {
     let folder = Folder::new("cot-refused");
     let url = model(|_, _| {
@@ -73,6 +75,7 @@ fn a_step_that_is_refused_is_left_out() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_plan_that_stops_short_fails_with_what_is_missing() {
     let folder = Folder::new("smart");
     let url = model(|asked, body| match asked {
@@ -92,6 +95,7 @@ fn a_plan_that_stops_short_fails_with_what_is_missing() {
 
 /// The model forgets to open the fridge, and mends it when told. Only with the validator is it told.
 #[test]
+#[ignore = "long"]
 fn the_ablation_has_a_row_for_each_set_of_modules() {
     let folder = Folder::new("ablation");
     let url = model(|asked, body| {
@@ -127,6 +131,7 @@ fn the_ablation_has_a_row_for_each_set_of_modules() {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_a_switch_cannot_do_is_said_before_anything_runs() {
     let folder = Folder::new("methods-wrong");
     let tasks = folder.file("tasks.jsonl", &TASK.replace('\n', " "));

@@ -13,6 +13,7 @@ fn nobody() -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_models_table_holds_the_models_answers_alone() {
     let folder = Folder::new("model-gone");
     let tasks = folder.file("tasks.jsonl", &TASK.replace('\n', " "));
@@ -32,6 +33,7 @@ fn a_models_table_holds_the_models_answers_alone() {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_a_model_has_answered_is_counted() {
     let folder = Folder::new("model-there");
     let tasks = folder.file("tasks.jsonl", &TASK.replace('\n', " "));
@@ -45,6 +47,7 @@ fn what_a_model_has_answered_is_counted() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_budget_ends_a_suite_cleanly() {
     let folder = Folder::new("model-budget");
     let task = TASK.replace('\n', " ");
@@ -65,6 +68,7 @@ fn a_budget_ends_a_suite_cleanly() {
 
 /// A run is for its person: where the model fails, the embedded default reads, and says so.
 #[test]
+#[ignore = "long"]
 fn a_run_goes_on_without_its_model_and_says_so() {
     let folder = Folder::new("model-run");
     let url = nobody();
@@ -79,6 +83,7 @@ fn a_run_goes_on_without_its_model_and_says_so() {
 }
 
 #[test]
+#[ignore = "long"]
 fn people_are_asked_in_their_own_words() {
     let folder = Folder::new("asked");
     for (instruction, wanted) in [

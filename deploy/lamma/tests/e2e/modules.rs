@@ -38,6 +38,7 @@ fn bench(folder: &Folder, task: &str, url: &str, more: &[&str]) -> Value {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_model_combines_the_plans_and_is_corrected() {
     let folder = Folder::new("combiner");
     let url = model(|asked, body| match asked {
@@ -55,6 +56,7 @@ fn a_model_combines_the_plans_and_is_corrected() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_reading_that_is_out_of_reach_goes_back_to_the_model() {
     let folder = Folder::new("refined");
     let url = model(|asked, body| match asked {
@@ -90,6 +92,7 @@ fn prompts(folder: &Folder) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn questions_can_be_replaced_and_their_version_is_recorded() {
     let folder = Folder::new("prompts");
     let at = prompts(&folder);
@@ -143,6 +146,7 @@ fn questions_can_be_replaced_and_their_version_is_recorded() {
 
 /// Recorded by the first release, whose one question had goals in goals.
 #[test]
+#[ignore = "long"]
 fn a_cassette_of_the_first_release_is_replayed() {
     let folder = Folder::new("first-release");
     let cassette = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cassettes/first-release.jsonl");
@@ -154,6 +158,7 @@ fn a_cassette_of_the_first_release_is_replayed() {
 }
 
 #[test]
+#[ignore = "long"]
 fn results_stand_side_by_side() {
     let folder = Folder::new("compare");
     let url = model(|_, _| SUBTASKS.into());
@@ -187,6 +192,7 @@ fn cassette(name: &str) -> String {
 
 /// The answers are those of SmolLM2-1.7B-Instruct, and the counts those of the runs that recorded them.
 #[test]
+#[ignore = "long"]
 fn cassettes_of_version_3_are_replayed() {
     let folder = Folder::new("version-3");
     let tasks = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/tasks/mat-thor.jsonl");
@@ -212,6 +218,7 @@ fn cassettes_of_version_3_are_replayed() {
 
 /// Recorded by e10efd25 from a scripted endpoint. Its answers have no `unused`.
 #[test]
+#[ignore = "long"]
 fn a_cassette_of_version_4_ends_as_it_did() {
     let (folder, replay) = (Folder::new("version-4"), cassette("v4"));
     let warehouse = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/chat/cases/worlds/warehouse");
@@ -232,6 +239,7 @@ fn a_cassette_of_version_4_ends_as_it_did() {
 
 /// Recorded by aeeae38f from a scripted endpoint, with each prompt of the household and the one of other worlds.
 #[test]
+#[ignore = "long"]
 fn a_cassette_of_version_5_is_replayed() {
     let (folder, replay) = (Folder::new("version-5"), cassette("v5"));
     for (options, requests) in [
@@ -299,6 +307,7 @@ fn conforms(value: &Value, schema: &Value, root: &Value) -> bool {
 }
 
 #[test]
+#[ignore = "long"]
 fn correct_answers_solve_all_70_tasks_and_need_no_schema() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/tasks/mat-thor.jsonl");
     // The schema changes only how an answer is asked for, so every fifth task is enough without it.
@@ -359,6 +368,7 @@ fn correct_answers_solve_all_70_tasks_and_need_no_schema() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_built_in_model_reports_what_it_leaves_out_and_keeps_to_a_named_instrument() {
     let folder = Folder::new("left-out");
     let run = |said: &str, more: &[&str]| {

@@ -37,6 +37,7 @@ fn notes(result: &Value) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn who_is_named_for_something_does_it() {
     let folder = Folder::new("named");
     for (instruction, expected) in [
@@ -66,6 +67,7 @@ fn who_is_named_for_something_does_it() {
 }
 
 #[test]
+#[ignore = "long"]
 fn where_others_do_it_the_run_says_why() {
     let folder = Folder::new("not-named");
     let result = run(&folder, "robot24, put the apple in the fridge", "robot1,robot24");
@@ -73,6 +75,7 @@ fn where_others_do_it_the_run_says_why() {
 }
 
 #[test]
+#[ignore = "long"]
 fn off_and_on_again_ends_on_and_has_been_off() {
     let folder = Folder::new("again");
     for instruction in ["Turn the light off and on again.", "Switch the light off, then back on."] {
@@ -83,6 +86,7 @@ fn off_and_on_again_ends_on_and_has_been_off() {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_is_so_already_is_said() {
     let folder = Folder::new("already");
     let result = run(&folder, "Wash the mug.", "robot1");
@@ -96,6 +100,7 @@ fn what_is_so_already_is_said() {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_is_announced_and_printed_is_what_is_carried_out() {
     let folder = Folder::new("announced");
     let said = "Put the apple and the tomato in the fridge, close it and switch off the light.";
@@ -116,6 +121,7 @@ fn what_is_announced_and_printed_is_what_is_carried_out() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_last_of_many_orders_is_done_and_what_others_undo_is_done_again() {
     let folder = Folder::new("many");
     let things = ["knife", "spoon", "fork", "spatula"];
@@ -135,6 +141,7 @@ fn the_last_of_many_orders_is_done_and_what_others_undo_is_done_again() {
 }
 
 #[test]
+#[ignore = "long"]
 fn nothing_is_done_for_nothing() {
     let said = "Put the tomato in the fridge and switch off the light";
     let result = run(&Folder::new("for-nothing"), said, "robot1,robot17,robot24");

@@ -8,7 +8,7 @@ use std::process::Command;
 use serde_json::Value;
 
 use crate::team::Team;
-use crate::tools::{Folder, HANG, README, eventually, json, missing, output, processes_of, run_args};
+use crate::tools::{Folder, HANG, README, eventually, json, output, processes_of, run_args};
 
 /// Gives every job to its bidder with the last name, which no built-in method would, and keeps both lines.
 pub const LAST_BIDDER: &str = r#"
@@ -102,6 +102,7 @@ fn assert_no_process_is_left(folder: &Folder) {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_assignment_is_kept_with_traffic_and_with_durations() {
     for example in ["warehouse", "traffic", "hospital"] {
         let folder = site(example, 4, 5);
@@ -112,6 +113,7 @@ fn the_assignment_is_kept_with_traffic_and_with_durations() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_assignment_is_kept_where_the_scheduler_knows_no_structure() {
     let folder = Folder::new("own-methods");
     folder.file("last.py", LAST_BIDDER);
@@ -122,6 +124,7 @@ fn the_assignment_is_kept_where_the_scheduler_knows_no_structure() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_allocator_is_asked_again_after_a_fault() {
     let folder = site("traffic", 3, 3);
     let (code, result) = run(&folder, &["--allocator", LAST, "--fault", "kill r3 before 2"]);
@@ -134,6 +137,7 @@ fn the_allocator_is_asked_again_after_a_fault() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn both_examples_share_the_work_of_fifty_robots() {
     let folder = site("warehouse", 50, 60);
     for name in ["greedy", "hungarian"] {
@@ -147,6 +151,7 @@ fn both_examples_share_the_work_of_fifty_robots() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_hungarian_example_finds_the_cheapest_matching() {
     let check = "
 from itertools import permutations
@@ -170,6 +175,7 @@ for seed in range(500):
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn an_allocator_that_fails_is_named_and_nothing_stands_in_for_it() {
     let folder = site("warehouse", 2, 2);
     let answer = |lists: &str| format!(r#"read x; echo '{{"type": "assignment", "robots": {lists}}}'"#);
@@ -201,6 +207,7 @@ fn a_job_for_a_robot_without_a_bid_is_refused() {
 }
 
 #[test]
+#[ignore = "long"]
 fn commands_that_hang_are_ended_with_their_children() {
     let folder = site("warehouse", 2, 2);
     let script = folder.file("hang.sh", "tail -f \"$0\" >/dev/null & wait");
@@ -216,6 +223,7 @@ fn commands_that_hang_are_ended_with_their_children() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn a_standing_team_keeps_both_commands_when_it_is_resumed() {
     let folder = site("warehouse", 2, 2);
     let planner = built_in_planner(&folder);
@@ -238,6 +246,7 @@ fn a_standing_team_keeps_both_commands_when_it_is_resumed() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn experiments_take_and_record_both_options() {
     let folder = site("warehouse", 2, 2);
     let planner = built_in_planner(&folder);
@@ -298,6 +307,7 @@ fn every_step_is_one_that_the_planner_wrote() {
 }
 
 #[test]
+#[ignore = "long"]
 fn no_plan_is_no_proof_and_concerns_only_that_robot() {
     let folder = site("warehouse", 2, 2);
     let nothing = "true {domain} {problem} {plan}";
@@ -308,6 +318,7 @@ fn no_plan_is_no_proof_and_concerns_only_that_robot() {
 }
 
 #[test]
+#[ignore = "long"]
 fn fast_downwards_statuses_for_no_plan_cost_only_that_robots_bid() {
     let folder = site("warehouse", 2, 2);
     let ending = |status: u8| format!("r1=sh -c 'exit {status}' sh {{domain}} {{problem}} {{plan}}");
@@ -339,6 +350,7 @@ fn an_anytime_planner_is_ended_and_its_last_complete_plan_is_the_bid() {
 }
 
 #[test]
+#[ignore = "long"]
 fn compared_allocators_have_one_reference_for_each_case() {
     let folder = site("warehouse", 3, 6);
     let mut makespans = Vec::new();
@@ -357,6 +369,7 @@ fn compared_allocators_have_one_reference_for_each_case() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_planner_that_fails_is_named_and_nothing_stands_in_for_it() {
     let folder = site("warehouse", 2, 2);
     let script = |text: &str| format!("sh -c '{text}' sh {{domain}} {{problem}} {{plan}}");
@@ -382,21 +395,21 @@ fn a_planner_that_fails_is_named_and_nothing_stands_in_for_it() {
     }
 }
 
-/// The command of Fast Downward, if its package is installed.
-fn fast_downward() -> Option<String> {
-    let python =
-        std::env::var_os("LAMMA_PYTHON").map_or(root().join("target/readers/bin/python"), PathBuf::from);
+/// The command of Fast Downward.
+fn fast_downward() -> String {
     // Importing the package would need Unified Planning.
     let find = "from importlib.util import find_spec; print(find_spec('up_fast_downward').submodule_search_locations[0])";
-    let found = Command::new(&python).args(["-c", find]).output().ok().filter(|out| out.status.success())?;
+    let found = Command::new("python3").args(["-c", find]).output().unwrap();
+    assert!(found.status.success(), "{found:?}");
     let driver = Path::new(String::from_utf8_lossy(&found.stdout).trim()).join("downward/fast-downward.py");
-    let (python, driver) = (python.display(), driver.display());
-    Some(format!("'{python}' '{driver}' --alias lama-first --plan-file {{plan}} {{domain}} {{problem}}"))
+    let driver = driver.display();
+    format!("python3 '{driver}' --alias lama-first --plan-file {{plan}} {{domain}} {{problem}}")
 }
 
 #[test]
+#[ignore = "needs python:up_fast_downward"]
 fn robots_bid_with_fast_downward() {
-    let Some(planner) = fast_downward() else { return missing("the Python package up-fast-downward") };
+    let planner = fast_downward();
     let folder = site("warehouse", 2, 2);
     let (code, result) = run(&folder, &["--planner", &planner, "--fault", "kill r1 before 2"]);
     assert_eq!((code, &result["plan"]["planners"][0]), (0, &planner.as_str().into()), "{result}");

@@ -37,6 +37,7 @@ fn solve(folder: &Folder, more: &[&str]) -> (Value, Vec<String>) {
 }
 
 #[test]
+#[ignore = "long"]
 fn each_pattern_is_shown_and_scheduled() {
     let patterns = [
         ("map", "places", 11.0),
@@ -109,6 +110,7 @@ fn loads_that_moves_take_along_are_scheduled() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_missed_scheduler_is_told_with_the_action_that_is_the_cause() {
     let marking = (
         "(over all (open ?d)))\n    :effect (and",
@@ -142,6 +144,7 @@ fn a_missed_scheduler_is_told_with_the_action_that_is_the_cause() {
 }
 
 #[test]
+#[ignore = "long"]
 fn effort_is_an_option_that_the_run_keeps() {
     let folder = world("effort", "station", &[]);
     for effort in ["quick", "thorough"] {
@@ -155,6 +158,7 @@ fn effort_is_an_option_that_the_run_keeps() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_on_a_crowded_map_hand_totes_over_instead_of_passing_each_other() {
     let folder = Folder::new("patterns-crowded");
     let map = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/cases/fleets/crowded-map/map.geojson");

@@ -10,6 +10,7 @@ fn paused(name: &str, more: &[&str]) -> (i32, serde_json::Value) {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_irreplaceable_robot_is_waited_for() {
     let (code, result) = paused("paused-back", &["--fault", "pause robot17 before 3 for 6s"]);
     assert_eq!(code, 0, "{result}");
@@ -17,6 +18,7 @@ fn an_irreplaceable_robot_is_waited_for() {
 }
 
 #[test]
+#[ignore = "long"]
 fn but_no_longer_than_the_return_limit() {
     let more = ["--fault", "pause robot17 before 2 for 60s", "--return-limit", "0.2"];
     let (code, result) = paused("paused-gone", &more);

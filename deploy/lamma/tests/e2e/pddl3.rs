@@ -55,6 +55,7 @@ fn run(folder: &Folder) -> (Value, String) {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_team_keeps_out_of_a_room_with_and_without_durations() {
     for domain in [DOMAIN, TIMED] {
         let rest = "(:goal (and (checked store) (checked cellar)))
@@ -110,6 +111,7 @@ fn a_preferred_goal_is_reached_if_it_pays() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_preference_that_a_fault_rules_out_is_given_up_and_stays_one_in_the_export() {
     let preferences = [
         "(:goal (and (checked cellar) (preference soft (in r1 hall))))",

@@ -1,4 +1,4 @@
-//! Pictures of what a terminal shows, for the documentation: `UPDATE_PICTURES=1 cargo test -p lamma --test e2e watching`.
+//! Pictures of what a terminal shows, for the documentation: `UPDATE_PICTURES=1 cargo test -p lamma --test e2e watching -- --include-ignored`.
 
 use std::fmt::Write;
 use std::path::Path;

@@ -6,7 +6,7 @@ use std::process::{Command, Output};
 use serde_json::Value;
 
 use crate::timed_teams::entries;
-use crate::tools::{Folder, json, lamma, missing, output};
+use crate::tools::{Folder, json, lamma, output};
 use crate::worlds::shipped;
 
 fn case(name: &str) -> String {
@@ -22,6 +22,7 @@ fn solve_without(folder: &Folder, stages: &str) -> Output {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_terminal_says_who_planned_with_each_allocator_that_is_left() {
     let folder = shipped("who-planned", "warehouse", 2, 2);
     for (without, who) in [
@@ -57,6 +58,7 @@ fn solve(world: &str) -> (String, f64) {
 
 /// The bounds are 1.1 times the makespans of greedy list schedulers, and for the lifts one step above the best known.
 #[test]
+#[ignore = "long"]
 fn amounts_from_the_state_crews_like_lifts_and_envelopes_are_planned_well() {
     for (name, bound) in [
         ("amount-from-state", 125.4),
@@ -70,6 +72,7 @@ fn amounts_from_the_state_crews_like_lifts_and_envelopes_are_planned_well() {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_must_be_gone_in_the_end_is_built_and_removed_once() {
     let (plan, makespan) = solve(&case("temporary-structure"));
     assert_eq!([plan.matches("(lay-mat").count(), plan.matches("(lift-mat").count()], [32, 32], "{plan}");
@@ -77,12 +80,13 @@ fn what_must_be_gone_in_the_end_is_built_and_removed_once() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_makespan_of_a_total_hardly_depends_on_the_encoding() {
     compare_encodings(&["mine", "--seeds=1", "--", "--effort=quick"]);
 }
 
 #[test]
-#[ignore = "solves all domains of the benchmark in each encoding"]
+#[ignore = "known to fail: makespans differ by over 10 % in rescue, reactor, brewery and flooring"]
 fn beyond_deliveries_the_makespan_hardly_depends_on_the_encoding() {
     compare_encodings(&["--"]);
 }
@@ -91,26 +95,23 @@ fn compare_encodings(arguments: &[&str]) {
     benchmark("fresh.py", &[&["--rewritten"], arguments, &["--bus=inproc", "--time-limit=600"]].concat());
 }
 
-/// What a script of the fleets' benchmarks prints, if it succeeds. `None` without Python.
-fn benchmark(script: &str, arguments: &[&str]) -> Option<String> {
-    if Command::new("python3").arg("--version").output().is_err() {
-        missing("python3");
-        return None;
-    }
+/// What a script of the fleets' benchmarks prints. It has to succeed.
+fn benchmark(script: &str, arguments: &[&str]) -> String {
     let benchmarks = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/benchmarks");
     let mut command = Command::new("python3");
     command.args(["-B", &format!("{benchmarks}/fleets/{script}"), "--lamma", env!("CARGO_BIN_EXE_lamma")]);
     let done = command.args(arguments).env("PYTHONPATH", benchmarks).output().unwrap();
     assert!(done.status.success(), "{done:?}");
-    Some(String::from_utf8_lossy(&done.stdout).into_owned())
+    String::from_utf8_lossy(&done.stdout).into_owned()
 }
 
 /// Jobs share batches of mortar, and three robots hoist a lintel. Insertion has no plan for that with 30 robots.
 #[test]
+#[ignore = "needs Python"]
 fn forward_search_plans_for_a_large_team_where_bids_are_costly() {
     let world = ["masonry", "--robots=30", "--seeds=1", "--"];
     let options = ["--effort=quick", "--bus=inproc", "--time-limit=600"];
-    let Some(table) = benchmark("fresh.py", &[&world[..], &options[..]].concat()) else { return };
+    let table = benchmark("fresh.py", &[&world[..], &options[..]].concat());
     let row = table.lines().find(|line| line.starts_with("| masonry |")).unwrap();
     let ratio: f64 = row.split('|').nth(2).unwrap().trim().parse().unwrap();
     assert!(ratio <= 1.5, "{table}");
@@ -118,15 +119,15 @@ fn forward_search_plans_for_a_large_team_where_bids_are_costly() {
 
 /// Steps serve others by amounts that no condition asks for.
 #[test]
+#[ignore = "needs Python"]
 fn a_failed_step_costs_little_and_never_the_goal() {
-    let Some(table) = benchmark("failures.py", &["concrete", "--effort=quick", "--failures=1"]) else {
-        return;
-    };
+    let table = benchmark("failures.py", &["concrete", "--effort=quick", "--failures=1"]);
     assert!(table.contains("\n1 runs; 0 missed the goal"), "{table}");
 }
 
 /// The scheduler gives all of a total to one robot, in the first plan and in the repair.
 #[test]
+#[ignore = "long"]
 fn improvers_log_their_gain_and_share_out_a_total_again_after_a_failed_step() {
     let folder = Folder::new("repair-of-a-total");
     let (code, result) =
@@ -147,6 +148,7 @@ fn improvers_log_their_gain_and_share_out_a_total_again_after_a_failed_step() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_poor_repair_of_a_total_gives_way_to_a_fresh_plan_after_a_robot_is_lost() {
     let folder = Folder::new("replanned-total");
     let options = ["--effort=quick", "--time-limit=600", "--fault=kill tanker1 at time 20"];
@@ -158,6 +160,7 @@ fn a_poor_repair_of_a_total_gives_way_to_a_fresh_plan_after_a_robot_is_lost() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_deadline_that_a_fault_has_put_out_of_reach_stops_no_other_work() {
     let folder = Folder::new("missed-within");
     let options = ["--effort=quick", "--fault=disturb r1 at time 3 move urgent to store"];

@@ -105,6 +105,7 @@ fn hard() -> (String, String) {
 }
 
 #[test]
+#[ignore = "long"]
 fn limits_end_a_search_without_a_claim() {
     let folder = Folder::new("limits");
     let (domain, problem) = hard();

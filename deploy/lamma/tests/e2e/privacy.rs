@@ -75,6 +75,7 @@ fn words_of(privacy: &str) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "long"]
 fn under_strict_privacy_no_private_word_leaves_an_agent() {
     for (privacy, expected) in [("strict", &[][..]), ("trusted", &PRIVATE)] {
         let words = words_of(privacy);

@@ -33,6 +33,7 @@ fn makespan(result: &Value, method: &str) -> f64 {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn suite_3_ranks_an_allocator_of_ones_own_and_its_campaign_repeats_it() {
     let folder = Folder::new("suite-3");
     folder.file("hoarder.py", HOARDER);
@@ -55,6 +56,7 @@ fn suite_3_ranks_an_allocator_of_ones_own_and_its_campaign_repeats_it() {
 
 /// A robot stands between two places, and the tote is at the less likely one.
 #[test]
+#[ignore = "needs Python"]
 fn only_the_clairvoyant_team_knows_the_hidden_state() {
     let domain = "(define (domain row) (:requirements :typing :numeric-fluents) (:types robot tote place)
         (:predicates (at ?r - robot ?p - place) (lies ?t - tote ?p - place) (next ?a ?b - place) (found ?t - tote))
@@ -97,6 +99,7 @@ fn chores() -> Folder {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn a_goal_is_late_after_the_rankings_deadline_or_its_own() {
     let folder = chores();
     let faults = r#"["slow r2 at time 0 by [2, 3]", "slow r1 at time 0 by 2"]"#;
@@ -111,6 +114,7 @@ fn a_goal_is_late_after_the_rankings_deadline_or_its_own() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn an_allocator_that_crashes_is_named_and_ranked_last() {
     let folder = shipped("rank-crash", "warehouse", 2, 2);
     folder.file("c.toml", "world = 'w'\nfaults = ['fail any at time random']\nrecovery = ['repair']");
@@ -123,6 +127,7 @@ fn an_allocator_that_crashes_is_named_and_ranked_last() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn what_cannot_be_ranked_is_refused_before_anything_runs() {
     let folder = shipped("rank-refused", "warehouse", 2, 2);
     folder.file("loss.toml", "world = 'w'\nfaults = ['loss 10%']");

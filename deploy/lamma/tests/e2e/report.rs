@@ -43,6 +43,7 @@ fn keep(name: &str, picture: &[u8]) {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_record_of_the_readmes_run_is_small_and_tells_all_of_it() {
     let folder = Folder::new("record");
     let args = run_args(README, "robot1,robot17,robot24", &["--run-dir", "run"]);
@@ -91,6 +92,7 @@ fn texts(list: &Value) -> impl Iterator<Item = String> + '_ {
 }
 
 #[test]
+#[ignore = "long"]
 fn with_v_each_process_says_in_its_log_what_it_does() {
     let folder = Folder::new("logs");
     let args =
@@ -105,6 +107,7 @@ fn with_v_each_process_says_in_its_log_what_it_does() {
 
 /// Must show: from a clean clone to a report with a fault in it, by the commands of the documentation as they stand.
 #[test]
+#[ignore = "needs Chromium"]
 fn the_documented_commands_show_a_report_with_a_fault_in_it() {
     let folder = Folder::new("newcomer");
     let page = std::fs::read_to_string(Path::new(ROOT).join("docs/report.md")).unwrap();
@@ -134,7 +137,7 @@ fn the_documented_commands_show_a_report_with_a_fault_in_it() {
     let opened = crate::tools::eventually(std::time::Duration::from_secs(10), "the report is opened", || {
         std::fs::read_to_string(folder.0.join("opened")).ok().filter(|text| text.ends_with('\n'))
     });
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     browser.look(1200, false);
     browser.open(&folder.0.join(opened.trim()));
     assert!(browser.text("h1").contains("although robot17 was lost"), "{}", browser.text("h1"));
@@ -156,9 +159,10 @@ fn the_documented_commands_show_a_report_with_a_fault_in_it() {
 
 /// What a user writes stays text, whatever it is.
 #[test]
+#[ignore = "needs Chromium"]
 fn what_users_write_is_shown_as_text() {
     let folder = Folder::new("markup");
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     let said = "</script><script>document.title='x'</script> <img src=x onerror=\"document.title='x'\"> ' \" & \u{202e}\u{5e9}\u{5dc}\u{5d5}\u{5dd} \u{1} close the fridge";
     output(&folder, &run_args(said, "robot1", &["--run-dir", "run", "--assume"]));
     browser.open(&report(&folder, "run"));
@@ -174,9 +178,10 @@ fn what_users_write_is_shown_as_text() {
 
 /// Must show: the page answers who did what when, why that robot, what was refused and why, and what has changed.
 #[test]
+#[ignore = "needs Chromium"]
 fn a_report_answers_for_any_task() {
     let folder = Folder::new("answers");
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     // All seventy with LAMMA_TASKS="".
     let only = std::env::var("LAMMA_TASKS").unwrap_or_else(|_| "07".into());
     let args =
@@ -251,9 +256,10 @@ fn answers(browser: &mut Browser, task: &Value, lines: &[Value]) -> usize {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn the_timeline_answers_to_the_mouse_and_the_keyboard() {
     let folder = Folder::new("keys");
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     output(&folder, &run_args(README, "robot1,robot17,robot24", &["--run-dir", "run"]));
     browser.look(1200, false);
     browser.open(&report(&folder, "run"));
@@ -298,6 +304,7 @@ fn what_is_no_run_is_said() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn a_temporal_run_shows_durations_deadlines_and_numbers_and_exports_them() {
     let folder = Folder::new("temporal-report");
     folder.file(
@@ -323,7 +330,7 @@ fn a_temporal_run_shows_durations_deadlines_and_numbers_and_exports_them() {
         json(&output(&folder, &["run", "--pddl", "x/domain.pddl", "x/problem.pddl", "--format", "json"]));
     assert_eq!(again["plan"]["makespan"].as_f64().map(f64::round), Some(30.0), "{again:#}");
 
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     browser.open(&report(&folder, "run"));
     assert_eq!(browser.text("#deadlines"), "deadline: (open) ends at 40");
     assert_eq!(browser.text("#numbers figcaption"), "(charge a): 50 to 40\n(charge b): 20 to 10");
@@ -333,6 +340,7 @@ fn a_temporal_run_shows_durations_deadlines_and_numbers_and_exports_them() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn missions_appear_in_logs_top_and_the_report() {
     let folder = Folder::new("mission-views");
     let printed = |args: &[&str]| String::from_utf8(output(&folder, args).stdout).unwrap();
@@ -342,7 +350,7 @@ fn missions_appear_in_logs_top_and_the_report() {
     for view in [printed(&["logs", "run", "--robot", "robot24"]), printed(&["top", "run", "--once"])] {
         assert!(view.contains("mission dark done: Switch off the light"), "{view}");
     }
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     browser.open(&report(&folder, "run"));
     assert_eq!(browser.text("h1"), "1 of 1 mission done.");
     assert!(browser.text("#missions").contains("Switch off the light"));

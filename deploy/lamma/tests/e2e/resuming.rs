@@ -27,6 +27,7 @@ fn until_stored(folder: &Folder, args: &[&str], results: usize) -> Child {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_campaign_that_is_killed_twenty_times_ends_with_the_same_results() {
     let folder = Folder::new("resume-kills");
     let faults = r#"faults = ["kill each at time every", "fail each at time every", "disturb each at time 1",
@@ -51,6 +52,7 @@ fn a_campaign_that_is_killed_twenty_times_ends_with_the_same_results() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn interrupted_output_is_marked_and_the_same_command_completes_it() {
     let task = |id: u8| {
         format!(

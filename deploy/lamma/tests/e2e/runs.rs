@@ -18,6 +18,7 @@ fn skills(robot: &str) -> &'static [&'static str] {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_readme_command_is_carried_out_by_a_team_of_processes() {
     let folder = Folder::new("readme");
     let run_dir = folder.0.join("run").display().to_string();
@@ -47,6 +48,7 @@ fn the_readme_command_is_carried_out_by_a_team_of_processes() {
 }
 
 #[test]
+#[ignore = "long"]
 fn one_process_reaches_the_same_outcome() {
     let folder = Folder::new("inproc");
     let (code, result) = json(&output(
@@ -60,6 +62,7 @@ fn one_process_reaches_the_same_outcome() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_result_may_be_larger_than_a_message() {
     let folder = Folder::new("large-result");
     let task = large_task(&folder, LargeTask { robots: 3, steps: 60, step_kb: 150, facts_kb: 0 });
@@ -69,6 +72,7 @@ fn a_result_may_be_larger_than_a_message() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_same_run_twice_makes_the_same_plan() {
     let folder = Folder::new("twice");
     let plan = || json(&output(&folder, &run_args(README, "robot1,robot17,robot24", &[]))).1["plan"].clone();
@@ -76,6 +80,7 @@ fn the_same_run_twice_makes_the_same_plan() {
 }
 
 #[test]
+#[ignore = "long"]
 fn solve_prints_the_plan_and_changes_nothing() {
     let folder = Folder::new("solve");
     let mut args = run_args("Put the apple in the fridge", "robot1", &[]);
@@ -88,6 +93,7 @@ fn solve_prints_the_plan_and_changes_nothing() {
 
 /// Robots leave when they are told to, perhaps before the launcher has heard that the run is over.
 #[test]
+#[ignore = "long"]
 fn who_leaves_at_the_end_has_not_died() {
     let folder = Folder::new("leaving");
     let team = "robot1,robot2,robot3,robot4,robot5,robot6,robot17,robot24";
@@ -101,6 +107,7 @@ fn who_leaves_at_the_end_has_not_died() {
 
 /// Must show: 50 runs in a row and 4 runs at once leave no process, shared memory or socket.
 #[test]
+#[ignore = "long"]
 fn fifty_runs_in_a_row_and_four_at_once_leave_nothing() {
     let folder = Folder::new("fifty");
     let instruction = "Switch off the light";
@@ -135,11 +142,9 @@ fn fifty_runs_in_a_row_and_four_at_once_leave_nothing() {
 /// Must show: all 51 released MAT-THOR lines are read or reported, none crashes, and SR on the lines whose goal
 /// can hold and agrees with the sentence is at least 0.70.
 #[test]
+#[ignore = "needs third-party data"]
 fn the_released_mat_thor_lines_are_benchmarked() {
-    let Some(data) = workspace_data() else {
-        println!("skipped: ../shared/data is not there");
-        return;
-    };
+    let data = workspace_data();
     let folder = Folder::new("mat-thor");
     let tasks = data.join("mat-thor/tasks").display().to_string();
     let robots = data.join("mat-thor/robots.json").display().to_string();

@@ -28,17 +28,20 @@ fn check_scale(folder: &Folder, more: &[&str], processes: u64) {
 }
 
 #[test]
+#[ignore = "long"]
 fn teams_of_processes_plan_act_meet_and_leave_nothing() {
     check_scale(&Folder::new("scale"), &[], 32);
 }
 
 #[test]
+#[ignore = "long"]
 fn workers_host_many_robots_each() {
     check_scale(&Folder::new("scale-workers"), &["--workers", "3"], 3);
 }
 
 /// Such a team repeats its messages less often, and its robots keep no frame.
 #[test]
+#[ignore = "long"]
 fn a_large_team_in_workers_has_its_costs_for_each_robot_measured() {
     let folder = Folder::new("scale-large");
     let sizes = ["--agents=120", "--goals-per-robot=1", "--workers=2", "--repeats=1"];
@@ -53,6 +56,7 @@ fn a_large_team_in_workers_has_its_costs_for_each_robot_measured() {
 
 /// The same household run with all robots in two processes: the same plan, whoever hosts the robots.
 #[test]
+#[ignore = "long"]
 fn a_run_with_workers_makes_the_same_plan() {
     let folder = Folder::new("workers");
     let team = "robot1,robot17,robot24";
@@ -77,6 +81,7 @@ fn workers_are_refused_where_there_are_no_processes() {
 /// A third of the team stands still for a while: the others wait where they must, nothing that was said to the
 /// stopped meanwhile is lost, and the team comes to its end.
 #[test]
+#[ignore = "long"]
 fn robots_that_stood_still_catch_up() {
     let folder = Folder::new("scale-stop");
     let run_dir = folder.0.join("run").display().to_string();

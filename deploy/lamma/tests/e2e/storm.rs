@@ -1,7 +1,7 @@
 //! Kills, pauses and restarts of every role in real runs, one after the other, with the times that they cost.
 //!
 //! A few in the ordinary tests. More, with the times that they cost:
-//! `LAMMA_FAULTS=200 LAMMA_BUS=zenoh cargo test -p lamma --features zenoh --test e2e storm -- --nocapture`
+//! `LAMMA_FAULTS=200 LAMMA_BUS=zenoh cargo test --profile long -p lamma --features zenoh --test e2e storm -- --ignored --nocapture`
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -203,6 +203,7 @@ fn take_times(run: &Path, result: &Value, landed: &[(&str, What, f64)], back: bo
 
 /// Must show: whoever is killed, stopped or started again, every run ends with all lamps lit once.
 #[test]
+#[ignore = "long"]
 fn a_storm_of_kills_pauses_and_restarts_harms_no_run() {
     let count = std::env::var("LAMMA_FAULTS").ok().and_then(|n| n.parse().ok()).unwrap_or(6);
     let nodes = ["coordinator", "simulator", ROBOTS[0], ROBOTS[1]];

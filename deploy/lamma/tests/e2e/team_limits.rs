@@ -15,6 +15,7 @@ fn warehouse(name: &str, robots: &str) -> Folder {
 
 /// Long names stand in for a large site: 9 MiB of facts hold at some time, and 56 KiB at once.
 #[test]
+#[ignore = "long"]
 fn the_fact_table_follows_the_facts_that_hold() {
     let folder = Folder::new("fact-table");
     let names = |kind: &str| Vec::from_iter((0..68).map(|n| format!("{kind}{n}-{}", "x".repeat(1_000))));
@@ -96,6 +97,7 @@ fn a_crash_while_the_manifest_is_rewritten_loses_nothing_and_a_damaged_one_is_re
 }
 
 #[test]
+#[ignore = "long"]
 fn a_team_that_fits_the_open_files_runs_and_a_larger_one_is_told_of_workers() {
     let folder = warehouse("open-files", "80");
     let run = |limit: u32, more: &str| {

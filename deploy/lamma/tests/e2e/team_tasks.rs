@@ -106,6 +106,7 @@ fn under_strict_privacy_the_person_sees_the_whole_plan() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_killed_agent_ends_the_run_with_a_reason() {
     let folder = Folder::new("codmap-kill");
     let dir = harbour(&folder);

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
 
 use lamma_testbed::rng::Rng;
+use lamma_tiers::{Tier, in_both_tiers};
 use serde_json::Value;
 
 use crate::timed_teams::{alone, entries, team};
@@ -214,9 +215,9 @@ fn check(seed: u64) -> Result<&'static str, String> {
     Ok("valid")
 }
 
-#[test]
-fn what_a_run_carries_out_is_a_valid_plan() {
-    let seeds = std::env::var("LAMMA_TASKS").unwrap_or("0..40".into());
+in_both_tiers!(what_a_run_carries_out_is_a_valid_plan);
+fn what_a_run_carries_out_is_a_valid_plan(tier: Tier) {
+    let seeds = std::env::var("LAMMA_TASKS").unwrap_or(tier.pick("0..2", "0..40").into());
     let (from, to) = seeds.split_once("..").expect("LAMMA_TASKS is FROM..TO");
     let mut outcomes: BTreeMap<&str, usize> = BTreeMap::new();
     for seed in from.parse().unwrap()..to.parse().unwrap() {

@@ -51,6 +51,7 @@ fn is_about(makespan: f64, best: f64) -> bool {
 }
 
 #[test]
+#[ignore = "long"]
 fn runs_reach_the_best_makespan() {
     for (name, makespan, steps, robots) in [
         ("durative-not-spread", 20.0, 8, 4),
@@ -122,6 +123,7 @@ fn continuous_change_is_recorded_as_samples() {
 }
 
 #[test]
+#[ignore = "long"]
 fn kills_have_their_right_verdicts() {
     for (name, verdicts) in
         [("numbers-no-recovery", &["recovered", "unharmed"][..]), ("dead-robot-helps", &["impossible"])]

@@ -58,12 +58,6 @@ pub fn output(folder: &Folder, args: &[&str]) -> Output {
     finish(start(folder, args), HANG)
 }
 
-/// Reports a missing prerequisite. CI installs them all, so there it is a failure.
-pub fn missing(what: &str) {
-    assert!(std::env::var_os("CI").is_none(), "a prerequisite is missing: {what}");
-    eprintln!("skipped: {what}");
-}
-
 pub fn run_args<'a>(instruction: &'a str, team: &'a str, more: &[&'a str]) -> Vec<&'a str> {
     let mut args = vec!["run", instruction, "--scene", "FloorPlan6", "--team", team, "--format", "json"];
     args.extend(more);
@@ -215,8 +209,9 @@ pub fn signal(pid: u32, name: &str) {
     assert!(try_signal(pid, name), "kill -{name} {pid}");
 }
 
-pub fn workspace_data() -> Option<PathBuf> {
+pub fn workspace_data() -> PathBuf {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let folder = std::env::var_os("LAMMA_SHARED").map_or_else(|| root.join("../shared/data"), PathBuf::from);
-    folder.is_dir().then_some(folder)
+    assert!(folder.is_dir(), "{} is missing: see \"Third-party data\" in CONTRIBUTING.md", folder.display());
+    folder
 }

@@ -88,6 +88,7 @@ fn makespan(result: &Value) -> f64 {
 }
 
 #[test]
+#[ignore = "long"]
 fn every_encoding_of_limited_room_is_routed() {
     let counter = Encoding {
         condition: "(> (robots ?a) 0) (< (robots ?b) 1)",
@@ -129,6 +130,7 @@ fn every_encoding_of_limited_room_is_routed() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_take_turns_in_a_zone_of_several_places() {
     let zones = Encoding {
         sections: "(:action along :parameters (?r - robot ?a ?b - cell ?z - zone)
@@ -145,6 +147,7 @@ fn robots_take_turns_in_a_zone_of_several_places() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_pass_a_slow_one_and_the_result_has_the_real_times() {
     for example in ["traffic", "hospital"] {
         let folder = shipped(&format!("pass-{example}"), example, 6, 6);
@@ -219,6 +222,7 @@ fn a_real_step_waits_only_for_the_steps_and_timed_literals_that_it_needs() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_dead_robot_is_driven_round_or_proved_to_be_in_the_way() {
     for (number, encoding) in [FREE, OCCUPIED].into_iter().enumerate() {
         for (rows, expected) in [(2, 0), (1, 10)] {

@@ -37,6 +37,7 @@ fn campaign(folder: &Folder, file: &str, out: &str) -> (i32, Value) {
 }
 
 #[test]
+#[ignore = "long"]
 fn intermediate_goals_and_prohibitions_are_part_of_the_mission() {
     for (instruction, team, fault) in [
         ("Open the fridge and close it again", "robot23,robot24", "kill robot23 at time 0"),
@@ -54,6 +55,7 @@ fn intermediate_goals_and_prohibitions_are_part_of_the_mission() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_fault_at_a_logical_time_does_not_depend_on_the_wall_clock() {
     let folder = Folder::new("logical-time");
     let task = "Put the tomato in the fridge, then switch off the light, then put the apple in the sink";
@@ -70,6 +72,7 @@ fn a_fault_at_a_logical_time_does_not_depend_on_the_wall_clock() {
 }
 
 #[test]
+#[ignore = "long"]
 fn faults_of_the_world_work_outside_the_household() {
     let folder = Folder::new("any-world");
     let faults = r#"faults = ["unable c1 push at time 1", "disturb any at time 1", "disturb c1 at time 1 set (not (clear dock))",
@@ -90,6 +93,7 @@ fn faults_of_the_world_work_outside_the_household() {
 }
 
 #[test]
+#[ignore = "long"]
 fn samples_are_distinct_and_only_robots_count_as_lost_robots() {
     let folder = Folder::new("samples");
     let twice = r#"["kill any at time random", "kill any at time random"]"#;
@@ -108,6 +112,7 @@ fn samples_are_distinct_and_only_robots_count_as_lost_robots() {
 }
 
 #[test]
+#[ignore = "long"]
 fn unread_tasks_and_campaigns_without_a_success_do_not_pass() {
     let folder = Folder::new("expect");
     let task = r#"{"id":"=1+1","category":"compound","scene":"FloorPlan6","instruction":"Open the fridge","team":["robot23"],"goal":[{"object":"Fridge","is":{"isOpen":true}}]}"#;
@@ -139,13 +144,14 @@ fn what_could_never_end_is_refused() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn the_newest_experiment_has_a_page_with_its_task_summary_and_runs() {
     let folder = Folder::new("fault-page");
     let faults = ["kill any at time 1", "kill robot23 at time 1", "fail robot23 at 99"];
     let result = kitchen(&folder, "Open the fridge", "robot23,robot24", &faults, &[]);
     assert_eq!(output(&folder, &["report", "--out", "page.html"]).status.code(), Some(0), "{result:#}");
     assert!(folder.0.join("page.runs/1.html").is_file());
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     browser.open(&folder.0.join("page.html"));
     assert_eq!(browser.text("h1"), "Open the fridge");
     assert!(browser.text("#summary-0").contains("kill any at time 1"));

@@ -24,6 +24,7 @@ const HOLDING: &str = r#"while read -r line; do
 done"#;
 
 #[test]
+#[ignore = "long"]
 fn a_run_is_watched_while_it_goes_on() {
     let folder = Folder::new("top");
     folder.file("executor.sh", HOLDING);
@@ -64,6 +65,7 @@ fn a_run_is_watched_while_it_goes_on() {
 }
 
 #[test]
+#[ignore = "long"]
 fn logs_are_merged_and_chosen_from() {
     let folder = Folder::new("logs");
     let (code, result) = json(&output(&folder, &run_args(README, TEAM, &["-v", "--bus", "inproc"])));

@@ -16,6 +16,7 @@ fn all_survived(result: &Value) -> bool {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_new_world_survives_every_kill_and_has_a_report() {
     let folder = shipped("first-steps", "warehouse", 4, 4);
     let (code, result) = in_world(&folder, "fault", &[]);
@@ -26,6 +27,7 @@ fn a_new_world_survives_every_kill_and_has_a_report() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_hospital_survives_every_single_kill_and_failed_step() {
     let folder = shipped("every-fault", "hospital", 3, 3);
     let faults = ["--fault", "kill each at time every", "--fault", "fail each at time every", QUICK];
@@ -34,6 +36,7 @@ fn the_hospital_survives_every_single_kill_and_failed_step() {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_with_domains_of_their_own_are_replaced_and_judged() {
     let folder = shipped("own-domains", "assembly", 10, 4);
     let (code, result) = in_world(&folder, "fault", &["--fault", "kill each at time 4", QUICK]);
@@ -42,6 +45,7 @@ fn robots_with_domains_of_their_own_are_replaced_and_judged() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_step_whose_invariant_is_broken_from_outside_is_aborted() {
     let folder = Folder::new("invariant");
     std::fs::create_dir(folder.0.join("w")).unwrap();
@@ -67,6 +71,7 @@ fn a_step_whose_invariant_is_broken_from_outside_is_aborted() {
 }
 
 #[test]
+#[ignore = "long"]
 fn only_the_work_of_a_lost_robot_is_auctioned_again() {
     let folder = shipped("local", "warehouse", 30, 60);
     let replanned = |policy: &str| {
@@ -80,6 +85,7 @@ fn only_the_work_of_a_lost_robot_is_auctioned_again() {
 }
 
 #[test]
+#[ignore = "long"]
 fn steps_that_fail_at_the_same_time_all_count_whoever_reports_first() {
     let folder = shipped("same-time", "warehouse", 8, 8);
     let (_, clean) = in_world(&folder, "run", &[]);
@@ -93,6 +99,7 @@ fn steps_that_fail_at_the_same_time_all_count_whoever_reports_first() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_holders_death_is_survived_in_teams_of_every_size() {
     let folder = Folder::new("holder");
     for team in ["2", "16", "100"] {
@@ -104,6 +111,7 @@ fn the_holders_death_is_survived_in_teams_of_every_size() {
 }
 
 #[test]
+#[ignore = "long"]
 fn survivors_do_the_reachable_part() {
     let folder = Folder::new("reachable");
     let task = "Put the tomato and the lettuce in the fridge and switch off the light";
@@ -118,6 +126,7 @@ fn survivors_do_the_reachable_part() {
 }
 
 #[test]
+#[ignore = "long"]
 fn suite_2_separates_the_recovery_policies() {
     let folder = Folder::new("suite-2");
     let (_, result) =
@@ -160,6 +169,7 @@ fn rounds(test: &str, durative: bool) -> Folder {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_slow_robot_delays_its_own_steps_and_no_others() {
     for (durative, fault, ends) in [
         (false, "slow r1 at time 1 by 5", [11.0, 3.0]),
@@ -178,6 +188,7 @@ fn a_slow_robot_delays_its_own_steps_and_no_others() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_campaign_slows_shares_of_the_team_beside_other_faults() {
     let folder = shipped("slow-shares", "hospital", 4, 4);
     folder.file(
@@ -198,6 +209,7 @@ fn a_campaign_slows_shares_of_the_team_beside_other_faults() {
 }
 
 #[test]
+#[ignore = "long"]
 fn runs_that_leave_only_a_lost_robots_parking_are_counted_apart() {
     let folder = rounds("must-park", false);
     let faults =

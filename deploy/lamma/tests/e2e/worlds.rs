@@ -30,6 +30,7 @@ fn actions(result: &Value) -> &[Value] {
 }
 
 #[test]
+#[ignore = "long"]
 fn robots_plan_in_every_shipped_world_and_the_plan_is_valid() {
     for example in ["warehouse", "hospital", "assembly"] {
         let folder = shipped("valid", example, 20, 24);
@@ -46,6 +47,7 @@ fn robots_plan_in_every_shipped_world_and_the_plan_is_valid() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_plan_does_not_depend_on_who_answers_first() {
     let folder = shipped("same-plan", "warehouse", 12, 24);
     let ways: [&[&str]; 4] = [&[], &["--bus", "inproc"], &["--workers", "2"], &["--fault", "delay 5ms"]];
@@ -57,6 +59,7 @@ fn the_plan_does_not_depend_on_who_answers_first() {
 }
 
 #[test]
+#[ignore = "long"]
 fn ordinary_pddl_is_a_team_with_an_agent_type_and_gets_a_hint_without() {
     let folder = case("plain-pddl-is-solo", "agent-type");
     let (code, result) = team(&folder, "run", &["--agent-type", "auto"]);
@@ -68,6 +71,7 @@ fn ordinary_pddl_is_a_team_with_an_agent_type_and_gets_a_hint_without() {
 }
 
 #[test]
+#[ignore = "long"]
 fn show_names_the_goals_that_nobody_can_reach() {
     let folder = shipped("show", "warehouse", 4, 4);
     let (code, world) = in_world(&folder, "show", &["--goal", "(and (tote-at tote1 bay2) (strong r2))"]);
@@ -90,6 +94,7 @@ fn domains_that_disagree_are_both_pointed_at() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_explanation_follows_the_final_plan() {
     let folder = Folder::new("explanation");
     let task = "Put the tomato in the fridge, then switch off the light, then put the apple in the sink";
@@ -112,6 +117,7 @@ fn the_explanation_follows_the_final_plan() {
 }
 
 #[test]
+#[ignore = "long"]
 fn nothing_is_moved_for_nothing_and_a_prohibition_is_planned_around() {
     let folder = Folder::new("needless");
     let task = "robot2, slice the tomato and put it in the fridge";
@@ -123,6 +129,7 @@ fn nothing_is_moved_for_nothing_and_a_prohibition_is_planned_around() {
 }
 
 #[test]
+#[ignore = "long"]
 fn scale_measures_the_real_coordinator_on_a_world() {
     let folder = shipped("scale", "warehouse", 6, 12);
     let (code, result) = in_world(&folder, "scale", &["--agents", "2,6", "--repeats", "2"]);

@@ -29,6 +29,7 @@ fn slow_run(folder: &Folder, step_ms: &str) -> Child {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_readme_command_is_carried_out_over_zenoh_and_leaves_nothing() {
     let folder = Folder::new("zenoh");
     let run_dir = folder.0.join("run").display().to_string();
@@ -42,6 +43,7 @@ fn the_readme_command_is_carried_out_over_zenoh_and_leaves_nothing() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_killed_robot_is_replaced_over_zenoh_too() {
     let folder = Folder::new("zenoh-kill");
     let child = slow_run(&folder, SLOW_STEP);
@@ -69,6 +71,7 @@ fn what_a_killed_launcher_leaves_of_its_router_is_cleaned() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_run_gets_through_a_bad_network() {
     let folder = Folder::new("bad-network");
     let faults = "loss=0.1,dup=0.1,reorder=0.1,corrupt=0.02,delay=5ms";
@@ -172,6 +175,7 @@ impl Drop for Hosts<'_> {
 }
 
 #[test]
+#[ignore = "long"]
 fn processes_started_by_hand_meet_at_a_router() {
     let folder = Folder::new("by-hand");
     let mut hosts = Hosts::new(&folder, false);
@@ -183,6 +187,7 @@ fn processes_started_by_hand_meet_at_a_router() {
 
 /// Must show: what a service manager starts again after a crash is heard, and the run goes on.
 #[test]
+#[ignore = "long"]
 fn processes_started_again_by_hand_go_on() {
     let folder = Folder::new("by-hand-again");
     let task = run_args(README, TEAM, &["--step-ms", SLOW_STEP, "--stall-limit", "60"]);
@@ -214,6 +219,7 @@ fn processes_started_again_by_hand_go_on() {
 
 /// Must show: a robot with another robot's certificate, or none, is refused, and the run is not disturbed.
 #[test]
+#[ignore = "long"]
 fn who_is_not_who_it_says_is_refused_and_the_run_goes_on() {
     let folder = Folder::new("secure");
     let mut hosts = Hosts::new(&folder, true);
@@ -278,6 +284,7 @@ fn a_team_spread_over_two_hosts_is_bridged() {
 const LIKE_10_000_STEPS: LargeTask = LargeTask { robots: 1, steps: 30, step_kb: 50, facts_kb: 1_200 };
 
 #[test]
+#[ignore = "long"]
 fn messages_of_megabytes_cross_a_tls_router() {
     let folder = Folder::new("large-messages");
     let mut hosts = Hosts::of(&folder, &large_task(&folder, LIKE_10_000_STEPS), true);
@@ -289,6 +296,7 @@ fn messages_of_megabytes_cross_a_tls_router() {
 }
 
 #[test]
+#[ignore = "long"]
 fn messages_of_megabytes_cross_a_tls_bridge() {
     let folder = Folder::new("large-bridged");
     let prepare =
@@ -370,6 +378,7 @@ impl Drop for Standing<'_> {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_standing_team_has_a_robot_on_a_host_that_restarts() {
     let folder = Folder::new("standing-hosts");
     std::fs::create_dir(folder.0.join("w")).unwrap();

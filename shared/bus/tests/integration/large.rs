@@ -7,12 +7,10 @@ use lamma_bus::iceoryx::Run;
 use lamma_protocol::{AgentId, Node, Topic};
 
 #[test]
+#[ignore = "needs 1 GiB of shared memory"]
 fn the_address_space_is_large_enough_for_a_thousand_robots() {
     lamma_bus::process::raise_open_files_limit().unwrap();
-    let run = match Run::create(1000) {
-        Ok(run) => run,
-        Err(error) => return println!("skipped: {error}"),
-    };
+    let run = Run::create(1000).unwrap();
     let mut simulator = run.open(Node::Simulator).unwrap();
     let _coordinator = run.open(Node::Coordinator).unwrap();
     let last = AgentId(999);

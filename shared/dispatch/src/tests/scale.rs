@@ -30,6 +30,7 @@ fn near_jobs_of_a_lower_priority_hide_none_that_can_be_taken_along() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_large_team_delivers_more_orders_than_it_has_robots() {
     let (side, robots, orders) = (40, 160, 400);
     let starts = Vec::from_iter((0..robots).map(|robot| robot * 10));

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use lamma_roadmap::Random;
+use lamma_tiers::{Tier, in_both_tiers};
 
 use super::simulation::{Deed, Simulation, grid};
 use super::{ORDINARY, count, serve};
@@ -56,10 +57,10 @@ fn is_possible(lanes: &[(Place, Place, Time)], starts: &[Place], target: Place) 
     false
 }
 
-#[test]
-fn a_robot_gets_to_its_target_whenever_any_moves_take_it_there() {
+in_both_tiers!(a_robot_gets_to_its_target_whenever_any_moves_take_it_there);
+fn a_robot_gets_to_its_target_whenever_any_moves_take_it_there(tier: Tier) {
     let mut outcomes = BTreeSet::new();
-    for seed in 0..400 {
+    for seed in 0..tier.pick(10, 400) {
         let mut random = Random::new(seed);
         let count = 6 + random.below(6);
         let loops = random.below(3) / 2;
@@ -76,12 +77,12 @@ fn a_robot_gets_to_its_target_whenever_any_moves_take_it_there() {
         assert_eq!(simulation.dispatcher.stalled(true).is_empty(), has_arrived, "seed {seed}");
         outcomes.insert(has_arrived);
     }
-    assert_eq!(outcomes.len(), 2);
+    assert!(tier.is_quick() || outcomes.len() == 2);
 }
 
-#[test]
-fn streams_of_orders_on_trees_take_few_moves() {
-    for seed in 0..20 {
+in_both_tiers!(streams_of_orders_on_trees_take_few_moves);
+fn streams_of_orders_on_trees_take_few_moves(tier: Tier) {
+    for seed in 0..tier.pick(1, 20) {
         let mut random = Random::new(seed);
         let lanes = random_tree(&mut random, 40, 0);
         let mut places = Vec::from_iter(0..40);
@@ -118,10 +119,10 @@ fn a_robot_that_waits_for_a_long_step_keeps_out_of_the_corridor() {
     assert_eq!(count(&simulation, |deed| *deed == Deed::Load(JobId(1))), 1);
 }
 
-#[test]
-fn a_rule_that_has_refused_a_step_is_kept_from_then_on() {
+in_both_tiers!(a_rule_that_has_refused_a_step_is_kept_from_then_on);
+fn a_rule_that_has_refused_a_step_is_kept_from_then_on(tier: Tier) {
     let rows = [".......", ".#.#.#.", "#######"];
-    for seed in 0..10 {
+    for seed in 0..tier.pick(1, 10) {
         let mut simulation = Simulation::new(grid(&rows), &[0, 2, 4]);
         simulation.site.rules = vec![Zone { places: [9, 11, 13].into(), capacity: 1 }];
         assert_eq!(
@@ -173,9 +174,9 @@ fn delivers(seed: u64, has_batteries: bool) -> bool {
     })
 }
 
-#[test]
-fn batteries_stall_no_team_that_gets_through_without_them() {
-    for seed in 0..300 {
+in_both_tiers!(batteries_stall_no_team_that_gets_through_without_them);
+fn batteries_stall_no_team_that_gets_through_without_them(tier: Tier) {
+    for seed in 0..tier.pick(3, 300) {
         assert!(delivers(seed, true) || !delivers(seed, false), "seed {seed}");
     }
 }

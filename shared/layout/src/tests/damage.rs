@@ -70,6 +70,7 @@ fn options_that_do_not_fit_the_layout_say_what_does() {
 }
 
 #[test]
+#[ignore = "long"]
 fn nesting_aliases_and_entities_are_bounded() {
     let deep = 100_000;
     is_refused(format!("levels:\n  L1: {}", "[".repeat(deep)), &options(), "YAML");
@@ -110,7 +111,7 @@ fn some_damaged_layouts_give_a_world_or_a_message() {
 }
 
 #[test]
-#[ignore = "a fuzz run of about two minutes"]
+#[ignore = "on demand: a fuzz run of about two minutes"]
 fn many_damaged_layouts_give_a_world_or_a_message() {
     damaged_layouts_give_a_world_or_a_message(20_000);
 }

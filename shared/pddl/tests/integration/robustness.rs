@@ -6,6 +6,7 @@ use lamma_pddl::{
     Report, Source, check_domain, check_problem, parse_condition, parse_domain, parse_ground_atom,
     parse_problem,
 };
+use lamma_tiers::{Tier, in_both_tiers};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -128,28 +129,33 @@ proptest! {
     fn random_bytes(bytes in vec(any::<u8>(), 0..400)) {
         try_all(&bytes);
     }
+}
 
-    #[test]
-    fn random_pieces(pieces in vec(0..PIECES.len(), 0..80)) {
+in_both_tiers!(random_pieces);
+fn random_pieces(tier: Tier) {
+    proptest!(config(tier.pick(30, 400)), |(pieces in vec(0..PIECES.len(), 0..80))| {
         let text: Vec<&str> = pieces.iter().map(|piece| PIECES[*piece]).collect();
         try_all(text.join(" ").as_bytes());
         try_all(format!("(define (domain d) {}", text.join(" ")).as_bytes());
         try_all(format!("(define (problem d) (:domain d) {}", text.join(" ")).as_bytes());
-    }
+    });
+}
 
-    #[test]
-    fn mutated_files(
+in_both_tiers!(mutated_files);
+fn mutated_files(tier: Tier) {
+    proptest!(config(tier.pick(30, 400)), |(
         file in any::<usize>(),
         mutations in vec((any::<usize>(), 0usize..100, any::<usize>(), any::<usize>()), 1..8),
-    ) {
+    )| {
         let corpus = corpus();
         let mut text = corpus[file % corpus.len()].clone().into_bytes();
         mutations.into_iter().for_each(|mutation| mutate(&mut text, mutation));
         try_all(&text);
-    }
+    });
 }
 
 #[test]
+#[ignore = "long"]
 fn hostile_shapes_do_not_hang() {
     let many = |piece: &str, times: usize| piece.repeat(times);
     let domain = |body: String| format!("(define (domain d) {body})");

@@ -2,6 +2,7 @@
 
 use lamma_pddl::ast::*;
 use lamma_pddl::{Name, Source, parse_condition, parse_domain, parse_ground_atom, parse_problem};
+use lamma_tiers::{Tier, in_both_tiers};
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
@@ -214,15 +215,6 @@ proptest! {
     #![proptest_config(config(128))]
 
     #[test]
-    fn domains(domain in domain()) {
-        let text = domain.to_string();
-        let read = parse_domain(&Source::new("printed", &text));
-        let read = read.map_err(|report| TestCaseError::fail(format!("{text}\n{report}")))?.value;
-        prop_assert_eq!(&read, &domain, "{}", text);
-        prop_assert_eq!(read.to_string(), text);
-    }
-
-    #[test]
     fn problems(problem in problem()) {
         let text = problem.to_string();
         let read = parse_problem(&Source::new("printed", &text));
@@ -236,6 +228,17 @@ proptest! {
         prop_assert_eq!(parse_condition(&condition.to_string()).ok(), Some(condition));
         prop_assert_eq!(parse_ground_atom(&fact.to_string()).ok(), Some(fact));
     }
+}
+
+in_both_tiers!(domains);
+fn domains(tier: Tier) {
+    proptest!(config(tier.pick(16, 128)), |(domain in domain())| {
+        let text = domain.to_string();
+        let read = parse_domain(&Source::new("printed", &text));
+        let read = read.map_err(|report| TestCaseError::fail(format!("{text}\n{report}")))?.value;
+        prop_assert_eq!(&read, &domain, "{}", text);
+        prop_assert_eq!(read.to_string(), text);
+    });
 }
 
 #[test]

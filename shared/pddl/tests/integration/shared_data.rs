@@ -41,7 +41,7 @@ fn read(path: &Path) -> Result<Report, Report> {
 }
 
 #[test]
-#[ignore = "needs third-party files: set LAMMA_SHARED and pass --ignored"]
+#[ignore = "needs third-party data"]
 fn every_file_of_the_data_folder_is_read_or_its_fault_is_named() {
     let extra = std::env::var_os("LAMMA_PDDL_FOLDER").map(PathBuf::from);
     let folders: Vec<PathBuf> =

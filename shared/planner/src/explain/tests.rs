@@ -1,5 +1,6 @@
 use lamma_pddl::ast::{Domain, Problem};
 use lamma_pddl::{Source, Timing, parse_ground_atom, parse_timed_domain, parse_timed_problem};
+use lamma_tiers::{Tier, in_both_tiers};
 
 use super::{explain_failure, explain_unreachable};
 use crate::random::Random;
@@ -153,14 +154,14 @@ fn in_a_large_task_a_resource_that_is_never_renewed_is_named() {
     assert!(found.starts_with("`empty` may run out"), "{found}");
 }
 
-#[test]
-fn no_goal_that_has_a_plan_is_said_never_to_hold() {
+in_both_tiers!(no_goal_that_has_a_plan_is_said_never_to_hold);
+fn no_goal_that_has_a_plan_is_said_never_to_hold(tier: Tier) {
     let (mut domain, whole, _) =
         task(SITE, &FETCH.replace("(at r a)", "(at r a) (locked c) (key r) (lane a d) (= (length a d) 9)"));
     domain.actions.iter_mut().for_each(|action| action.duration = None);
     let mut random = Random::new(1);
     let mut explained = 0;
-    for _ in 0..300 {
+    for _ in 0..tier.pick(10, 300) {
         let mut problem = whole.clone();
         problem.init.retain(|_| random.below(10) > 0);
         let cause = explain_failure(&domain, &problem, &Timing::default());
@@ -168,5 +169,5 @@ fn no_goal_that_has_a_plan_is_said_never_to_hold() {
         assert!(cause.is_none() || !matches!(outcome, Ok(Outcome::Found(_))), "{cause:?}: {problem}");
         explained += usize::from(cause.is_some());
     }
-    assert!(explained > 100, "{explained}");
+    assert!(tier.is_quick() || explained > 100, "{explained}");
 }

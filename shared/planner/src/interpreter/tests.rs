@@ -245,6 +245,7 @@ fn an_object_that_is_also_a_constant_is_of_both_types() {
 }
 
 #[test]
+#[ignore = "long"]
 fn circles_of_types_and_huge_quantifiers_end() {
     let names: Vec<TypedName> = (0..300).map(|i| TypedName::new(format!("o{i}"), "a")).collect();
     let text = "(:types a - b b - a) (:predicates (p ?x ?y ?z))";

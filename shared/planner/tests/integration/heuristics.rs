@@ -1,5 +1,7 @@
 //! Every heuristic keeps what it promises, on all states of small tasks solved exhaustively.
 
+use lamma_tiers::{Tier, in_both_tiers};
+
 use crate::support::random;
 use std::collections::{BTreeMap, VecDeque};
 
@@ -69,15 +71,15 @@ fn hold_to_promises(name: &str, seed: u64, heuristic: &mut dyn Heuristic, space:
     }
 }
 
-#[test]
-fn heuristics_keep_their_promises() {
-    hold_all(0..2500, random::task);
+in_both_tiers!(heuristics_keep_their_promises);
+fn heuristics_keep_their_promises(tier: Tier) {
+    hold_all(tier, 0..tier.pick(50, 2500), random::task);
 }
 
-#[test]
-fn landmark_cuts_that_a_state_inherits_keep_the_estimate_admissible() {
+in_both_tiers!(landmark_cuts_that_a_state_inherits_keep_the_estimate_admissible);
+fn landmark_cuts_that_a_state_inherits_keep_the_estimate_admissible(tier: Tier) {
     let mut inherited = 0;
-    for seed in 0..2500 {
+    for seed in 0..tier.pick(50, 2500) {
         let (domain, problem) = random::task(seed);
         let task = ground(&domain, &problem, &GroundLimits::default()).expect("random tasks are well formed");
         let space = if task.impossible.is_empty() { explore(&task) } else { continue };
@@ -98,15 +100,18 @@ fn landmark_cuts_that_a_state_inherits_keep_the_estimate_admissible() {
             inherited += usize::from(!findings.is_empty());
         }
     }
-    assert!(inherited > 1000, "{inherited} states that inherit cuts are too few to mean anything");
+    assert!(
+        tier.is_quick() || inherited > 1000,
+        "{inherited} states that inherit cuts are too few to mean anything"
+    );
 }
 
-#[test]
-fn heuristics_keep_their_promises_over_numbers() {
-    hold_all(0..1000, random::numeric_task);
+in_both_tiers!(heuristics_keep_their_promises_over_numbers);
+fn heuristics_keep_their_promises_over_numbers(tier: Tier) {
+    hold_all(tier, 0..tier.pick(50, 1000), random::numeric_task);
 }
 
-fn hold_all(seeds: std::ops::Range<u64>, make: fn(u64) -> (Domain, Problem)) {
+fn hold_all(tier: Tier, seeds: std::ops::Range<u64>, make: fn(u64) -> (Domain, Problem)) {
     let mut states = 0;
     for seed in seeds {
         let (domain, problem) = make(seed);
@@ -128,5 +133,5 @@ fn hold_all(seeds: std::ops::Range<u64>, make: fn(u64) -> (Domain, Problem)) {
             assert!(distance.is_none_or(|d| hmax.is_some_and(|h| h <= d)), "h_max, seed {seed}");
         }
     }
-    assert!(states > 1000, "{states} states are too few to mean anything");
+    assert!(tier.is_quick() || states > 1000, "{states} states are too few to mean anything");
 }

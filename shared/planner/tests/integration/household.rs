@@ -129,6 +129,7 @@ fn the_unreachable_part_of_the_goal_is_named() {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_exhausted_search_is_a_proof() {
     let goal = "(and (holding robot1 Apple_1) (on Microwave_1) (holding robot1 Apple_2))";
     assert_eq!(solve_goal(goal), Outcome::Unsolvable(Unsolvable::Exhausted));

@@ -2,7 +2,7 @@
 //!
 //! What counts is what the partial order says: all valid linear plans of a few actions are deordered, and the
 //! least makespan among them is one that no bound may exceed. What the scheduler finds is deordered, too, and
-//! must be as short as it says. `LAMMA_CASES=1000 cargo test -p lamma-planner --test integration makespan::` for more tasks.
+//! must be as short as it says. `LAMMA_CASES=1000 tests/long -k makespan::` for more tasks.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
@@ -17,6 +17,7 @@ use lamma_planner::{
     FactId, GroundAct, GroundCondition, GroundLimits, Interpreter, Literal, MakespanLimits, Milestone, Need,
     OperatorId, Plan, Scheduler, Task, WorldState, ground,
 };
+use lamma_tiers::{Tier, in_both_tiers};
 use proptest::prelude::*;
 
 const DOMAIN: &str = "(define (domain flat)
@@ -194,14 +195,12 @@ fn cases() -> u32 {
     std::env::var("LAMMA_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(40)
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: cases(), ..ProptestConfig::default() })]
-
-    #[test]
-    fn the_shortest_schedule_is_what_brute_force_finds(
+in_both_tiers!(the_shortest_schedule_is_what_brute_force_finds);
+fn the_shortest_schedule_is_what_brute_force_finds(tier: Tier) {
+    proptest!(ProptestConfig::with_cases(tier.pick(1, cases())), |(
         bits in any::<u32>(),
         wanted in proptest::collection::btree_set(0usize..GOALS.len(), 1..4),
-    ) {
+    )| {
         const LENGTH: usize = 4;
         let goal = Condition::And(wanted.iter().map(|&g| parse_condition(GOALS[g]).unwrap()).collect());
         let world = world(bits, goal.clone());
@@ -234,13 +233,15 @@ proptest! {
                 .map_err(|(i, v)| TestCaseError::fail(format!("step {i}: {v}")))?;
             prop_assert!(order.makespan() <= f64::from(bound), "deordered {} of {}", order.makespan(), bound);
         }
-    }
+    });
+}
 
-    #[test]
-    fn windows_shorten_plans_and_keep_them_valid(
+in_both_tiers!(windows_shorten_plans_and_keep_them_valid);
+fn windows_shorten_plans_and_keep_them_valid(tier: Tier) {
+    proptest!(ProptestConfig::with_cases(tier.pick(1, cases())), |(
         draws in proptest::collection::vec(any::<u8>(), 5..60),
         wanted in proptest::collection::vec(any::<u8>(), 1..5),
-    ) {
+    )| {
         let team = Carriers::new();
         let (acts, end) = team.walk(&draws);
         let goal = Condition::And(wanted.iter().map(|&w| team.fact(&end, w)).collect());
@@ -271,7 +272,7 @@ proptest! {
         // The proof from below, without plans and windows, agrees.
         let proved = scheduler.shortest(0, None, &MakespanLimits::default(), &cancel);
         prop_assert_eq!(proved.schedule.map(|s| s.makespan()), Some(bound));
-    }
+    });
 }
 
 const CARRYING: &str = "(define (domain carrying) (:requirements :typing)
@@ -420,15 +421,13 @@ fn need(task: &Task, world: &World, condition: &GroundCondition) -> Need {
     }
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: cases(), ..ProptestConfig::default() })]
-
-    #[test]
-    fn no_schedule_in_order_is_shorter_than_the_bound_says(
+in_both_tiers!(no_schedule_in_order_is_shorter_than_the_bound_says);
+fn no_schedule_in_order_is_shorter_than_the_bound_says(tier: Tier) {
+    proptest!(ProptestConfig::with_cases(tier.pick(1, cases())), |(
         bits in any::<u32>(),
         first in 0usize..GOALS.len(),
         then in 0usize..GOALS.len(),
-    ) {
+    )| {
         let parts = [first, then].map(|g| parse_condition(GOALS[g]).unwrap());
         let goal = Condition::And(parts.to_vec());
         let world = world(bits, goal.clone());
@@ -448,7 +447,7 @@ proptest! {
         if let (Some(bound), Some(expected)) = (found.lower_bound, expected) {
             prop_assert!(f64::from(bound) <= expected, "bound {} above a plan of {}", bound, expected);
         }
-    }
+    });
 }
 
 #[test]

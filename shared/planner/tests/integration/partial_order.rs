@@ -13,6 +13,7 @@ use lamma_pddl::ast::{Condition, GroundAtom, Init, TypedName};
 use lamma_pddl::{Source, parse_condition, parse_domain, parse_ground_atom};
 use lamma_planner::partial_order::{PartialOrder, TeamStep, deorder};
 use lamma_planner::{GroundAct, GroundCondition, Interpreter, WorldState};
+use lamma_tiers::{Tier, in_both_tiers};
 use proptest::prelude::*;
 
 const DOMAIN: &str = "(define (domain flat)
@@ -173,15 +174,13 @@ fn carry_out(
     Ok((state, sequence))
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 400, ..ProptestConfig::default() })]
-
-    #[test]
-    fn every_allowed_order_reaches_the_goal(
+in_both_tiers!(every_allowed_order_reaches_the_goal);
+fn every_allowed_order_reaches_the_goal(tier: Tier) {
+    proptest!(ProptestConfig::with_cases(tier.pick(8, 400)), |(
         draws in proptest::collection::vec(any::<usize>(), 20..400),
         wanted in proptest::collection::vec(any::<usize>(), 1..4),
         orders in proptest::collection::vec(proptest::collection::vec(any::<usize>(), 7..30), 6),
-    ) {
+    )| {
         let Case { world, goal, order, keep } = case(&draws, &wanted, 14)?;
         for draws in &orders {
             let (state, sequence) = carry_out(&world, &order, draws).map_err(TestCaseError::fail)?;
@@ -189,7 +188,7 @@ proptest! {
             prop_assert!(keep.iter().all(|&(a, b)| place(a) < place(b)), "{keep:?} in {sequence:?}");
             prop_assert!(world.interpreter.holds(&state, &goal), "{goal} does not hold after another order");
         }
-    }
+    });
 }
 
 /// Everything that can happen when each agent does its steps in order, each as soon or as late as its gates
@@ -232,17 +231,15 @@ fn all_interleavings(world: &World, order: &PartialOrder, goal: &GroundCondition
     Ok(seen.len())
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
-
-    #[test]
-    fn every_interleaving_that_the_gates_allow_reaches_the_goal(
+in_both_tiers!(every_interleaving_that_the_gates_allow_reaches_the_goal);
+fn every_interleaving_that_the_gates_allow_reaches_the_goal(tier: Tier) {
+    proptest!(ProptestConfig::with_cases(tier.pick(4, 200)), |(
         draws in proptest::collection::vec(any::<usize>(), 20..400),
         wanted in proptest::collection::vec(any::<usize>(), 1..4),
-    ) {
+    )| {
         let Case { world, goal, order, .. } = case(&draws, &wanted, 10)?;
         all_interleavings(&world, &order, &goal).map_err(TestCaseError::fail)?;
-    }
+    });
 }
 
 /// A team's gates let through what the partial order lets through.

@@ -4,6 +4,8 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::atomic::AtomicBool;
 
+use lamma_tiers::{Tier, in_both_tiers};
+
 use crate::support::random::{narrow_task, numeric_task, task};
 use crate::support::{Executor, World};
 use lamma_pddl::Name;
@@ -55,22 +57,22 @@ fn shortest(executor: &Executor<'_>) -> Option<usize> {
     None
 }
 
-#[test]
-fn plans_exist_exactly_where_exhaustive_search_finds_them() {
-    compare(0..3000, task);
+in_both_tiers!(plans_exist_exactly_where_exhaustive_search_finds_them);
+fn plans_exist_exactly_where_exhaustive_search_finds_them(tier: Tier) {
+    compare(tier, 0..tier.pick(30, 3000), task);
 }
 
-#[test]
-fn with_numbers_too_plans_exist_exactly_where_exhaustive_search_finds_them() {
-    compare(0..2500, numeric_task);
+in_both_tiers!(with_numbers_too_plans_exist_exactly_where_exhaustive_search_finds_them);
+fn with_numbers_too_plans_exist_exactly_where_exhaustive_search_finds_them(tier: Tier) {
+    compare(tier, 0..tier.pick(30, 2500), numeric_task);
 }
 
-#[test]
-fn where_every_effect_counts_none_is_forgotten() {
-    compare(0..3000, narrow_task);
+in_both_tiers!(where_every_effect_counts_none_is_forgotten);
+fn where_every_effect_counts_none_is_forgotten(tier: Tier) {
+    compare(tier, 0..tier.pick(30, 3000), narrow_task);
 }
 
-fn compare(seeds: std::ops::Range<u64>, make: fn(u64) -> (Domain, Problem)) {
+fn compare(tier: Tier, seeds: std::ops::Range<u64>, make: fn(u64) -> (Domain, Problem)) {
     let (mut solvable, mut unsolvable, mut unreachable) = (0, 0, 0);
     for seed in seeds {
         let (domain, problem) = make(seed);
@@ -109,7 +111,7 @@ fn compare(seeds: std::ops::Range<u64>, make: fn(u64) -> (Domain, Problem)) {
         }
     }
     assert!(
-        solvable > 100 && unsolvable > 150,
+        tier.is_quick() || solvable > 100 && unsolvable > 150,
         "{solvable} {unsolvable} {unreachable}: the tasks say too little"
     );
 }

@@ -12,7 +12,7 @@ fn folder(name: &str) -> PathBuf {
 }
 
 #[test]
-#[ignore = "needs third-party files: set LAMMA_SHARED and pass --ignored"]
+#[ignore = "needs third-party data"]
 fn one_competition_task_of_each_domain_is_solved() {
     let root = folder("codmap/classical");
     let easy = [
@@ -44,7 +44,7 @@ fn one_competition_task_of_each_domain_is_solved() {
 }
 
 #[test]
-#[ignore = "needs third-party files: set LAMMA_SHARED and pass --ignored"]
+#[ignore = "needs third-party data"]
 fn the_domain_of_all_actions_counts_its_fridge_doors() {
     let root = folder("mat-thor/domains");
     let path = root.join("allactionrobot.pddl");

@@ -9,6 +9,7 @@ use lamma_planner::timed::{
     Constraints, Event, SEPARATION, TemporalOutcome, TemporalPlanner, TimedInterpreter,
 };
 use lamma_planner::{GroundAct, Limits, WorldState, read_timed_plan};
+use lamma_tiers::{Tier, in_both_tiers};
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 
@@ -142,6 +143,7 @@ fn timing_survives_printing_renaming_and_merging() {
 }
 
 #[test]
+#[ignore = "long"]
 fn fifty_robots_share_the_work_one_step_at_a_time() {
     let domain = "(:types robot row) (:predicates (sown ?x - row)) (:functions (seeds ?r - robot))
         (:action sow :parameters (?r - robot ?x - row) :precondition (>= (seeds ?r) 1)
@@ -220,10 +222,10 @@ impl Dice {
     }
 }
 
-#[test]
-fn a_task_with_a_valid_plan_is_never_called_unsolvable() {
+in_both_tiers!(a_task_with_a_valid_plan_is_never_called_unsolvable);
+fn a_task_with_a_valid_plan_is_never_called_unsolvable(tier: Tier) {
     let (mut solvable, mut missed) = (0, Vec::new());
-    for seed in 0..300 {
+    for seed in 0..tier.pick(8, 300) {
         let mut dice = Dice(SplitMix64::seed_from_u64(seed));
         let actions: String = (0..3).map(|number| dice.action(number)).collect();
         let domain =
@@ -244,5 +246,5 @@ fn a_task_with_a_valid_plan_is_never_called_unsolvable() {
         }
     }
     println!("{} of {solvable} not solved:\n{}", missed.len(), missed.join("\n\n"));
-    assert!(solvable >= 80 && missed.len() * 20 <= solvable);
+    assert!(tier.is_quick() || solvable >= 80 && missed.len() * 20 <= solvable);
 }

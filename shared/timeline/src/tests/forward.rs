@@ -1,6 +1,7 @@
 //! Forward search alone, without insertion before or after it.
 
 use lamma_pddl::Name;
+use lamma_tiers::{Tier, in_both_tiers};
 
 use super::*;
 use crate::forward::ForwardSearch;
@@ -44,6 +45,7 @@ fn goals_advance_side_by_side() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_relaxation_of_a_step_of_three_robots_grows_with_their_number_and_not_with_its_cube() {
     let lift = Action {
         head: "lift r m n a",
@@ -168,6 +170,7 @@ fn the_order_of_goals_and_their_named_robots_are_kept() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_goal_that_undoes_itself_ends_in_a_failure() {
     let site =
         Site::new(&[], 3, &[0, 1], &(links("road", 0..2) + "(lies i0 p0)"), "(lies i0 p1) (lies i0 p2)");
@@ -185,9 +188,9 @@ fn the_planned_duration_keeps_the_other_bounds() {
     assert_eq!(steps[0].args[0], "r1");
 }
 
-#[test]
-fn random_sites_get_valid_plans() {
-    for seed in 0..24 {
+in_both_tiers!(random_sites_get_valid_plans);
+fn random_sites_get_valid_plans(tier: Tier) {
+    for seed in 0..tier.pick(1, 24) {
         let steps = plan(&random_site(seed), 3);
         assert_eq!(steps, plan(&random_site(seed), 3), "seed {seed}");
     }

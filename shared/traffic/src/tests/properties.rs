@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use lamma_roadmap::Random;
+use lamma_tiers::{Tier, in_both_tiers};
 
 use super::builders::{edge, robot, solve, stop, undirected};
 use super::checker::check;
@@ -83,23 +84,23 @@ fn solvable(seed: u64) -> Problem {
     problem
 }
 
-#[test]
-fn solvable_problems_get_valid_routes() {
-    for seed in 0..500 {
+in_both_tiers!(solvable_problems_get_valid_routes);
+fn solvable_problems_get_valid_routes(tier: Tier) {
+    for seed in 0..tier.pick(10, 500) {
         assert!(solve(&solvable(seed), 20_000).is_ok(), "seed {seed}");
     }
 }
 
+in_both_tiers!(routes_keep_to_zones);
 /// A zone may leave a problem without a solution, so only some are solved.
-#[test]
-fn routes_keep_to_zones() {
-    let solved = (0..100).filter(|&seed| {
+fn routes_keep_to_zones(tier: Tier) {
+    let solved = (0..tier.pick(10, 100)).filter(|&seed| {
         let mut problem = solvable(seed);
         let inside = problem.robots.iter().filter(|robot| (1..=3).contains(&robot.start)).count();
         problem.zones.push(crate::Zone { places: [1, 2, 3].into(), capacity: inside.max(2) });
         problem.robots.len() > 2 && problem.robots.len() < 6 && solve(&problem, 20_000).is_ok()
     });
-    assert!(solved.count() >= 10);
+    assert!(solved.count() >= tier.pick(1, 10));
 }
 
 #[test]
@@ -148,10 +149,10 @@ fn has_solution(problem: &Problem) -> bool {
     false
 }
 
-#[test]
-fn small_puzzles_are_solved_exactly_if_they_have_a_solution() {
+in_both_tiers!(small_puzzles_are_solved_exactly_if_they_have_a_solution);
+fn small_puzzles_are_solved_exactly_if_they_have_a_solution(tier: Tier) {
     let mut solved = 0;
-    for seed in 0..40 {
+    for seed in 0..tier.pick(2, 40) {
         let mut random = Random::new(seed);
         let pairs: Vec<_> = (1..7).map(|to| (random.below(to), to)).collect();
         let [mut starts, mut ends] = [[0, 1, 2, 3, 4, 5, 6]; 2];
@@ -162,7 +163,7 @@ fn small_puzzles_are_solved_exactly_if_they_have_a_solution() {
         assert_eq!(solve(&problem, 0).is_ok(), has_solution(&problem), "seed {seed}");
         solved += usize::from(has_solution(&problem));
     }
-    assert!((10..40).contains(&solved), "{solved} have a solution");
+    assert!(tier.is_quick() || (10..40).contains(&solved), "{solved} have a solution");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Trips that change hands on crowded maps.
 
 use lamma_roadmap::Random;
+use lamma_tiers::{Tier, in_both_tiers};
 
 use super::builders::{robot, solve, stop, undirected};
 use super::checker::check;
@@ -84,9 +85,9 @@ fn a_robot_finishes_its_own_trip_first_and_reaches_its_end() {
     assert_eq!(Vec::from_iter(result.visits[0].iter().map(|visit| visit.stop.robot)), [0, 0, 1, 1]);
 }
 
-#[test]
-fn crowded_dead_ends_take_less_time_than_with_fixed_robots() {
-    for seed in 0..3 {
+in_both_tiers!(crowded_dead_ends_take_less_time_than_with_fixed_robots);
+fn crowded_dead_ends_take_less_time_than_with_fixed_robots(tier: Tier) {
+    for seed in 0..tier.pick(1, 3) {
         let mut random = Random::new(seed);
         let mut places = Vec::from_iter(0..16);
         random.shuffle(&mut places);

@@ -7,6 +7,7 @@ use lamma_domains::seed::Seed;
 use lamma_pddl::ast::{Comparison, Condition, Decimal, FunctionTerm, GroundAtom, Init, NumericExpr, Term};
 use lamma_pddl::internal::Objects;
 use lamma_pddl::{Name, Source, parse_domain, parse_problem};
+use lamma_tiers::{Tier, in_both_tiers};
 
 use super::chart::{Chart, Edge, Input};
 use super::rules::ENGLISH;
@@ -143,9 +144,9 @@ fn random_mission(world: &World<'_>, random: &mut Seed) -> Meaning {
     mission
 }
 
-#[test]
-fn the_read_back_of_a_mission_is_read_as_that_mission() {
-    let cases = std::env::var("PROPTEST_CASES").map_or(25, |cases| cases.parse().unwrap());
+in_both_tiers!(the_read_back_of_a_mission_is_read_as_that_mission);
+fn the_read_back_of_a_mission_is_read_as_that_mission(tier: Tier) {
+    let cases = std::env::var("PROPTEST_CASES").map_or(tier.pick(1, 25), |cases| cases.parse().unwrap());
     for name in ["brewery", "farm", "observatory", "recycling"] {
         let (vocabulary, facts) = load(name);
         let typed = sorts::typed(&vocabulary, &facts);
@@ -298,6 +299,7 @@ fn a_thing_is_read_back_before_its_place_whatever_the_order_of_the_parameters() 
 }
 
 #[test]
+#[ignore = "long"]
 fn generated_sentences_are_many_and_depend_on_the_seed_alone() {
     let (vocabulary, facts) = load("farm");
     let texts =

@@ -196,6 +196,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "long"]
     fn equal_methods_are_seldom_told_apart() {
         for cases in [10, 50] {
             assert!(outcomes(cases, 1.0).1 <= 70);
@@ -203,6 +204,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "long"]
     fn intervals_cover_a_planted_ratio() {
         assert!(outcomes(10, 1.5).0 >= 1800);
         let (covering, reporting) = outcomes(50, 1.5);

@@ -6,6 +6,7 @@ use super::{KITCHEN, holds, run, say, squashed, worlds};
 use crate::team::Team;
 
 #[test]
+#[ignore = "long"]
 fn a_run_with_confirm_offers_its_reading_and_does_nothing() {
     let folder = worlds("confirm-run", 2);
     for task in
@@ -25,6 +26,7 @@ fn a_run_with_confirm_offers_its_reading_and_does_nothing() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_submission_with_confirm_waits_for_its_answer_through_a_restart() {
     let folder = worlds("confirm-submit", 2);
     let team = Team::up(&folder, &["--world", "warehouse"]);

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::endpoint::{last_said, model};
 use crate::team::Team;
-use crate::tools::{Folder, HANG, finish, json, missing, output, workspace_data};
+use crate::tools::{Folder, HANG, finish, json, output, workspace_data};
 
 /// Runs a script of `tests/chat`, which has to succeed.
 fn script(name: &str, args: &[&str]) {
@@ -17,27 +17,31 @@ fn script(name: &str, args: &[&str]) {
     let mut python = Command::new("python3");
     python.arg("-B").arg(format!("{}/../../tests/chat/{name}", env!("CARGO_MANIFEST_DIR"))).args(args);
     python.env("PATH", path).env_remove("LAMMA").stdout(Stdio::piped()).stderr(Stdio::piped());
-    let Ok(child) = python.spawn() else { return missing("python3") };
+    let child = python.spawn().unwrap();
     let ended = finish(child, HANG);
     assert!(ended.status.success(), "{}", String::from_utf8_lossy(&[ended.stdout, ended.stderr].concat()));
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn right_answers_are_carried_out() {
     script("cases/check.py", &["-v", "chat", "x01"]);
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn prompts_have_the_facts_and_answers_can_state_constraints_in_any_language() {
     script("cases/check.py", &["-v", "facts"]);
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn what_lamma_has_inferred_proves_nothing_infeasible() {
     script("cases/check.py", &["-v", "inferred"]);
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_six_modules_pass_complex_tasks_with_answers_from_the_labels() {
     script("ceiling.py", &["--only", "complex-0", "--no-built-in"]);
 }
@@ -71,6 +75,7 @@ fn solve(
 }
 
 #[test]
+#[ignore = "long"]
 fn the_allocator_is_told_the_plans_skills_and_loads_and_why_its_crew_fails() {
     let args = [
         "Egg on the counter",
@@ -107,6 +112,7 @@ fn allocation(said: &str) -> Value {
 }
 
 #[test]
+#[ignore = "long"]
 fn an_allocation_for_which_the_auction_finds_no_plan_goes_back() {
     let folder = Folder::new("reallocated");
     let solve = |said: &str, options: &[&str]| {
@@ -123,6 +129,7 @@ fn an_allocation_for_which_the_auction_finds_no_plan_goes_back() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_standing_team_sends_an_allocation_back_and_keeps_the_confirmed_reading() {
     let folder = Folder::new("standing-reallocated");
     let url = model(|_, body| allocation(last_said(body)).to_string());
@@ -141,6 +148,7 @@ fn a_standing_team_sends_an_allocation_back_and_keeps_the_confirmed_reading() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_standing_team_takes_no_inferred_restriction_for_a_proof() {
     let warehouse = [
         ("Bring tote 2 or tote 3 to bay 3 without entering bay 6", 11),
@@ -167,6 +175,7 @@ fn a_standing_team_takes_no_inferred_restriction_for_a_proof() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_household_answer_goes_back_until_it_lists_what_it_leaves_out_and_the_read_back_shows_that() {
     let args = ["Rather than the tomato, slice the potato", "--scene", "FloorPlan6", "--team", "robot1"];
     let (result, asked) = solve(&Folder::new("unused"), &args, |question, said| match question {
@@ -190,6 +199,7 @@ fn prompt(folder: &Folder, world: &str, said: &str) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_prompt_does_not_grow_with_the_waypoints() {
     let folder = Folder::new("waypoints");
     let [small, large] = [12, 30].map(|side| {
@@ -206,8 +216,9 @@ fn a_prompt_does_not_grow_with_the_waypoints() {
 }
 
 #[test]
+#[ignore = "needs third-party data"]
 fn the_prompt_for_the_hotel_has_every_room_and_no_travel_time() {
-    let Some(data) = workspace_data() else { return println!("skipped: ../shared/data is not there") };
+    let data = workspace_data();
     let (folder, map) = (Folder::new("hotel"), data.join("layouts/hotel.building.yaml"));
     assert!(output(&folder, &["new", "--world", "hotel", "--map", map.to_str().unwrap()]).status.success());
     let prompt = prompt(&folder, "hotel", "Bring tote1 to the nearest station");

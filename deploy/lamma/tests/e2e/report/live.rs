@@ -63,9 +63,10 @@ impl Drop for Watched {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn the_live_page_shows_missions_changes_of_the_team_and_a_kill() {
     let team = Watched::start("live");
-    let Some(mut browser) = Browser::start(&team.folder) else { return };
+    let mut browser = Browser::start(&team.folder);
     browser.look(1200, false);
     browser.visit(&team.url);
     assert_eq!(browser.ask("document.querySelectorAll('.robot').length"), 3);
@@ -108,6 +109,7 @@ fn the_server_is_read_only_checks_the_host_and_stalled_clients_do_not_hold_up_th
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn totals_and_failures_cover_rotated_logs_and_the_archive() {
     let folder = Folder::new("many-missions");
     let missions = |ids: std::ops::Range<u32>| -> String {
@@ -129,7 +131,7 @@ fn totals_and_failures_cover_rotated_logs_and_the_archive() {
     folder.file("missions/000.jsonl", &missions(0..20));
     folder.file("record.1.jsonl", &(opening.clone() + &missions(10..60)));
     folder.file("record.jsonl", &(opening + &missions(60..101)));
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     succeed(&folder, &["report", ".", "--out", "page.html"]);
     browser.open(&folder.0.join("page.html"));
     assert_eq!(browser.text("h1"), "100 of 101 missions done, 1 failed.");

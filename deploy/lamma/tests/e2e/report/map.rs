@@ -85,9 +85,10 @@ fn check_map(browser: &mut Browser, folder: &Folder) {
 }
 
 #[test]
+#[ignore = "needs Chromium, third-party data"]
 fn robots_are_drawn_where_the_event_log_has_them() {
     let home = Folder::new("map-browser");
-    let Some(mut browser) = Browser::start(&home) else { return };
+    let mut browser = Browser::start(&home);
     browser.look(1200, false);
     for example in ["warehouse", "assembly", "hospital"] {
         check_map(&mut browser, &shipped("map", example, 4, 4));
@@ -103,7 +104,7 @@ fn robots_are_drawn_where_the_event_log_has_them() {
     browser.press("ArrowLeft");
     assert_eq!(browser.ask("Number(moment.value) < Number(moment.max)"), true);
 
-    let Some(data) = workspace_data() else { return eprintln!("skipped: Nav2's depot is not here") };
+    let data = workspace_data();
     let map = data.join("maps/nav2/depot_graph.geojson");
     succeed(&home, &["new", "--world", "w", "--map", map.to_str().unwrap(), "--robots", "2"]);
     check_map(&mut browser, &home);
@@ -117,6 +118,7 @@ fn robots_are_drawn_where_the_event_log_has_them() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn a_death_is_one_card_and_names_with_markup_stay_text() {
     let folder = shipped("map-markup", "warehouse", 3, 4);
     run(&folder, &["--fault", "kill r1 before 2"]);
@@ -128,7 +130,7 @@ fn a_death_is_one_card_and_names_with_markup_stay_text() {
     folder.file("run/record.jsonl", &log);
     succeed(&folder, &["report", "run", "--out", "map.svg"]);
     let image = std::fs::read_to_string(folder.0.join("map.svg")).unwrap();
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     browser.look(1200, false);
     browser.open(&report(&folder, "run"));
     seek(&mut browser, 1000.0);
@@ -145,6 +147,7 @@ fn a_death_is_one_card_and_names_with_markup_stay_text() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn a_world_without_places_has_boxes_and_its_bottleneck_is_named() {
     let folder = Folder::new("map-boxes");
     std::fs::create_dir(folder.0.join("w")).unwrap();
@@ -153,7 +156,7 @@ fn a_world_without_places_has_boxes_and_its_bottleneck_is_named() {
     let table = succeed(&folder, &["scale", "--world", "w", "--agents", "3", "--repeats", "1"]);
     assert!(table.contains("the press, 100 %"), "{table}");
     run(&folder, &[]);
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     browser.open(&report(&folder, "run"));
     assert_eq!(browser.text("#bottleneck"), "Bottleneck: the press is busy 100 % of the time.");
     assert!(browser.text("#why").contains("has 3 steps of 3 robots: 100 % working"));
@@ -168,6 +171,7 @@ fn a_world_without_places_has_boxes_and_its_bottleneck_is_named() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_large_run_prints_a_bar_and_a_summary_unless_asked_for_its_steps() {
     let folder = shipped("summary", "warehouse", 14, 20);
     let brief = run(&folder, &["--bus", "inproc", "--no-improve"]);
@@ -181,9 +185,10 @@ fn a_large_run_prints_a_bar_and_a_summary_unless_asked_for_its_steps() {
 }
 
 #[test]
+#[ignore = "needs Chromium"]
 fn a_building_shows_its_levels_equipment_and_kinds_of_robot_and_its_times_are_seconds() {
     let folder = Folder::new("map-building");
-    let Some(mut browser) = Browser::start(&folder) else { return };
+    let mut browser = Browser::start(&folder);
     let map = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/layout/tests/data/tower.building.yaml");
     succeed(&folder, &["new", "--world", "w", "--map", map, "--fleet", "all", "--goals", "1"]);
     run(&folder, &["--bus", "inproc", "--no-improve"]);
@@ -204,12 +209,12 @@ fn a_building_shows_its_levels_equipment_and_kinds_of_robot_and_its_times_are_se
     assert!(verdict.contains(" min") && !verdict.contains("time unit"), "{verdict}");
 }
 
-/// Prints the figures of docs/benchmarks.md.
+/// Prints the size and speed of large reports.
 #[test]
-#[ignore = "a measurement"]
+#[ignore = "on demand: a measurement"]
 fn page_size_and_speed() {
     let home = Folder::new("map-speed");
-    let mut browser = Browser::start(&home).unwrap();
+    let mut browser = Browser::start(&home);
     browser.look(1200, false);
     for (robots, goals) in [(100, 1000), (1000, 1000)] {
         let folder = shipped("speed", "warehouse", robots, goals);
@@ -238,11 +243,11 @@ fn page_size_and_speed() {
 
 /// Takes the picture of docs/report.md.
 #[test]
-#[ignore = "a picture"]
+#[ignore = "on demand: a picture"]
 fn picture_of_the_map() {
     let folder = shipped("picture", "hospital", 6, 8);
     run(&folder, &[]);
-    let mut browser = Browser::start(&folder).unwrap();
+    let mut browser = Browser::start(&folder);
     browser.look(1200, false);
     browser.open(&report(&folder, "run"));
     seek(&mut browser, 25.0);

@@ -23,6 +23,7 @@ const HANG: Duration = Duration::from_secs(60);
 
 /// What a child does; a no-op when this is run as a test.
 #[test]
+#[ignore = "on demand: the other tests start it as their child process"]
 fn child() {
     let Ok(role) = std::env::var(ROLE) else { return };
     match role.as_str() {
@@ -103,7 +104,7 @@ fn publish_file(name: &str, text: &str) {
 }
 
 fn spec(role: &str, name: &str, run: &RunDir) -> Spec {
-    let args = ["--exact", "team::supervise::tests::child", "--nocapture", "--test-threads=1"];
+    let args = ["--exact", "team::supervise::tests::child", "--ignored", "--nocapture", "--test-threads=1"];
     Spec {
         name: name.to_owned(),
         program: None,

@@ -31,7 +31,7 @@ fn mutate(value: &mut Value, bench: &mut Bench) {
 }
 
 #[test]
-#[ignore = "a fuzz run"]
+#[ignore = "on demand: a fuzz run"]
 fn no_message_of_a_vehicle_or_url_causes_a_panic() {
     for seed in 0..2_000 {
         let mut bench = Bench::new(["2.0.0", "3.0.0"][seed as usize % 2], seed);

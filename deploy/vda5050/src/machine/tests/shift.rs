@@ -5,6 +5,7 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
+use lamma_tiers::{Tier, in_both_tiers};
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
 
@@ -494,10 +495,10 @@ fn rare_coincidences_do_no_harm() {
     }
 }
 
+in_both_tiers!(no_collision_no_repeated_pick_no_false_done_and_every_mission_ends);
 /// `LAMMA_SEEDS=0..20000` tries more. A range of one seed prints what happens.
-#[test]
-fn no_collision_no_repeated_pick_no_false_done_and_every_mission_ends() {
-    let seeds = std::env::var("LAMMA_SEEDS").unwrap_or("0..200".into());
+fn no_collision_no_repeated_pick_no_false_done_and_every_mission_ends(tier: Tier) {
+    let seeds = std::env::var("LAMMA_SEEDS").unwrap_or(tier.pick("0..2", "0..200").into());
     let (first, end) = seeds.split_once("..").expect("LAMMA_SEEDS is FIRST..END");
     sweep(first.parse().unwrap()..end.parse().unwrap());
 }

@@ -6,6 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::ast::{Condition, GroundAtom, Init, Problem, TypedName};
 use lamma_pddl::{Name, Source, parse_condition, parse_domain};
+use lamma_tiers::{Tier, in_both_tiers};
 
 use crate::makespan::together::Together;
 use crate::{GroundLimits, MakespanLimits, OperatorId, Scheduler, Task, ground};
@@ -90,10 +91,10 @@ fn task(mut bits: u64) -> Task {
     ground(&domain, &problem, &GroundLimits::default()).unwrap()
 }
 
-#[test]
-fn what_is_left_out_makes_no_schedule_longer() {
+in_both_tiers!(what_is_left_out_makes_no_schedule_longer);
+fn what_is_left_out_makes_no_schedule_longer(tier: Tier) {
     let (mut compared, mut left_out) = (0, 0);
-    for case in 0..120_u64 {
+    for case in 0..tier.pick(2, 120_u64) {
         let task = task(case.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 16);
         let of: Vec<u32> = (0..task.operators.len() as u32)
             .map(|o| u32::from(task.act(OperatorId(o)).args[0] == "r2"))
@@ -114,5 +115,8 @@ fn what_is_left_out_makes_no_schedule_longer() {
         compared += 1;
         left_out += usize::from(2 * left < task.operators.len());
     }
-    assert!(compared > 60 && 4 * left_out > compared, "{left_out} of {compared} got less than half as large");
+    assert!(
+        tier.is_quick() || compared > 60 && 4 * left_out > compared,
+        "{left_out} of {compared} got less than half as large"
+    );
 }
