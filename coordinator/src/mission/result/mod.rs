@@ -7,7 +7,9 @@ use serde::{Deserialize, Serialize};
 
 pub use super::reading::Reading;
 pub use details::{Declined, Details, FullResult, Origin, PlanDetails, UnderstoodDetails};
-pub use deviation::{Deviation, DeviationCode, MemberLoss};
+#[doc(hidden)]
+pub use deviation::MemberLoss;
+pub use deviation::{Deviation, DeviationCode};
 
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,6 +23,7 @@ pub struct Finished {
     pub compat: Option<Compat>,
 }
 
+#[doc(hidden)]
 impl RunRecord for Finished {
     fn deviations(&self) -> Vec<Deviation> {
         in_json(&self.json)

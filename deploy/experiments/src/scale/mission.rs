@@ -57,6 +57,7 @@ pub struct Sample {
     deviations: Vec<Deviation>,
 }
 
+#[doc(hidden)]
 impl RunRecord for Sample {
     fn deviations(&self) -> Vec<Deviation> {
         self.deviations.clone()

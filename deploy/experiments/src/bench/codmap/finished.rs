@@ -28,6 +28,7 @@ impl Finished {
     }
 }
 
+#[doc(hidden)]
 impl RunRecord for Finished {
     fn deviations(&self) -> Vec<Deviation> {
         in_json(&self.json)
