@@ -158,4 +158,11 @@ mod tests {
         assert_eq!(bootstrap(&[4.0]).unwrap().interval, None);
         assert_eq!(bootstrap(&[4.0; 5]).unwrap().interval, Some((4.0, 4.0)));
     }
+
+    #[test]
+    fn the_bootstrap_of_few_cases_is_widened() {
+        // The resampled means reach from 0 to 2, and 12.706 / 1.96 * sqrt(2) is 9.168.
+        let (low, high) = bootstrap(&[0.0, 2.0]).unwrap().interval.unwrap();
+        assert!((low + 8.168).abs() < 1e-3 && (high - 10.168).abs() < 1e-3, "{low} {high}");
+    }
 }
