@@ -102,7 +102,7 @@ fn dots_avx2(x: &[i16], rows: &[i16]) -> [i32; AT_ONCE] {
     };
     #[expect(unsafe_code, reason = "16 numbers are 32 bytes, whatever they are called")]
     // SAFETY: both types are plain data of the same size.
-    let all = |x: &[i16; 16]| -> __m256i { unsafe { std::mem::transmute_copy(x) } };
+    let all = |x: &[i16; 16]| -> __m256i { unsafe { std::mem::transmute(*x) } };
     let (x, rest) = x.as_chunks::<16>();
     debug_assert!(rest.is_empty(), "all widths are multiples of 16");
     let mut sums = [_mm256_setzero_si256(); AT_ONCE];
