@@ -89,6 +89,30 @@ fn a_neighbour_is_needed_in_the_version_that_it_has() {
     }
 }
 
+/// Whether a source file's documentation has a block of code that rustdoc would test.
+fn has_example(text: &str) -> bool {
+    let docs = text.lines().map(str::trim).filter_map(|it| it.strip_prefix("///").or(it.strip_prefix("//!")));
+    let fences = docs.filter_map(|line| line.trim().strip_prefix("```"));
+    fences.step_by(2).any(|language| !["text", "json", "toml", "sh", "pddl"].contains(&language))
+}
+
+/// Rustdoc takes over a second for each crate, so those without examples have `doctest = false`.
+#[test]
+fn no_example_is_left_untested() {
+    assert!(has_example("/// ```\n/// run();\n/// ```") && !has_example("//! ```text\n//! a\n//! ```"));
+    let workspace = fs::read_to_string(root().join("Cargo.toml")).unwrap();
+    let members = workspace.lines().filter_map(|line| line.split("{ path = \"").nth(1)?.split('"').next());
+    for member in members.map(|member| root().join(member)) {
+        if !fs::read_to_string(member.join("Cargo.toml")).unwrap().contains("doctest = false") {
+            continue;
+        }
+        let mut files = Vec::new();
+        sources(&member.join("src"), &mut files);
+        files.retain(|file| has_example(&fs::read_to_string(file).unwrap()));
+        assert!(files.is_empty(), "remove `doctest = false` from the crate of {files:?}");
+    }
+}
+
 /// The outside libraries that a cargo command compiles, each with its features and those of its own dependencies.
 fn compiled_libraries(command: &[&str]) -> BTreeSet<String> {
     let mut cargo = std::process::Command::new(env!("CARGO"));
