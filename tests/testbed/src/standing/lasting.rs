@@ -96,12 +96,8 @@ fn hung_appliance(rng: &mut Rng) -> (VirtualTeam, Result<(), String>) {
         ("OpenObject", "Fridge_1", "Put the tomato in the fridge"),
         ("OpenObject", "Fridge_1", "Put the tomato in the fridge without opening the microwave"),
     ];
-    let mut others = vec!["Switch off the light", "Throw away the sponge", "Slice the bread"];
+    let others = ["Switch off the light", "Throw away the sponge", "Slice the bread"];
     let (action, appliance, instruction) = stuck[rng.range(0, stuck.len() as u64) as usize];
-    if action == "SwitchOn" {
-        // Slicing changes a fact that this step reads, so the arbiter holds it back.
-        others.pop();
-    }
     let robots = &["robot1", "robot2", "robot3"][..rng.range(2, 4) as usize];
     let mut team = up(Setup::of_household("FloorPlan6", robots), rng);
     team.set_fault(&format!("{action} {appliance}"), Conduct::Hangs);

@@ -27,7 +27,7 @@ fn in_household(hung: &str, stuck: &str, other: &str) {
     }
 }
 
-/// Slicing changes a fact that the microwave's step reads, so the arbiter holds it back.
+/// Only the second mission needs the microwave.
 #[test]
 #[ignore = "long"]
 fn a_mission_that_waits_for_a_hung_step_gives_its_robot_up() {
@@ -35,17 +35,24 @@ fn a_mission_that_waits_for_a_hung_step_gives_its_robot_up() {
     team.set_fault("SwitchOn Microwave_1", Hangs);
     team.submit("potato", "Heat the potato in the microwave");
     team.hangs_within(20);
-    team.submit("bread", "Slice the bread");
+    team.submit("again", "Open the microwave");
     team.submit("sponge", "Throw away the sponge");
     team.done_within(20, &["sponge"]);
     team.repair();
-    team.done_within(30, &["potato", "bread"]);
+    team.done_within(30, &["potato", "again"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn a_hung_microwave_stops_no_mission_with_other_prohibitions() {
     in_household("SwitchOn", "Heat the potato in the microwave", "Switch off the light");
+}
+
+/// Sliced bread would be cooked by the microwave's step, if it lay in there.
+#[test]
+#[ignore = "long"]
+fn a_hung_microwave_stops_no_work_on_what_is_not_in_it() {
+    in_household("SwitchOn", "Heat the potato in the microwave", "Slice the bread");
 }
 
 #[test]
