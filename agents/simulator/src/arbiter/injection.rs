@@ -18,7 +18,10 @@ use crate::open_step::ground_act;
 impl Arbiter {
     /// The logical time at which `request`, the agent's next one and with open gates, would begin.
     pub fn time_of(&self, agent: AgentId, request: &Request) -> f64 {
-        request.slot.map_or_else(|| self.clock.start(agent, &request.gates), |slot| slot.start.units())
+        match request.slot {
+            Some(slot) => slot.start.units(),
+            None => self.after_past_windows(self.clock.start(agent, &request.gates), &request.act),
+        }
     }
 
     /// For a step of a temporal plan that keeps to the clock: whether everything before it has happened.

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, TypedName};
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::{Formula, Objects, Phase, parse_constraint, released};
+use lamma_pddl::internal::{Constraint, Formula, Objects, Phase, parse_constraint, released};
 use lamma_planner::GroundAct;
 use lamma_planner::internal::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
 use lamma_planner::interpreter::ActError;
@@ -81,10 +81,35 @@ impl Watched {
     }
 }
 
+/// The times at which the `hold-during` constraints in a formula end.
+fn window_ends(formula: &Formula) -> Vec<f64> {
+    match formula {
+        Formula::Is(Constraint::HoldDuring(_, until, _)) => vec![*until],
+        Formula::And(parts) => parts.iter().flat_map(window_ends).collect(),
+        Formula::Forall(_, inner) => window_ends(inner),
+        Formula::Is(_) | Formula::Preference(..) => Vec::new(),
+    }
+}
+
 impl Arbiter {
     /// The time that constraints speak of: without durations, the number of steps.
     pub(super) fn constraint_time(&self, time: Time) -> f64 {
         if self.temporal { time.units() } else { self.applied as f64 }
+    }
+
+    /// When a step begins whose robot is free from `start` on. A standing team hands out steps for the present time,
+    /// which a robot's own may lag behind. So a step that constraints watch waits out the windows that have ended.
+    pub(super) fn after_past_windows(&self, start: f64, act: &Act) -> f64 {
+        let now = self.time().units();
+        if self.declared.is_none() || !self.temporal || now <= start {
+            return start;
+        }
+        let ends = self.watched.monitors.iter().flat_map(|monitor| {
+            monitor.formulas().iter().flat_map(window_ends).map(|end| monitor.origin() + end)
+        });
+        let last = ends.filter(|end| *end <= now).fold(start, f64::max);
+        let is_watched = || self.timed.action(&ground_act(act)).is_ok_and(|action| self.is_watched(&action));
+        if last > start && is_watched() { last } else { start }
     }
 
     /// Lets the monitors look at the present state.

@@ -72,11 +72,16 @@ fn a_window_of_time_in_which_a_place_is_kept_clear() {
     assert_no_fault(&map.serve(map.up()));
 }
 
+/// When the window ends, the logical time of some robots is still within it.
 #[test]
-#[ignore = "known to fail: the arbiter has to refuse a step of a robot whose logical time is behind"]
+#[ignore = "long"]
 fn no_step_is_refused_at_the_end_of_a_window() {
     let map = with_window();
-    assert_no_fault(&map.serve(map.up()));
+    let team = map.serve(map.up());
+    assert_no_fault(&team);
+    let entries = team.applied().filter(|step| step.args.last().is_some_and(|to| to == "p3-2"));
+    let starts = Vec::from_iter(entries.map(|step| step.start));
+    assert!(!starts.is_empty() && starts.iter().all(|start| *start >= 30.0), "{starts:?}");
 }
 
 fn with_window() -> Map {
