@@ -13,9 +13,10 @@ use std::time::{Duration, UNIX_EPOCH};
 use serde_json::Value;
 
 use super::directory::{Address, Directory, Topic};
+use super::pause_requests::{PauseRequests, Progress};
 use crate::message::{
     ActionStatus, Factsheet, Guess, Header, OrderMessage, Publication, Scope, State, Version, count_in,
-    excerpt, instant_actions,
+    excerpt, instant_actions, instant_blocking_type,
 };
 use crate::report::Trouble;
 use crate::step::Vehicle;
@@ -34,6 +35,9 @@ const IDLE_SILENCE: Duration = Duration::from_secs(35);
 const ANSWER: Duration = Duration::from_secs(10);
 /// The least time between two instant actions that stop the vehicle's charging or its order.
 const STOP_PAUSE: Duration = Duration::from_secs(3);
+/// A vehicle that lists no instant actions cannot show that it has discarded one. So it gets a pause request with the other
+/// blocking type after this long.
+const BLIND_RETRY: Duration = Duration::from_millis(200);
 /// Many vehicles have no factsheet, so it is asked for only a few times.
 const FACTSHEET_REQUESTS: u32 = 3;
 /// The first order waits this long for the factsheet, unless the vehicle lists the request as ended.
@@ -76,16 +80,6 @@ struct Question {
     next_at: Duration,
 }
 
-/// What the vehicle has said of an instant action.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) enum Progress {
-    /// It is not listed, or has finished.
-    Quiet,
-    Running,
-    /// With the vehicle's words.
-    Failed(String),
-}
-
 #[derive(Debug)]
 pub(super) struct Contact {
     setup: Setup,
@@ -107,13 +101,9 @@ pub(super) struct Contact {
     next_stop: Duration,
     /// The number of the last `stopCharging`, and what the vehicle has said of it.
     charge_stop: Option<(u32, Option<ActionStatus>)>,
-    /// The number of the last `startPause` or `stopPause`, and what the vehicle has said of it.
-    pause_request: Option<(u32, Progress)>,
-    /// The blocking types of the last such request, and of the last `stopCharging` or `cancelOrder`.
-    pause_guess: Guess,
+    pause_requests: PauseRequests,
+    /// The blocking type of the last `stopCharging` or `cancelOrder`.
     stop_guess: Guess,
-    /// The type of the last pause request that the vehicle has accepted. Repetitions alternate.
-    accepted_guess: Guess,
     /// The last state lists an instant action that has not ended, of this process or an earlier one.
     runs_instant_action: bool,
     pub factsheet: Factsheet,
@@ -142,10 +132,8 @@ impl Contact {
             instant_headers: 0,
             next_stop: Duration::ZERO,
             charge_stop: None,
-            pause_request: None,
-            pause_guess: Guess::None,
+            pause_requests: PauseRequests::default(),
             stop_guess: Guess::None,
-            accepted_guess: Guess::None,
             runs_instant_action: false,
             factsheet: Factsheet::default(),
             factsheet_requests_left: FACTSHEET_REQUESTS,
@@ -260,20 +248,12 @@ impl Contact {
     fn note_pause_progress(&mut self, state: &State) {
         let mut open = state.actions().filter(|action| !action.action_status.has_ended());
         self.runs_instant_action = open.any(|action| count_in(&action.action_id, u64::MAX).is_some());
-        // A failure may be listed only for a moment.
-        let Some((number, Progress::Quiet | Progress::Running)) = self.pause_request else { return };
-        let listed = state.actions().find(|it| self.number_of(&it.action_id) == Some(number));
-        if listed.is_some_and(|action| action.action_status != ActionStatus::Failed) {
-            self.accepted_guess = self.pause_guess;
-        }
-        let progress = match listed {
-            Some(action) if action.action_status == ActionStatus::Failed => {
-                Progress::Failed(state.explain(action))
-            }
-            Some(action) if !action.action_status.has_ended() => Progress::Running,
-            _ => Progress::Quiet,
-        };
-        self.pause_request = Some((number, progress));
+        let mut requests = std::mem::take(&mut self.pause_requests);
+        requests.follow(|number| {
+            let action = state.actions().find(|it| self.number_of(&it.action_id) == Some(number))?;
+            Some((action.action_status, state.explain(action)))
+        });
+        self.pause_requests = requests;
     }
 
     /// Looks for the vehicle, and watches over its silence.
@@ -378,19 +358,35 @@ impl Contact {
 
     /// Sends `startPause` or `stopPause`.
     pub fn request_pause(&mut self, now: Duration, action_type: &str) {
-        let is_repetition = matches!(self.pause_request, Some((_, Progress::Quiet)));
-        self.pause_guess = if is_repetition { self.pause_guess.other() } else { self.accepted_guess };
-        self.send_instant(now, &[action_type], self.pause_guess);
-        self.pause_request = Some((self.instant_actions, Progress::Quiet));
+        let guess = self.pause_requests.next_guess();
+        let known = self
+            .address
+            .as_ref()
+            .and_then(|it| instant_blocking_type(it.version, &self.factsheet, action_type));
+        self.send_instant(now, &[action_type], guess);
+        self.pause_requests.note_sent(self.instant_actions, now, known.is_none().then_some(guess));
         self.outdate();
+        if self.echoes && self.pause_requests.first_try().is_some() {
+            self.ask(now);
+        }
+    }
+
+    /// Whether the first pause request has failed or is missing from a current state, so that the other blocking type is due.
+    pub fn needs_other_blocking_type(&mut self, now: Duration) -> bool {
+        match self.pause_requests.first_try() {
+            Some((_, true)) => true,
+            Some((sent_at, false)) if self.echoes => self.require_current(now, sent_at),
+            Some((sent_at, false)) => now >= sent_at + BLIND_RETRY,
+            None => false,
+        }
     }
 
     pub fn pause_progress(&self) -> Progress {
-        self.pause_request.as_ref().map_or(Progress::Quiet, |(_, progress)| progress.clone())
+        self.pause_requests.progress()
     }
 
     pub fn forget_pause_request(&mut self) {
-        self.pause_request = None;
+        self.pause_requests.forget();
     }
 
     pub fn runs_instant_action(&self) -> bool {
@@ -409,7 +405,7 @@ impl Contact {
         let follows_stop = !self.next_stop.is_zero() && now < self.next_stop + STOP_PAUSE;
         self.stop_guess = match action_type {
             "cancelOrder" if follows_stop => self.stop_guess.other(),
-            "cancelOrder" => self.accepted_guess,
+            "cancelOrder" => self.pause_requests.best_guess(),
             _ => Guess::None,
         };
         self.next_stop = now + STOP_PAUSE;

@@ -9,7 +9,7 @@
 use std::time::Duration;
 
 use super::Master;
-use super::contact::Progress;
+use super::pause_requests::Progress;
 use crate::message::{Scope, State, excerpt};
 use crate::report::{Refusal, Report, Trouble};
 
@@ -141,7 +141,8 @@ impl Master {
     }
 
     fn request(&mut self, now: Duration, action_type: &str) {
-        if now < self.hold.next_request_at || self.contact.pause_progress() == Progress::Running {
+        let is_due = now >= self.hold.next_request_at || self.contact.needs_other_blocking_type(now);
+        if !is_due || self.contact.pause_progress() == Progress::Running {
             return;
         }
         self.hold.next_request_at = now + if self.hold.is_overdue(now) { REACTION } else { REPETITION };

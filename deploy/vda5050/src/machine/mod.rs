@@ -22,6 +22,7 @@ mod hold;
 mod ids;
 mod orders;
 mod outcomes;
+mod pause_requests;
 #[cfg(test)]
 mod tests;
 

@@ -9,7 +9,9 @@ mod version;
 
 pub(crate) use factsheet::{Factsheet, Scope};
 pub(crate) use numerals::{IdLimits, count_in, is_numeral, stands_for};
-pub(crate) use outgoing::{Guess, Header, OrderMessage, instant_actions, is_left_to_charger};
+pub(crate) use outgoing::{
+    Guess, Header, OrderMessage, instant_actions, instant_blocking_type, is_left_to_charger,
+};
 pub(crate) use state::{ActionStatus, State, VehicleError};
 pub(crate) use version::Version;
 

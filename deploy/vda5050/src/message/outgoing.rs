@@ -221,7 +221,11 @@ impl Guess {
 }
 
 /// The blocking type of an instant action. 3.0 fixes it. Before, it is the mildest that the factsheet lists.
-fn instant_blocking_type(version: Version, factsheet: &Factsheet, action_type: &str) -> Option<&'static str> {
+pub(crate) fn instant_blocking_type(
+    version: Version,
+    factsheet: &Factsheet,
+    action_type: &str,
+) -> Option<&'static str> {
     if version == Version::V3_0 {
         return Some("NONE");
     }

@@ -164,3 +164,39 @@ fn a_vehicle_gets_the_blocking_type_that_it_takes() {
         assert_eq!((bench.model.is_paused, bench.model.discarded), (false, discarded), "{version} {only}");
     }
 }
+
+#[test]
+fn a_vehicle_that_takes_only_hard_is_held_as_soon_as_it_has_shown_that() {
+    for (lists_requests, fails_discarded) in [(true, false), (true, true), (false, false)] {
+        for restarts in [false, true] {
+            let mut bench = Bench::ready("2.0.0", |model| {
+                (model.lists_requests, model.fails_discarded) = (lists_requests, fails_discarded);
+                model.blocking_type = Some("HARD");
+            });
+            bench.tell(Command::Hold);
+            bench.run(0.3);
+            assert!(bench.model.is_paused, "{lists_requests} {fails_discarded}");
+            bench.expect(3.0, &["held"]);
+            if restarts {
+                bench.restart_master();
+                bench.run(3.0);
+            }
+            bench.tell(Command::Proceed);
+            bench.expect(3.0, &[]);
+            assert!(!bench.model.is_paused && !bench.master.owns_pause());
+        }
+    }
+}
+
+#[test]
+fn a_vehicle_that_is_slow_to_answer_gets_no_second_blocking_type() {
+    let mut bench = Bench::ready("2.0.0", |model| {
+        (model.lists_requests, model.blocking_type) = (true, Some("NONE"));
+    });
+    bench.delay = 100;
+    bench.tell(Command::Hold);
+    bench.run(0.7);
+    bench.delay = 0;
+    bench.expect(2.0, &["held"]);
+    assert_eq!((bench.model.count("startPause"), bench.model.discarded), (1, 0));
+}

@@ -76,6 +76,8 @@ pub struct Model {
     /// It discards a pause, its end and a cancellation of any other blocking type, and counts them.
     pub blocking_type: Option<&'static str>,
     pub discarded: usize,
+    /// It lists what it discards as failed.
+    pub fails_discarded: bool,
     pub loads: usize,
     pub reports_loads: bool,
     /// Whether a pick finds a load.
@@ -214,6 +216,8 @@ impl Model {
                 && self.blocking_type.is_some_and(|only| action["blockingType"] != only)
             {
                 self.discarded += 1;
+                let failure = json!({"actionId": action["actionId"], "actionStatus": "FAILED"});
+                self.instant_actions.extend(self.fails_discarded.then_some(failure));
                 continue;
             }
             let mut status = "FINISHED";
