@@ -1,6 +1,7 @@
 //! What `status` says of missions and robots that wait.
 
 use lamma_coordinator::standing::{Request, RobotState, RuleText, State};
+use lamma_testbed::internal::worlds::ColdStore;
 use lamma_testbed::internal::{Conduct, Execution, Setup};
 
 use crate::layouts::{care_home, imported};
@@ -47,4 +48,18 @@ fn a_robot_in_a_hung_lift_and_its_mission_name_the_lift() {
         assert_ne!(team.reason("box"), "");
     }
     team.until(|team| team.reason("box").contains("call-lift"));
+}
+
+#[test]
+#[ignore = "long"]
+fn no_suggested_sentence_hoists_a_robot_or_moves_a_lift() {
+    let store = ColdStore { shuttles: &[("a2", 0)], pallets: &["f5"], turn_energy: 0, has_idle_rule: false };
+    for (mut team, senseless) in
+        [(Team::up(store.setup()), &["hoist s1"][..]), (care_home(), &["east", "west"])]
+    {
+        team.submit("m", "Frobnicate the wombat");
+        team.until(|team| team.is("m", State::NeedsClarification));
+        let (_, sentences) = team.reason("m").split_once("Sentences that work").unwrap();
+        assert!(senseless.iter().all(|words| !sentences.contains(words)), "{sentences}");
+    }
 }

@@ -2,6 +2,7 @@
 
 use lamma_coordinator::standing::{Objective, Request, RobotState, State, Stay, Submission};
 use lamma_robot::executor::wire::FromExecutor;
+use lamma_testbed::internal::worlds::ColdStore;
 use lamma_testbed::internal::{Conduct, Setup};
 
 use crate::layouts::care_home;
@@ -167,4 +168,16 @@ fn a_patrol_outlasts_a_failed_turn() {
     assert!(team.is("patrol", State::Blocked) && team.reason("patrol").contains("patrol/1 has failed"));
     team.repair();
     team.until(|team| team.mission("patrol").turns == Some(2));
+}
+
+#[test]
+#[ignore = "long"]
+fn one_robot_patrols_whatever_its_place_is_called() {
+    let shuttles = &[("a2", 0), ("e2", 0)];
+    let mut team =
+        Team::up(ColdStore { shuttles, pallets: &["f5"], turn_energy: 0, has_idle_rule: false }.setup());
+    team.submit("patrol", "Patrol a5 and c5");
+    team.until(|team| team.mission("patrol").turns == Some(2));
+    assert_eq!(team.mission("patrol").robots.len(), 1);
+    assert!(team.taken("a5").len() >= 3 && team.taken("c5").len() >= 3);
 }

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, TypedName};
+use lamma_pddl::ast::{Action, Condition, Term, TypedName};
 use lamma_pddl::suggest::nearest;
 
 use super::Parsed;
 use super::frames::{Frame, Source};
 use super::world::World;
-use crate::world::effects::{is_feasible, literals};
+use crate::world::effects::{effects, is_feasible, literals};
 use crate::world::meaning::{Meaning, Step};
 use crate::world::words::Word;
 
@@ -32,7 +32,7 @@ impl World<'_> {
                 && text[word.span.clone()].eq_ignore_ascii_case(&word.text)
         });
         let (lesson, readings) = unknown.map(|word| self.lesson(parsed, word)).unwrap_or_default();
-        let examples = match self.examples().as_slice() {
+        let examples = match self.examples_of(|frame| !self.is_place_of_equipment(frame)).as_slice() {
             [] => " Give a PDDL goal with --goal.".to_owned(),
             examples => format!(" Sentences that work in this world: \"{}\".", examples.join("\", \"")),
         };
@@ -85,8 +85,24 @@ impl World<'_> {
         (lesson, guesses.chain(near.and_then(|near| with(near.as_str()))).chain(with("")).collect())
     }
 
+    /// Whether a frame says where something is that moves without a robot, as a lift's cabin does.
+    fn is_place_of_equipment(&self, frame: &Frame) -> bool {
+        let moves_by_itself = |action: &Action| {
+            let actor = action.params.first().map(|actor| Term::Variable(actor.name.clone()));
+            let changes = effects(&action.effect);
+            let used = literals(&action.precondition).into_iter().chain(changes.iter().copied());
+            changes.iter().any(|(atom, set)| *set && atom.predicate == frame.name)
+                && used.flat_map(|(atom, _)| &atom.args).all(|term| Some(term) != actor.as_ref())
+        };
+        frame.source == Source::Location && self.vocabulary.domain.actions.iter().any(moves_by_itself)
+    }
+
     /// One sentence for each of the first frames, checked by reading it.
     pub fn examples(&self) -> Vec<String> {
+        self.examples_of(|_| true)
+    }
+
+    fn examples_of(&self, is_wanted: impl Fn(&Frame) -> bool) -> Vec<String> {
         let can_be = |step: &Step| {
             !matches!(step.goal, Condition::Exists(..))
                 && literals(&step.goal)
@@ -128,6 +144,7 @@ impl World<'_> {
             }
         };
         let mut seen = BTreeSet::new();
-        self.frames.iter().filter_map(example).filter(|text| seen.insert(text.clone())).take(5).collect()
+        let frames = self.frames.iter().filter(|frame| is_wanted(frame));
+        frames.filter_map(example).filter(|text| seen.insert(text.clone())).take(5).collect()
     }
 }
