@@ -461,13 +461,11 @@ impl<'a, 'm> Tender<'a, 'm> {
         let mut problem = excerpt.problem.clone();
         problem.init.extend(skills.into_iter().map(Init::Fact));
         problem.metric = minimise_time(&mut domain);
-        let grounding = GroundLimits {
-            instances: INSTANCES,
-            cancel: Some(market.task.cancel),
-            ..GroundLimits::default()
-        };
+        let time_limit = market.model.time_limit;
+        let grounding = GroundLimits { instances: INSTANCES, ..time_limit.for_grounding(market.task.cancel) };
         let Ok(task) = lamma_planner::ground(&domain, &problem, &grounding) else { return };
-        let limits = Limits { expansions: Some(market.expansions), ..Limits::default() };
+        let limits =
+            Limits { expansions: Some(market.expansions), time: time_limit.left(), ..Limits::default() };
         if let Outcome::Found(plan) =
             lamma_planner::solve(&task, &SearchOptions::default(), &limits, market.task.cancel)
             && let Some(chain) = Chain::of(analysis, &excerpt, &self.catalogue.goals[job], &plan.acts)
