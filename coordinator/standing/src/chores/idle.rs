@@ -59,6 +59,12 @@ impl IdleRobots {
         let Some(state) = cx.core.shared_state() else { return };
         *self = IdleRobots { looked_at: cx.now(), version };
         apply_idle_rule(cx, missions, &state).carry_out(&mut cx.core, &mut cx.epochs);
+        for (step, _) in cx.unavailable.failing_steps() {
+            let mut schemas = cx.core.team().domain.actions.iter().filter(|it| it.name == step.action);
+            if schemas.any(|action| cx.vocabulary.structure.consumables.is_refill(action)) {
+                cx.robots.ranges.note_dead_refill(step);
+            }
+        }
         for agent in cx.core.agents().into_iter().filter(|_| has_batteries) {
             // A robot with work has no step while it waits for its turn in traffic.
             if cx.core.has_attempt(agent)

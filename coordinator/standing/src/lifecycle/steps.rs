@@ -38,6 +38,9 @@ const MAX_FAILURES: u32 = 24;
 pub(crate) fn follow(cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
     for (agent, act) in follow_ended_steps(&cx.core, &mut cx.progress, missions, outbox) {
         cx.robots.failures.succeeded(agent, &act);
+        if !cx.robots.ranges.dead_refills().is_empty() {
+            cx.robots.ranges.note_success(&ground_act(&act));
+        }
         note_success(&mut cx.core, &cx.unavailable, &mut cx.streaks, &act);
     }
     follow_failures(cx, missions);

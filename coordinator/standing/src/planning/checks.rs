@@ -98,7 +98,7 @@ impl Checks {
             .iter()
             .map(|outage| lasting_hindrance(cx, missions, dispatching, outage, &request.state))
             .collect();
-        let time = Duration::from_millis(cx.core.durations().planning_ms).max(LEAST_TIME);
+        let time = time_limit(&cx.core);
         let mut request =
             Request { expansions: EXPANSIONS, time, has_closures: !suspects.is_empty(), ..request };
         // Paused and staying robots are made available, and their hindrances forbid their steps instead. So the check
@@ -174,11 +174,16 @@ impl Checks {
     }
 }
 
+fn time_limit(core: &ServiceView) -> Duration {
+    Duration::from_millis(core.durations().planning_ms).max(LEAST_TIME)
+}
+
 fn check_range(core: &ServiceView, robots: &mut Robots, outbox: &mut Outbox) -> Option<Subject> {
     let agent = robots.ranges.unchecked.pop_first().filter(|agent| !core.roster().is_vacant(*agent))?;
     let request = core.request_for(&MissionSpec::of_goal(&Condition::TRUE), &BTreeSet::new())?;
-    let request = Request { available: vec![agent.index()], ..request };
-    let check = Check(Box::new(RangeCheck { member: agent.index(), request }));
+    let request = Request { available: vec![agent.index()], time: time_limit(core), ..request };
+    let dead_refills = robots.ranges.dead_refills().clone();
+    let check = Check(Box::new(RangeCheck { member: agent.index(), request, dead_refills }));
     outbox.outputs.push_back(Output::Spawn(CHECK, StandingJob::Check(check)));
     Some(Subject::Robot(agent))
 }

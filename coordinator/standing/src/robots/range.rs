@@ -1,13 +1,17 @@
 //! Whether a robot is stranded: it has too little left of what moving uses up to reach a place where it can refill.
 
+use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Condition, Domain, Effect, GroundAtom, Signature};
+use lamma_pddl::ast::{Atom, Condition, Effect, Signature};
 use lamma_planner::{Limits, Outcome, SearchOptions, WorldState, ground, solve};
 use lamma_planning::auction::Request;
+use lamma_planning::mission::bans::{Ban, restrict};
 use lamma_planning::operations::lacks_reserve_in_traffic;
 use lamma_planning::team::problem::joint_problem;
+use lamma_protocol::message::Act;
+use lamma_rolling::FailingStep;
 use lamma_structure::Consumables;
 
 const REFILLED: &str = "lamma-refilled";
@@ -21,6 +25,8 @@ pub(crate) struct RangeCheck {
     pub member: usize,
     /// For that robot alone.
     pub request: Request,
+    /// The refills that do not work.
+    pub dead_refills: BTreeSet<FailingStep>,
 }
 
 impl RangeCheck {
@@ -39,17 +45,34 @@ impl RangeCheck {
                 *value = sign * PLENTY;
             }
         }
-        // A search would take the other robots for walls.
-        let is_stranded = lacks_reserve_in_traffic(&self.request).unwrap_or_else(|| {
-            matches!(self.search(state, &consumables, cancel), Some(Outcome::Unsolvable(_)))
-                && matches!(self.search(&full, &consumables, cancel), Some(Outcome::Found(_)))
-        });
-        is_stranded.then(|| format!("{}: too little to reach a place to refill", levels.join(", ")))
+        let is_stranded = |bans: &[Ban]| {
+            let request = Request { bans: [&self.request.bans, bans].concat(), ..self.request.clone() };
+            // A search would take the other robots for walls.
+            lacks_reserve_in_traffic(&request).unwrap_or_else(|| {
+                matches!(self.search(state, bans, &consumables, cancel), Some(Outcome::Unsolvable(_)))
+                    && matches!(self.search(&full, bans, &consumables, cancel), Some(Outcome::Found(_)))
+            })
+        };
+        let why = format!("{}: too little to reach a place to refill", levels.join(", "));
+        if is_stranded(&[]) {
+            return Some(why);
+        }
+        let dead = &self.dead_refills;
+        let names = Vec::from_iter(dead.iter().map(|step| Act::new(&step.action, &step.args).to_string()));
+        (!dead.is_empty() && is_stranded(&Vec::from_iter(dead.iter().map(FailingStep::ban))))
+            .then(|| format!("{why} that works (kept failing: {})", names.join(", ")))
     }
 
-    fn search(&self, state: &WorldState, consumables: &Consumables, cancel: &AtomicBool) -> Option<Outcome> {
+    fn search(
+        &self,
+        state: &WorldState,
+        bans: &[Ban],
+        consumables: &Consumables,
+        cancel: &AtomicBool,
+    ) -> Option<Outcome> {
         let team = self.request.team.with_numbers(state);
-        let (mut domain, skills): (Domain, Vec<GroundAtom>) = team.joint(&[self.member]);
+        let (domain, skills) = team.joint(&[self.member]);
+        let mut domain = restrict(&domain, bans);
         let refilled = Atom { predicate: Name::new(REFILLED), args: Vec::new() };
         domain.predicates.push(Signature { name: Name::new(REFILLED), params: Vec::new(), private_to: None });
         for action in &mut domain.actions {
@@ -58,7 +81,8 @@ impl RangeCheck {
             }
         }
         let problem = joint_problem(&team, &state.facts, &skills, &Condition::Atom(refilled));
-        let limits = Limits { expansions: Some(EXPANSIONS), ..Limits::default() };
+        let limits =
+            Limits { expansions: Some(EXPANSIONS), time: Some(self.request.time), ..Limits::default() };
         let task = ground(&domain, &problem, &limits.for_grounding(cancel)).ok()?;
         Some(solve(
             &task,

@@ -1,5 +1,5 @@
-//! Which of a standing team's robots are *stranded*, with too little charge or fuel to reach a place to refill, and
-//! whose range has to be checked for that.
+//! Which of a standing team's robots are *stranded*, with too little charge or fuel to reach a place to refill that
+//! works, and whose range has to be checked for that.
 //!
 //! `chores::idle` notes the robots without work. `planning::checks` checks them, and stores the result here.
 
@@ -7,8 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::WorldState;
+use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::AgentId;
+use lamma_rolling::FailingStep;
 
 /// What a robot's range depends on: the facts and numbers that name it.
 #[derive(Debug, Default, PartialEq)]
@@ -25,6 +26,8 @@ pub(crate) struct Ranges {
     /// Robots that have stayed in a new situation.
     pub unchecked: BTreeSet<AgentId>,
     pub stranded: BTreeMap<AgentId, String>,
+    /// The refills that have kept failing, and have not worked since. They outlast their outages.
+    dead_refills: BTreeSet<FailingStep>,
 }
 
 impl Ranges {
@@ -33,6 +36,23 @@ impl Ranges {
         self.moved.remove(&agent);
         self.unchecked.remove(&agent);
         self.stranded.remove(&agent);
+    }
+
+    pub fn dead_refills(&self) -> &BTreeSet<FailingStep> {
+        &self.dead_refills
+    }
+
+    /// Takes note of a refill that keeps failing. As for the dispatcher, it then counts as failing for all robots.
+    pub fn note_dead_refill(&mut self, step: &FailingStep) {
+        if self.dead_refills.insert(FailingStep { actor: None, ..step.clone() }) {
+            self.situations.clear();
+        }
+    }
+
+    pub fn note_success(&mut self, act: &GroundAct) {
+        if self.dead_refills.remove(&FailingStep::by_anyone(act)) {
+            self.situations.clear();
+        }
     }
 
     pub fn has_moved_robots(&self) -> bool {

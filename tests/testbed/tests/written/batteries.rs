@@ -1,6 +1,6 @@
 //! No healthy robot runs flat.
 
-use lamma_coordinator::standing::State;
+use lamma_coordinator::standing::{RobotState, State};
 use lamma_testbed::internal::worlds::ColdStore;
 use lamma_testbed::internal::{Conduct, Setup};
 
@@ -47,6 +47,36 @@ fn no_robot_relies_on_a_charger_that_has_not_worked_since_it_failed() {
     // By then the team would try the step again.
     team.wait(65_000);
     serve(&mut team, &store, &["f0"], &["(stored pallet1 a1)", "(stored pallet1 a5)"].repeat(6));
+}
+
+#[test]
+#[ignore = "long"]
+fn a_robot_that_finds_its_charger_dead_too_late_is_shown_as_stranded_until_the_repair() {
+    let store = ColdStore { shuttles: &[("a1", 92)], pallets: &["f5"], turn_energy: 2, has_idle_rule: true };
+    let mut team = Team::up(Setup { time_limit_ms: 500, ..store.setup() });
+    team.set_fault("plug a0", Conduct::Fails);
+    let is_stranded = |team: &mut Team| team.status().robots[0].state == RobotState::Stranded;
+    team.until(is_stranded);
+    // By then the team would try the step again.
+    team.wait(65_000);
+    let reason = team.status().robots[0].reason.clone().unwrap();
+    assert!(reason.ends_with("a place to refill that works (kept failing: plug a0)"), "{reason}");
+    team.submit("far", "(stored pallet1 f3)");
+    team.until(|team| team.reason("far").contains("keeps failing"));
+    team.repair();
+    team.done(&["far"]);
+    team.wait(3_000);
+    assert!(!is_stranded(&mut team));
+}
+
+#[test]
+#[ignore = "long"]
+fn a_mission_beyond_the_battery_is_told_without_a_formula() {
+    let store = ColdStore { shuttles: &[("c3", 97)], pallets: &["a2"], turn_energy: 6, has_idle_rule: false };
+    let mut team = Team::up(Setup { time_limit_ms: 1_000, ..store.setup() });
+    team.submit("m", "(stored pallet1 c5)");
+    team.until(|team| team.is("m", State::Blocked));
+    assert!(team.reason("m").contains("the budget of s1 is 100") && !team.reason("m").contains("(<="));
 }
 
 #[test]
