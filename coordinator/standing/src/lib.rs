@@ -228,6 +228,7 @@ impl Standing {
         endings::complete_stays(cx, missions, &mut self.stays);
         series::start_due_missions(cx, missions, self.storage_fault.as_deref());
         self.renewals.follow(&mut cx.core, &cx.vocabulary, missions);
+        cx.core.note_goal_facts(std::mem::take(&mut missions.leftovers.goal_facts));
         if self.cx.core.view().frame().is_some() {
             self.follow_circumstances();
             self.hand_out_steps();

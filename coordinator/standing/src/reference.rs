@@ -29,7 +29,8 @@ impl OpenMissions {
     /// `None` while the world state cannot be read.
     pub fn of(team: &Standing) -> Option<OpenMissions> {
         let (_, task, reached) = Lineup::of(team.missions.submitted());
-        let request = team.cx.core.request_for(&task, &reached)?;
+        let request =
+            Request { goal_facts: Default::default(), ..team.cx.core.request_for(&task, &reached)? };
         Some(OpenMissions(Box::new(Request { is_online: false, time: TIME_LIMIT, ..request })))
     }
 
@@ -57,7 +58,8 @@ impl OpenMissions {
         }
         let members = &core.team().members;
         let available = (0..members.len()).filter(|&member| is_usable(&members[member].name)).collect();
-        let request = core.request_from(state, &task, &BTreeSet::new());
+        let request =
+            Request { goal_facts: Default::default(), ..core.request_from(state, &task, &BTreeSet::new()) };
         let busy_for = BTreeMap::new();
         OpenMissions(Box::new(Request {
             available,

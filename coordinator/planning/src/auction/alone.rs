@@ -2,15 +2,12 @@
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::task::{Context, Poll, Waker};
-use std::time::Duration;
 
-use lamma_bidding::Bidder;
-use lamma_planner::{Countdown, MakespanLimits, WorldState};
-use lamma_protocol::message::PlanResult;
+use lamma_planner::{MakespanLimits, WorldState};
 
-use super::bidding::exchange::{Exchange, Round};
-use super::pipeline::{OUT_OF_TIME, sorted};
+use super::bidding::exchange::Exchange;
+use super::bidding::local::with_local_bids;
+use super::pipeline::sorted;
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::request::{Planned, Request};
@@ -35,44 +32,6 @@ pub fn plan_alone(request: Request, cancel: &AtomicBool) -> Result<Box<Planned>,
     let exchange = Exchange::default();
     with_local_bids(sorted::plan(request.clone(), &exchange, cancel), &exchange, &request, cancel)
         .map(Box::new)
-}
-
-/// Runs a part of an auction to its end, and answers its calls in this process.
-pub(super) fn with_local_bids<T>(
-    course: impl Future<Output = T>,
-    exchange: &Exchange,
-    request: &Request,
-    cancel: &AtomicBool,
-) -> T {
-    let mut course = Box::pin(course);
-    let mut bidder = Bidder::default();
-    let countdown = Countdown::from(request.time);
-    loop {
-        if let Poll::Ready(result) = course.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
-            return result;
-        }
-        let calls = match exchange.replace(None) {
-            Some(Round::Calls(calls)) => calls,
-            Some(Round::Stage(_) | Round::Bids(_)) | None => Vec::new(),
-        };
-        let bids = calls.iter().map(|(member, call)| {
-            // Robots bid side by side. Here they do in turn, which may take many times the limit.
-            let time = countdown.left();
-            if request.cut_short.set_if(time == Some(Duration::ZERO)) {
-                return PlanResult::GaveUp(OUT_OF_TIME.into());
-            }
-            let bid = bidder.bid_within(
-                &request.team.members[*member].domain,
-                call,
-                request.expansions,
-                time,
-                cancel,
-            );
-            request.cut_short.set_if(countdown.left() == Some(Duration::ZERO));
-            bid
-        });
-        exchange.replace(Some(Round::Bids(bids.collect())));
-    }
 }
 
 /// The plan that a run would carry out, with or without central improvement.

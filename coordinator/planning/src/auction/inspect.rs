@@ -9,8 +9,8 @@ use lamma_planner::{Countdown, WorldState};
 use lamma_structure::written;
 use serde::Serialize;
 
-use super::alone::with_local_bids;
 use super::bidding::exchange::Exchange;
+use super::bidding::local::with_local_bids;
 use super::stages::attempts::Attempts;
 use super::tender;
 use crate::mission::released::Understanding;

@@ -8,10 +8,11 @@
 //! or recharging. The *catalogue* holds the recipes from the bids. A job that needs several robots is offered as
 //! *legs*, each for one robot.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use lamma_pddl::Name;
 use lamma_planner::interpreter::InterpretError;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_structure::JobId;
@@ -19,7 +20,7 @@ use lamma_structure::JobId;
 use super::bidding::exchange::Exchange;
 use super::bidding::market::Market;
 use super::tender;
-use crate::operations::{Analysis, Catalogue, Errand, Offer, Survey, Unfit};
+use crate::operations::{Analysis, Catalogue, Errand, Offer, Stage, Survey, Unfit};
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::Request;
@@ -102,9 +103,40 @@ async fn bid_for(
             return analysis.offers_of_plan(plan, &Lot::all(own.map(|lot| &lots[lot])), &eligible);
         }
         let job = |lot: usize| (lot, wanted.iter().position(|other| *other == lot).map(JobId));
-        jobs_of(&market, &mut catalogue, &Vec::from_iter(own.map(job)))
+        let offers = jobs_of(&market, &mut catalogue, &Vec::from_iter(own.clone().map(job)))?;
+        let objects = own.flat_map(|lot| &lots[lot].objects).cloned().collect();
+        sparing_offers(request, &model, offers, &objects)
     });
     Ok((survey, offers.collect()))
+}
+
+/// The offers without the recipes that undo what other missions have asked for. `None` if a job has no other recipe: a
+/// planner tells whether that has to be. `own` are the objects of the mission's goal.
+fn sparing_offers(
+    request: &Request,
+    model: &Model,
+    mut offers: Vec<Offer>,
+    own: &BTreeSet<Name>,
+) -> Option<Vec<Offer>> {
+    let spares = |recipe: &Vec<Stage>| {
+        let mut after = BTreeMap::new();
+        for stage in recipe {
+            if let Errand::Act(act) = &stage.errand
+                && let Some(step) = model.step(act)
+            {
+                after.extend(step.action.literal_effects().map(|(_, it)| (it.atom.clone(), it.holds)));
+            }
+        }
+        let deleted = after.into_iter().filter_map(|(fact, holds)| (!holds).then_some(fact));
+        request.to_be_spared(deleted, own).is_empty()
+    };
+    for offer in offers.iter_mut().filter(|offer| !offer.recipes.is_empty()) {
+        offer.recipes.retain(spares);
+        if offer.recipes.is_empty() {
+            return None;
+        }
+    }
+    Some(offers)
 }
 
 /// The jobs for a mission's lots, each of which may have been bid for as a job of the catalogue.

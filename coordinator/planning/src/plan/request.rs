@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use lamma_pddl::ast::{Condition, Effect, Metric};
+use lamma_pddl::ast::{Condition, Effect, GroundAtom, Metric};
 use lamma_pddl::internal::{Compiled, Formula, TaskConstraints};
 use lamma_pddl::multi_agent::Part;
 use lamma_pddl::{Name, Timing};
@@ -19,6 +19,7 @@ use crate::mission::result::{Declined, Origin};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, AllocationRule, Cut};
 use crate::plan::cut_short::CutShort;
+use crate::plan::goal_facts::GoalFacts;
 use crate::plan::own_methods::OwnAllocator;
 use crate::plan::team_plan::TeamPlan;
 use crate::plan::uncertainty::Uncertainty;
@@ -44,6 +45,8 @@ pub struct Request {
     pub subgoals: Vec<Subgoal>,
     pub bans: Vec<Ban>,
     pub constraints: ActiveConstraints,
+    /// What a plan should leave true if it can.
+    pub goal_facts: GoalFacts,
     /// Set if the constraints are compiled, as hints for the planners, into the team, the timing, the state and the
     /// sub-goals.
     pub hinted: Option<Arc<Hinted>>,
@@ -100,6 +103,7 @@ impl Request {
             subgoals: Vec::new(),
             bans: Vec::new(),
             constraints: ActiveConstraints::default(),
+            goal_facts: GoalFacts::default(),
             hinted: None,
             excluded: BTreeSet::new(),
             kept: Vec::new(),
@@ -125,6 +129,19 @@ impl Request {
     /// Whether the user's allocator or planner is at work, whose results no search may replace.
     pub fn has_own_method(&self) -> bool {
         self.allocator.is_some() || self.has_own_planner
+    }
+
+    /// Those of these facts that hold, and that other missions have asked for. A fact about a robot, or about one of the
+    /// `own` objects of the goal at hand, may be changed.
+    pub(crate) fn to_be_spared(
+        &self,
+        facts: impl Iterator<Item = GroundAtom>,
+        own: &BTreeSet<Name>,
+    ) -> BTreeSet<GroundAtom> {
+        let is_foreign = |object: &Name| !own.contains(object) && self.team.member(object).is_none();
+        let foreign =
+            facts.filter(|fact| fact.args.iter().all(is_foreign) && self.state.facts.contains(fact));
+        self.goal_facts.among(&foreign.collect())
     }
 
     /// The extra time that the user allows for finding a better plan.

@@ -6,10 +6,9 @@
 use std::collections::BTreeSet;
 
 use lamma_machine::machine::service::{Activity, Service, ServiceView};
-use lamma_pddl::ast::GroundAtom;
 use lamma_planning::mission::result::OutcomeKind;
 
-use super::goals::{ground_goals, has_open_work};
+use super::goals::{has_open_work, note_goal_facts};
 use super::loads::return_loads;
 use super::series::open_turn;
 use super::stays::{Stays, begin_stay};
@@ -73,12 +72,6 @@ pub(crate) fn complete_stays(cx: &Context, missions: &mut Missions, stays: &mut 
     }
 }
 
-/// The facts that a mission's goal asks for, in any of its alternatives.
-pub(crate) fn goal_facts(core: &ServiceView, mission: &Mission) -> Vec<GroundAtom> {
-    let goals = ground_goals(core, mission).unwrap_or_default();
-    goals.iter().flat_map(|goal| goal.literals()).filter(|it| it.holds).map(|it| it.atom.clone()).collect()
-}
-
 fn complete(core: &ServiceView, missions: &mut Missions, key: Key) {
     let notes = missions.get(key).and_then(|Mission { understanding, status, .. }| {
         Some(understanding.as_ref()?.notes_on_replaced(&status.robots, &status.assumptions))
@@ -92,8 +85,7 @@ fn complete(core: &ServiceView, missions: &mut Missions, key: Key) {
         .lateness(mission.age_ms(core.now()))
         .map(|late| format!("done {late:.1} s after its deadline"));
     let was_reached = mission.status.steps == Some(0) && !mission.has_begun();
-    let achieved = if mission.is_chore() { Vec::new() } else { goal_facts(core, mission) };
-    missions.leftovers.note_achieved(achieved);
+    note_goal_facts(core, missions, key);
     if !was_reached {
         renew_again_after(missions, key);
     }

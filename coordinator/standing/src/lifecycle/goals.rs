@@ -108,6 +108,19 @@ pub(crate) fn ground_goals(
     mission.subgoals().map(|subgoal| core.interpreter().ground_condition(&subgoal.goal)).collect()
 }
 
+/// The facts that a mission's goal asks for, in any of its alternatives.
+pub(crate) fn goal_facts(core: &ServiceView, mission: &Mission) -> Vec<GroundAtom> {
+    let goals = ground_goals(core, mission).unwrap_or_default();
+    goals.iter().flat_map(|goal| goal.literals()).filter(|it| it.holds).map(|it| it.atom.clone()).collect()
+}
+
+/// Has the plans for other missions leave this one's goal true. That begins when it is read, since a plan may start
+/// from the state after its steps, and is renewed when it is done.
+pub(super) fn note_goal_facts(core: &ServiceView, missions: &mut Missions, key: Key) {
+    let facts = missions.get(key).filter(|it| !it.is_chore()).map(|mission| goal_facts(core, mission));
+    missions.leftovers.goal_facts.extend(facts.into_iter().flatten());
+}
+
 /// How many parts a mission's goals have that different robots could do.
 pub(crate) fn parts_of(core: &ServiceView, vocabulary: &Vocabulary, mission: &Mission) -> usize {
     let goals = ground_goals(core, mission).unwrap_or_default();
@@ -163,6 +176,7 @@ pub(crate) fn understand(
         mission.understanding = Some(understanding);
     });
     missions.apply(key, Event::Understood);
+    note_goal_facts(core, missions, key);
     if let Err(why) = note_subjects(core, vocabulary, missions, key) {
         // It has no steps for this goal, so none have to be taken back.
         missions.apply(key, Event::Withdrawn(Some(why)));

@@ -9,7 +9,7 @@ use lamma_pddl::parse_ground_atom;
 use lamma_protocol::internal::OperatorInput;
 use lamma_protocol::record::Entry;
 
-use super::endings::goal_facts;
+use super::goals::goal_facts;
 use crate::missions::{Event, Mission, Missions, Phase};
 
 #[derive(Debug, Default)]

@@ -1,6 +1,6 @@
 //! What missions and chores that have ended leave for later ones. `Leftovers` is not journalled.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -11,8 +11,6 @@ use serde::{Deserialize, Serialize};
 /// longest. Shorter pauses notice a change sooner, but plan in vain more often.
 const FIRST_PAUSE_MS: u64 = 5_000;
 const LONGEST_PAUSE_MS: u64 = 300_000;
-/// So many facts of finished missions are remembered.
-const MOST_ACHIEVED: usize = 2_000;
 
 /// When a chore or a patrol may be tried again.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -35,17 +33,6 @@ pub(crate) struct Leftovers {
     pub setbacks: BTreeMap<AgentId, Setback>,
     /// The loads that robots still carry for missions that have ended, and that no mission takes back.
     pub abandoned_loads: BTreeSet<Name>,
-    /// The facts that the last missions which are done have asked for, oldest first.
-    achieved: VecDeque<GroundAtom>,
-}
-
-impl Leftovers {
-    pub fn note_achieved(&mut self, facts: Vec<GroundAtom>) {
-        self.achieved.extend(facts);
-        self.achieved.drain(..self.achieved.len().saturating_sub(MOST_ACHIEVED));
-    }
-
-    pub fn is_achieved(&self, fact: &GroundAtom) -> bool {
-        self.achieved.contains(fact)
-    }
+    /// What missions have asked for that were read or done since the last turn. Later plans should leave it true.
+    pub goal_facts: Vec<GroundAtom>,
 }

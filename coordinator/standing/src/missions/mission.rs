@@ -141,14 +141,6 @@ pub(crate) struct Ageing {
     pub is_pressed: bool,
 }
 
-/// What a mission's plans are to leave as other missions have achieved it.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Spared {
-    pub facts: BTreeSet<GroundAtom>,
-    /// No such plan was found, so any will do.
-    pub is_waived: bool,
-}
-
 /// What has been tried for a mission.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
@@ -162,7 +154,6 @@ pub(crate) struct History {
     pub releases: u32,
     /// What the language model has been told of its allocations that had no plan.
     pub failed_allocations: Vec<String>,
-    pub spared: Spared,
     pub has_had_plan: bool,
     pub has_had_jobs: bool,
     /// It is the return of a load, and has been unable to go on.

@@ -2,7 +2,6 @@
 //! mission while the others go on, or several are planned together in a round. Both ways share one time budget, and a
 //! mission without a plan goes to `lifecycle::verdicts`.
 
-mod achievements;
 mod checks;
 mod hindrances;
 mod queue;

@@ -18,7 +18,6 @@ use lamma_protocol::JobId;
 use lamma_rolling::{Outage, RollingPlan};
 
 use super::Planning;
-use super::achievements::{needs_other_search, spare_achievements};
 use super::hindrances::{hindrance, lasting_hindrance};
 use super::queue::budget_us;
 use crate::context::Context;
@@ -120,12 +119,6 @@ impl Planning {
         let is_hindered = mission.escalation.approach == Approach::WholePlan
             && search.is_in_company
             && mission.history.obstruction.is_none();
-        let is_conclusive = planned.is_ok() || search.candidates == Candidates::All;
-        if is_conclusive
-            && needs_other_search(&cx.core, missions, key, &search.state, planned.as_deref().ok())
-        {
-            return;
-        }
         let (kind, why) = match planned {
             Ok(planned) => {
                 missions.note(key, |mission| mission.history.has_had_plan = true);
@@ -181,7 +174,6 @@ fn request_for(
     };
     let mut request = cx.core.request_from(state, mission.understanding.as_ref()?, &mission.reached);
     request.time = Duration::from_millis(cx.core.durations().planning_ms);
-    spare_achievements(mission, &mut request);
     let plan = plan.filter(|_| is_whole).map(|plan| &*plan);
     if let Some(plan) = plan {
         request.constraints.monitors = plan.monitors();

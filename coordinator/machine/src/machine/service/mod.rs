@@ -11,12 +11,13 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
-use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::WorldState;
 use lamma_planning::auction::{KeptStep, Request};
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::plan::goal_facts::GoalFacts;
 use lamma_protocol::internal::{Input, OperatorInput, Output, Refusal};
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, Tick};
@@ -61,6 +62,7 @@ pub struct ServiceView {
     planning_limit_ms: u64,
     /// Temporary prohibitions that bind every plan beside the standing rules. The arbiter does not know them.
     passing_bans: Vec<Ban>,
+    goal_facts: GoalFacts,
 }
 
 /// What to plan in the open epoch.
@@ -97,7 +99,14 @@ impl Service {
         core.mission.understanding = None;
         core.now = now;
         let planning_limit_ms = core.config.time_limit_ms;
-        Service { state: ServiceView { core, planning_limit_ms, passing_bans: Vec::new() } }
+        Service {
+            state: ServiceView {
+                core,
+                planning_limit_ms,
+                passing_bans: Vec::new(),
+                goal_facts: GoalFacts::default(),
+            },
+        }
     }
 
     /// Goes on from a snapshot. Losses are not taken over: every process may be new, and who is still gone is found out
@@ -240,6 +249,11 @@ impl Service {
     /// Replaces what is forbidden for a while. Says whether that is a change.
     pub fn set_passing_bans(&mut self, bans: Vec<Ban>) -> bool {
         std::mem::replace(&mut self.state.passing_bans, bans) != self.state.passing_bans
+    }
+
+    /// Takes note of facts that missions ask for, which the plans for others should leave true.
+    pub fn note_goal_facts(&mut self, facts: Vec<GroundAtom>) {
+        self.state.goal_facts.note(facts);
     }
 
     /// Like `world_state`, but without a copy of the facts, for a reader that is done before the next frame.

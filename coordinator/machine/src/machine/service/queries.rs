@@ -350,6 +350,7 @@ impl ServiceView {
             now: self.logical_time(),
             subgoals,
             bans: [task.bans.clone(), self.rule_bans()].concat(),
+            goal_facts: self.goal_facts.clone(),
             is_online: true,
             rule: core.config.rule,
             cut: if core.config.method.divide { Cut::Parts } else { Cut::Whole },

@@ -4,6 +4,7 @@ pub(super) mod classes;
 pub(super) mod exchange;
 mod explain;
 mod factored;
+pub(super) mod local;
 pub(super) mod market;
 mod own_allocator;
 pub(super) mod stage_log;

@@ -5,12 +5,14 @@ mod delays;
 mod repair;
 mod search;
 pub(super) mod sorted;
+mod sparing;
 
 use std::sync::atomic::AtomicBool;
 
 use lamma_planner::Countdown;
 
 use super::bidding::exchange::{Exchange, Stage};
+use super::bidding::local::OUT_OF_TIME;
 use super::bidding::market::Market;
 use super::bidding::stage_log::{StageEntry, StageTimer};
 use super::stages::allocator::Allocator;
@@ -30,8 +32,6 @@ use crate::plan::model::Model;
 use crate::plan::request::{Effort, Planned, Request, Scope};
 use crate::plan::side_effects::without_side_effects;
 use crate::plan::stages::PlanningStage;
-
-pub(super) const OUT_OF_TIME: &str = "no plan was found within the time limit";
 
 /// The allocators, in the order of their use.
 fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {

@@ -4,7 +4,7 @@
 //!
 //! Here a *search* is the robots' looking for hidden facts, not a planner's search. The *view* of a fact is the
 //! condition under which it is seen. A fact is *blind* if a plan relies on it before its view holds. This layer is
-//! called by `sorted`, and plans through `constrained`.
+//! called by `sparing`, and plans through `constrained`.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};

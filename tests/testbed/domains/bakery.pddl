@@ -1,0 +1,13 @@
+; A robot carries loaves between places that each hold one. Model-written.
+(define (domain bakery) (:requirements :typing :conditional-effects)
+ (:types robot loaf place)
+ (:predicates (at ?r - robot ?p - place) (way ?a ?b - place) (lies ?l - loaf ?p - place) (vacant ?p - place) (oven ?p - place)
+  (holds ?r - robot ?l - loaf) (unladen ?r - robot) (baked ?l - loaf) (above ?l - loaf ?p - place))
+ (:action go :parameters (?r - robot ?a ?b - place) :precondition (and (at ?r ?a) (way ?a ?b))
+  :effect (and (not (at ?r ?a)) (at ?r ?b)))
+ (:action take :parameters (?r - robot ?l - loaf ?p - place) :precondition (and (at ?r ?p) (lies ?l ?p) (unladen ?r))
+  :effect (and (not (lies ?l ?p)) (not (unladen ?r)) (vacant ?p) (holds ?r ?l)))
+ (:action put :parameters (?r - robot ?l - loaf ?p - place) :precondition (and (at ?r ?p) (holds ?r ?l) (vacant ?p))
+  :effect (and (not (holds ?r ?l)) (not (vacant ?p)) (lies ?l ?p) (unladen ?r)))
+ (:action bake :parameters (?r - robot ?l - loaf ?p - place) :precondition (and (at ?r ?p) (oven ?p) (lies ?l ?p))
+  :effect (baked ?l)))
