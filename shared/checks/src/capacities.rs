@@ -148,8 +148,60 @@ fn note<'w>(
 }
 
 impl Capacity<'_> {
+    /// False for a fact such as `(dirty ?p)`, which an action other than leaving resets.
+    pub fn is_room(&self, site: &Site<'_>, positions: &Positions<'_>) -> bool {
+        self.is_given_back || self.is_never_renewed(site, positions)
+    }
+
+    /// Whether every action should keep it. Where only some places have the fact, those that ignore it are for the others.
+    pub fn is_invariant(&self, site: &Site<'_>, positions: &Positions<'_>, all: &[Capacity<'_>]) -> bool {
+        self.is_room(site, positions) && (!self.is_given_back || self.unavailable(site, all).is_empty())
+    }
+
+    /// Whether every way into the place takes the fact for good, and that is not the purpose of going there.
+    fn is_never_renewed(&self, site: &Site<'_>, positions: &Positions<'_>) -> bool {
+        let Capacity { predicate, available, .. } = *self;
+        let takes_for_nothing = |(schema, fact): &(&Schema<'_>, Atom)| {
+            let is_converted = |added: &Atom| added.args == fact.args && added != fact;
+            schema.written(!available).any(|taken| taken == fact) && !schema.written(true).any(is_converted)
+        };
+        !site.is_written(predicate, available)
+            && !site.is_timed(predicate)
+            && !site.wanted.contains(predicate)
+            && self.entering(site, positions).iter().all(takes_for_nothing)
+    }
+
+    /// The actions that fill it, each with its fact.
+    pub fn entering<'a>(
+        &self,
+        site: &'a Site<'a>,
+        positions: &'a Positions<'a>,
+    ) -> Vec<(&'a Schema<'a>, Atom)> {
+        let filled =
+            |schema| self.changed(positions, schema, true).into_iter().map(move |(_, fact)| (schema, fact));
+        site.schemas.iter().flat_map(filled).collect()
+    }
+
+    /// The positions that an action fills, or leaves, each with the capacity's fact. Where one occupant replaces
+    /// another, the place counts as neither filled nor left.
+    pub fn changed<'a>(
+        &self,
+        positions: &'a Positions<'a>,
+        schema: &'a Schema<'a>,
+        is_filled: bool,
+    ) -> Vec<(Placed<'a>, Atom)> {
+        let with_fact = |holds: bool| {
+            let placed = positions.changed(schema, holds);
+            Vec::from_iter(placed.filter_map(|placed| Some((placed, self.atom_for(schema, placed)?))))
+        };
+        let opposite = with_fact(!is_filled);
+        let mut changed = with_fact(is_filled);
+        changed.retain(|(_, fact)| opposite.iter().all(|(_, other)| other != fact));
+        changed
+    }
+
     /// The fact that belongs to a position in an action, if every object that the action may name there has this capacity.
-    pub fn atom_for(&self, schema: &Schema<'_>, placed: Placed<'_>) -> Option<Atom> {
+    fn atom_for(&self, schema: &Schema<'_>, placed: Placed<'_>) -> Option<Atom> {
         if placed.atom.predicate != *self.filled_by || !schema.kinds(placed.object).overlaps(&self.occupants)
         {
             return None;

@@ -1,11 +1,13 @@
 //! What a check fears of an action, as conditions on the states around one of its steps.
 
-use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Condition, FunctionTerm, Term, TypedName};
+use lamma_pddl::ast::{Atom, Condition, FunctionTerm, Term};
 use lamma_pddl::internal::{all, not};
 
-use crate::schema::{Schema, variable};
-use crate::site::Site;
+use crate::kinds::KindSet;
+use crate::schema::Schema;
+
+/// The predicate that holds of a harm's `occupants`. No name in a file has a space.
+pub(crate) const OCCUPANT: &str = "an occupant";
 
 /// The conditions may name the action's parameters.
 pub(crate) struct Harm<'a> {
@@ -17,6 +19,10 @@ pub(crate) struct Harm<'a> {
     pub then: Condition,
     /// A number whose values before and then are shown.
     pub number: Option<&'a FunctionTerm>,
+    /// The objects of which `OCCUPANT` holds.
+    pub occupants: Option<&'a KindSet>,
+    /// A harm that is unlikely is sought only with a few robots and loads.
+    pub is_likely: bool,
 }
 
 #[derive(PartialEq)]
@@ -34,7 +40,15 @@ pub(crate) enum Moment {
 impl<'a> Harm<'a> {
     /// Any step of the action.
     pub fn of(schema: &'a Schema<'a>) -> Self {
-        Harm { schema, before: Condition::TRUE, moment: Moment::After, then: Condition::TRUE, number: None }
+        Harm {
+            schema,
+            before: Condition::TRUE,
+            moment: Moment::After,
+            then: Condition::TRUE,
+            number: None,
+            occupants: None,
+            is_likely: true,
+        }
     }
 
     pub fn given(self, before: impl IntoIterator<Item = Condition>) -> Self {
@@ -52,37 +66,18 @@ impl<'a> Harm<'a> {
     pub fn showing(self, number: &'a FunctionTerm) -> Self {
         Harm { number: Some(number), ..self }
     }
+
+    pub fn among(self, occupants: Option<&'a KindSet>) -> Self {
+        Harm { occupants, ..self }
+    }
+
+    pub fn unlikely(self) -> Self {
+        Harm { is_likely: false, ..self }
+    }
 }
 
 /// That an atom has this truth value.
 pub(crate) fn is(atom: &Atom, holds: bool) -> Condition {
     let condition = Condition::Atom(atom.clone());
     if holds { condition } else { not(condition) }
-}
-
-/// That some fact of a predicate holds, other than the `excepted` ones. `fixed` has some arguments, by their indices.
-pub(crate) fn some_fact<'a>(
-    site: &Site<'_>,
-    predicate: &Name,
-    fixed: &[(usize, &Term)],
-    excepted: impl IntoIterator<Item = &'a Atom>,
-) -> Condition {
-    let declared = site.world.task.domain.predicates.iter().find(|it| it.name == *predicate);
-    let (mut variables, mut args) = (Vec::new(), Vec::new());
-    for (index, param) in declared.iter().flat_map(|it| &it.params).enumerate() {
-        if let Some(&(_, term)) = fixed.iter().find(|(key, _)| *key == index) {
-            args.push(term.clone());
-        } else {
-            let fresh = TypedName { name: Name::new(format!("other {index}")), ..param.clone() };
-            args.push(variable(&fresh));
-            variables.push(fresh);
-        }
-    }
-    let differs = |atom: &Atom| {
-        let pairs = args.iter().zip(&atom.args).filter(|(a, b)| a != b);
-        not(all(pairs.map(|(a, b)| Condition::Equal(a.clone(), b.clone()))))
-    };
-    let fact = Condition::Atom(Atom { predicate: predicate.clone(), args: args.clone() });
-    let others = excepted.into_iter().filter(|atom| atom.predicate == *predicate).map(differs);
-    Condition::Exists(variables, Box::new(all([fact].into_iter().chain(others))))
 }

@@ -3,15 +3,16 @@
 //! internal to lamma.
 //!
 //! A site has invariants: each robot and load is in one place, and a place or gripper is either free or in use. A
-//! mistake breaks an invariant, so `positions` and `capacities` infer the intended invariants from the parts of the
-//! actions that are right. The modules in `rules` then check each action, and the initial state, against these
-//! invariants. Where an action may break one, the rule states the `harm`, and warns only if a search finds a
-//! `witness`: steps from the initial state after which it shows. A world without such an action needs no search.
+//! mistake breaks an invariant, so `positions`, `unplaced` and `capacities` infer the intended ones from the parts of the
+//! actions that are right, and `groups` states them alike. Wherever an action is not known to keep one, a search looks
+//! for a `witness`: steps from the initial state after which the `harm` shows. Only then is there a warning. The other
+//! `rules` state harms in the same way, or read the initial state. A world whose actions are balanced needs no search.
 //!
 //! Nothing is inferred from names.
 #![doc(hidden)]
 
 mod capacities;
+mod groups;
 mod harm;
 mod kinds;
 mod location;
@@ -21,6 +22,7 @@ mod schema;
 mod site;
 #[cfg(test)]
 mod tests;
+mod unplaced;
 mod warning;
 mod witness;
 

@@ -217,12 +217,16 @@ impl<'w> Positions<'w> {
     /// A load that passes from one carrier to another and back, as from a crane to a truck, is carried by both.
     fn add_hand_overs(&mut self, transfers: &[Transfer<'w>]) {
         for over in transfers.iter().filter(|it| !it.to.is_at_place && it.to.arity > 1) {
+            // One predicate may say both who has a crate and what a crate has in it, so the objects must agree too.
             let is_carried = self.all.iter().any(|known| {
                 (known.predicate, known.key, known.role)
                     == (over.from.predicate, over.from.key, Role::Carried)
+                    && known.objects.overlaps(&over.objects)
             });
             let is_way_back = |back: &Transfer<'_>| {
-                back.from == over.to && back.to == over.from && (back.is_complete || over.is_complete)
+                (back.from, back.to) == (over.to, over.from)
+                    && back.objects.overlaps(&over.objects)
+                    && (back.is_complete || over.is_complete)
             };
             if is_carried && transfers.iter().any(is_way_back) {
                 self.add(over.to.predicate, over.to.key, &over.objects, Role::Carried);

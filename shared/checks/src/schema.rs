@@ -196,6 +196,12 @@ impl<'w> Schema<'w> {
         self.quantified.iter().any(|declared| variable(declared) == *term)
     }
 
+    /// A condition for some values of the variables of `forall` effects.
+    pub fn for_some(&self, condition: Condition) -> Condition {
+        let named = self.quantified.iter().filter(|it| terms(&condition).any(|term| *term == variable(it)));
+        Condition::Exists(named.copied().cloned().collect(), Box::new(condition))
+    }
+
     /// The atoms that must have this truth value.
     pub fn required(&self, holds: bool) -> impl Iterator<Item = &'w Atom> {
         self.tests.iter().filter(move |test| test.is_required && test.holds == holds).filter_map(Test::atom)

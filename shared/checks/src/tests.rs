@@ -239,6 +239,76 @@ fn a_lift_that_is_no_object_and_a_move_beside_the_lanes_are_checked() {
     assert_found(domain, problem, &mistakes);
 }
 
+const STORE: &str = "(define (domain d) (:types robot crate content person place)
+    (:predicates (at ?x - object ?p - place) (has ?x ?y - object) (lane ?a ?b - place)
+      (pair ?r ?q - robot) (bare ?p - place))
+    (:action go :parameters (?r - robot ?a ?b - place) :precondition (and (at ?r ?a) (lane ?a ?b))
+      :effect (and (not (at ?r ?a)) (at ?r ?b)))
+    (:action lift :parameters (?r ?q - robot ?c - crate ?p - place) :precondition (and (pair ?r ?q) (at ?r ?p) (at ?q ?p) (at ?c ?p))
+      :effect (and (not (at ?c ?p)) (has ?r ?c) (has ?q ?c) (bare ?p)))
+    (:action lower :parameters (?r ?q - robot ?c - crate ?p - place)
+      :precondition (and (pair ?r ?q) (at ?r ?p) (at ?q ?p) (has ?r ?c) (has ?q ?c) (bare ?p))
+      :effect (and (not (has ?r ?c)) (not (has ?q ?c)) (at ?c ?p) (not (bare ?p))))
+    (:action pass :parameters (?r ?s - robot ?c - crate ?p - place) :precondition (and (at ?r ?p) (at ?s ?p) (has ?r ?c))
+      :effect (and (has ?s ?c) (not (has ?r ?c))))
+    (:action serve :parameters (?r - robot ?c - crate ?k - content ?m - person ?p - place)
+      :precondition (and (at ?r ?p) (at ?m ?p) (has ?r ?c) (has ?c ?k)) :effect (has ?m ?k)))";
+const CAMP: &str = "(define (problem p) (:domain d) (:objects r1 r2 - robot c1 - crate rice - content m1 - person x y - place)
+    (:init (lane x y) (lane y x) (pair r1 r2) (at r1 x) (at r2 x) (at c1 x) (bare y) (has c1 rice) (at m1 y))
+    (:goal (and (has m1 rice) (at c1 y))))";
+
+#[test]
+fn a_predicate_that_serves_several_types_is_an_invariant_for_each_apart() {
+    // What a crate contains is no load, and a robot beside the only crate is no second crate.
+    assert_eq!(warnings(STORE, CAMP), [""; 0]);
+    let careless = STORE.replace("(has ?q ?c) (bare ?p))\n      :effect", "(has ?q ?c))\n      :effect");
+    assert_eq!(warnings(&careless, CAMP), [""; 0]);
+    let two = CAMP.replace("c1 - crate", "c1 c2 - crate").replace("(bare y)", "(at c2 y)");
+    let found = warnings(&careless, &two);
+    assert!(
+        matches!(&found[..], [only] if only.contains("`lower` adds (at ?c ?p) but does not require (bare ?p)")),
+        "{found:?}"
+    );
+}
+
+#[test]
+fn the_search_decides_wherever_a_step_is_not_balanced() {
+    let leaving = "(not (at ?r ?a))";
+    let mistakes = [
+        (
+            leaving,
+            "(at ?r ?a)",
+            "two-places domain.pddl:5: `go` adds (at ?r ?b) and does not delete (at ?r ?a)",
+        ),
+        (
+            leaving,
+            "(when (bare ?a) (not (at ?r ?a)))",
+            "two-places domain.pddl:5: `go` adds (at ?r ?b) and does not always",
+        ),
+        (
+            "(not (has ?q ?c))",
+            "",
+            "two-places domain.pddl:10: `lower` adds (at ?c ?p) and does not delete (has ?q ?c)",
+        ),
+    ];
+    assert_found(STORE, CAMP, &mistakes);
+    assert_eq!(warnings(&STORE.replace(leaving, "(when (lane ?b ?a) (not (at ?r ?a)))"), CAMP), [""; 0]);
+}
+
+#[test]
+fn a_load_is_a_stock_only_if_the_goal_wants_it_delivered_twice() {
+    let domain = TIMED
+        .replace("(at start (not (lies ?b ?p)))", "")
+        .replace("(wrapped ?b - box)", "(wrapped ?b - box ?p - place)");
+    let domain = domain.replace("(wrapped ?x)", "(wrapped ?x ?s)");
+    assert_eq!(warnings(&domain, &SITE.replace("(lies b1 x)", "(and (lies b1 x) (lies b1 y))")), [""; 0]);
+    let found = warnings(&domain, &SITE.replace("(lies b1 x)", "(and (wrapped b1 x) (wrapped b1 y))"));
+    assert!(
+        matches!(&found[..], [only] if only.starts_with("world::two-places domain.pddl:11: `load`")),
+        "{found:?}"
+    );
+}
+
 #[test]
 fn other_sound_ways_to_move_get_no_warning() {
     let problem = "(define (problem p) (:domain d) (:objects r1 - robot x y - place)

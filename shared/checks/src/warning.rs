@@ -80,6 +80,10 @@ impl<'w> Warnings<'w> {
         (!is_known).then_some(Warning { file, line, check, problem, remedy, witness: None })
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.found.is_empty()
+    }
+
     pub fn sorted(mut self) -> Vec<Warning> {
         self.found.sort();
         self.found

@@ -4,19 +4,21 @@
 mod actors;
 mod contradictions;
 mod goal;
-mod grippers;
 mod lanes;
 mod levels;
-mod lifts;
-mod moves;
+mod loss;
+mod overlap;
 mod presence;
 mod resources;
 mod start;
+mod surplus;
 mod unused;
 mod values;
 
 use lamma_world::internal::allowed;
 
+use crate::capacities::capacities;
+use crate::groups::groups;
 use crate::positions::Positions;
 use crate::site::Site;
 use crate::warning::{Warning, Warnings};
@@ -28,6 +30,8 @@ const MOST_FACTS: usize = 20_000;
 
 pub(crate) fn check(site: &Site<'_>) -> Vec<Warning> {
     let positions = &Positions::of(site);
+    let capacities = &capacities(site, positions);
+    let groups = &groups(site, positions, capacities);
     let mut movable = site.kinds.robots.clone();
     positions.all.iter().for_each(|position| movable.add(&position.objects));
     let possible = site.schemas.iter().filter(|schema| contradictions::of(schema).is_empty()).collect();
@@ -37,15 +41,18 @@ pub(crate) fn check(site: &Site<'_>) -> Vec<Warning> {
     actors::check(site, found);
     contradictions::check(site, found);
     goal::check(site, found);
-    moves::check(site, positions, found);
-    grippers::check(site, positions, found);
-    lifts::check(site, positions, found);
+    surplus::check(site, positions, groups, found);
+    loss::check(site, positions, groups, found);
+    overlap::check(groups, found);
     presence::check(site, positions, found);
-    resources::check(site, positions, found);
+    resources::check(site, positions, capacities, found);
     levels::check(site, positions, found);
     start::check(site, positions, found);
     unused::check(site, positions, found);
     lanes::check(site, positions, MOST_FACTS, found);
     values::check(site, MOST_FACTS, found);
+    if found.is_empty() {
+        surplus::check_conditional(site, positions, groups, found);
+    }
     warnings.sorted()
 }

@@ -1,40 +1,32 @@
-//! A check of a world: a fact that stands for a resource must be required, taken, and given back.
+//! A check of a world's resources: the initial state must say rightly which *capacities*, such as `(free ?p)`, are in
+//! use, and a durative action must require, take and give back its *locks*, such as `(idle ?machine)`.
 //!
-//! It covers *capacities*, such as `(free ?p)`, and the *locks* of durative actions, such as `(idle ?machine)`. A
-//! capacity is filled by a *position*, a fact that says where a robot or a load is. A `Schema` is an action's
+//! A capacity is filled by a *position*, a fact that says where a robot or a load is. A `Schema` is an action's
 //! conditions and effects.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Condition, GroundAtom};
+use lamma_pddl::ast::{Atom, GroundAtom};
 use lamma_world::internal::Check;
 
-use crate::capacities::{Capacity, capacities};
-use crate::harm::{Harm, Moment, is, some_fact};
-use crate::positions::{Placed, Positions};
+use crate::capacities::Capacity;
+use crate::harm::{Harm, Moment, is};
+use crate::positions::Positions;
 use crate::schema::{Schema, literal};
 use crate::site::Site;
 use crate::warning::{Warnings, and_more};
 
-pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warnings<'_>) {
-    let all = capacities(site, positions);
-    for capacity in &all {
+pub(super) fn check(
+    site: &Site<'_>,
+    positions: &Positions<'_>,
+    all: &[Capacity<'_>],
+    found: &mut Warnings<'_>,
+) {
+    for capacity in all.iter().filter(|capacity| capacity.is_room(site, positions)) {
         let rule = Rule { site, positions, capacity };
-        if !capacity.is_given_back && !rule.is_never_renewed() {
-            // This is no capacity, but a fact such as `(dirty ?p)`, which an action other than leaving resets.
-            continue;
-        }
-        let unavailable = capacity.unavailable(site, &all);
-        // Where only some places have the fact, the actions that ignore it are for the other places.
-        if unavailable.is_empty() || !capacity.is_given_back {
-            for schema in &site.schemas {
-                rule.check_entering(schema, found);
-                rule.check_leaving(schema, found);
-            }
-        }
         rule.check_filled_at_start(found);
-        rule.check_unavailable_at_start(&unavailable, found);
+        rule.check_unavailable_at_start(&capacity.unavailable(site, all), found);
     }
     let is_capacity = |predicate: &Name| all.iter().any(|capacity| capacity.predicate == predicate);
     for schema in site.schemas.iter().filter(|schema| schema.duration.is_some()) {
@@ -49,112 +41,7 @@ struct Rule<'a> {
     capacity: &'a Capacity<'a>,
 }
 
-impl<'a> Rule<'a> {
-    /// The positions that an action fills, or leaves, each with the capacity's fact. Where one occupant replaces
-    /// another, the place counts as neither filled nor left.
-    fn changed(&self, schema: &'a Schema<'a>, is_filled: bool) -> Vec<(Placed<'a>, Atom)> {
-        let with_fact = |holds: bool| {
-            let placed = self.positions.changed(schema, holds);
-            Vec::from_iter(
-                placed.filter_map(|placed| Some((placed, self.capacity.atom_for(schema, placed)?))),
-            )
-        };
-        let opposite = with_fact(!is_filled);
-        let mut changed = with_fact(is_filled);
-        changed.retain(|(_, fact)| opposite.iter().all(|(_, other)| other != fact));
-        changed
-    }
-
-    fn entering(&self) -> impl Iterator<Item = (&'a Schema<'a>, Atom)> {
-        let filled = |schema| self.changed(schema, true).into_iter().map(move |(_, fact)| (schema, fact));
-        self.site.schemas.iter().flat_map(filled)
-    }
-
-    /// Whether every way into the place takes the fact for good, and that is not the purpose of going there.
-    fn is_never_renewed(&self) -> bool {
-        let Capacity { predicate, available, .. } = *self.capacity;
-        let takes_for_nothing = |(schema, fact): (&Schema<'_>, Atom)| {
-            let is_converted = |added: &Atom| added.args == fact.args && *added != fact;
-            schema.written(!available).any(|taken| *taken == fact) && !schema.written(true).any(is_converted)
-        };
-        !self.site.is_written(predicate, available)
-            && !self.site.is_timed(predicate)
-            && !self.site.wanted.contains(predicate)
-            && self.entering().all(takes_for_nothing)
-    }
-
-    fn check_entering(&self, schema: &'a Schema<'a>, found: &mut Warnings<'_>) {
-        let (name, available) = (schema.name, self.capacity.available);
-        for (Placed { atom, .. }, fact) in self.changed(schema, true) {
-            let (room, no_room) = (literal(&fact, available), literal(&fact, !available));
-            let taking = schema.changes.iter().find(|it| *it.atom == fact && it.holds != available);
-            let is_tested = schema.tested(available).any(|tested| *tested == fact);
-            // A robot takes one step at a time, so its own gripper may be taken late.
-            let is_actors = schema.actor.as_ref().is_some_and(|actor| fact.args.contains(actor));
-            let at = schema.at(&taking.map_or(atom, |taking| taking.atom).predicate);
-            if !is_tested {
-                let problem =
-                    format!("`{name}` adds {atom} but does not require {room}, so the limit does not hold");
-                let harm = Harm::of(schema)
-                    .given([is(&fact, !available), is(atom, false)])
-                    .then(self.overfull(atom));
-                found.suspect(
-                    &harm,
-                    Check::ResourceNotRequired,
-                    at,
-                    problem,
-                    schema.add_to_condition("at start", &room),
-                );
-            } else if taking.is_none() {
-                let problem = format!("`{name}` requires {room} and leaves it so, although it adds {atom}");
-                let harm = Harm::of(schema).at(Moment::Later).then(self.overfull(atom));
-                found.suspect(
-                    &harm,
-                    Check::ResourceNotTaken,
-                    at,
-                    problem,
-                    schema.add_to_effect("at start", &no_room),
-                );
-            } else if taking.is_some_and(|taking| schema.is_late(taking)) && !is_actors {
-                let problem =
-                    format!("`{name}` takes {room} only at its end, so a second step can take it meanwhile");
-                let harm = Harm::of(schema).at(Moment::Twice(fact.args.clone()));
-                found.suspect(
-                    &harm,
-                    Check::ResourceNotTaken,
-                    at,
-                    problem,
-                    format!("write (at start {no_room})"),
-                );
-            }
-        }
-    }
-
-    /// That a position holds, and another occupant has the same place or gripper.
-    fn overfull(&self, position: &Atom) -> [Condition; 2] {
-        let holder =
-            Vec::from_iter(self.capacity.arguments.iter().map(|&index| (index, &position.args[index])));
-        [is(position, true), some_fact(self.site, &position.predicate, &holder, [position])]
-    }
-
-    fn check_leaving(&self, schema: &'a Schema<'a>, found: &mut Warnings<'_>) {
-        let available = self.capacity.available;
-        for (Placed { atom, .. }, fact) in self.changed(schema, false) {
-            if !schema.written(available).any(|given| *given == fact) {
-                let room = literal(&fact, available);
-                let problem = format!("`{}` deletes {atom} and does not give {room} back", schema.name);
-                let harm = Harm::of(schema).then([is(atom, false), is(&fact, !available)]);
-                found.suspect(
-                    &harm,
-                    Check::NeverGivenBack,
-                    schema.at(&atom.predicate),
-                    problem,
-                    schema.add_to_effect("at end", &room),
-                );
-            }
-        }
-    }
-
+impl Rule<'_> {
     fn check_filled_at_start(&self, found: &mut Warnings<'_>) {
         let Capacity { predicate, available, .. } = *self.capacity;
         let filled = BTreeMap::from_iter(self.capacity.filled(self.site));
@@ -195,8 +82,9 @@ impl<'a> Rule<'a> {
                 .iter()
                 .filter(gives)
                 .any(|schema| self.positions.changed(schema, false).next().is_none());
+        let entering = self.capacity.entering(site, self.positions);
         let is_always_required =
-            self.entering().all(|(schema, fact)| schema.required(true).any(|it| *it == fact));
+            entering.iter().all(|(schema, fact)| schema.required(true).any(|it| it == fact));
         if unavailable.is_empty() || is_given_otherwise || !is_always_required {
             return;
         }

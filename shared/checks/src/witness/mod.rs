@@ -13,7 +13,7 @@ use lamma_planner::{
 };
 use lamma_structure::{compared, written};
 
-use crate::harm::{Harm, Moment};
+use crate::harm::{Harm, Moment, OCCUPANT};
 use crate::kinds::KindSet;
 use crate::schema::Schema;
 use crate::site::Site;
@@ -51,7 +51,11 @@ impl<'w> Witnesses<'w> {
         }
         let resting = self.site.kinds.beyond(&self.movable, SAMPLE);
         let found = self.search(harm, &resting);
-        if found.is_some() || resting.is_empty() { found } else { self.search(harm, &BTreeSet::new()) }
+        if found.is_some() || resting.is_empty() || !harm.is_likely {
+            found
+        } else {
+            self.search(harm, &BTreeSet::new())
+        }
     }
 
     fn search(&mut self, harm: &Harm<'_>, resting: &BTreeSet<&Name>) -> Option<String> {
@@ -128,7 +132,8 @@ fn evidence(
             .fold(condition, |it, (param, arg)| substitute(&it, &param.name, arg));
         interpreter.ground_condition(&bound).unwrap_or(GroundCondition::TRUE)
     };
-    let literals = ground(condition.clone()).witness(state).unwrap_or_default();
+    let mut literals = ground(condition.clone()).witness(state).unwrap_or_default();
+    literals.retain(|literal| literal.atom.predicate != OCCUPANT);
     let values =
         compared(&ground(all(read))).filter_map(|it| Some(format!("(= {it} {})", state.values.get(&it)?)));
     literals.into_iter().map(|it| GroundCondition::Literal(it).to_string()).chain(values).collect()

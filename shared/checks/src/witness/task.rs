@@ -12,7 +12,7 @@ use lamma_pddl::ast::{
 use lamma_pddl::internal::{all, terms};
 use lamma_pddl::{Name, durative};
 
-use crate::harm::{Harm, Moment, is};
+use crate::harm::{Harm, Moment, OCCUPANT, is};
 use crate::schema::{Schema, variable};
 use crate::site::Site;
 
@@ -36,6 +36,10 @@ impl Task {
             task.domain.actions.push(action);
         }
         task.add_timed_literals(site);
+        if let Some(occupants) = harm.occupants {
+            let any = TypedName { name: Name::new("x"), types: Vec::new(), private_to: None };
+            task.mark(OCCUPANT, &any, site.kinds.objects(occupants));
+        }
         let taken = task.declare("suspect taken", &[]);
         for action in task.domain.actions.iter_mut().filter(|_| harm.moment != Moment::Later) {
             action.precondition = all([action.precondition.clone(), is(&taken, false)]);
@@ -57,6 +61,14 @@ impl Task {
         Atom { predicate: name, args: params.iter().map(variable).collect() }
     }
 
+    /// Declares a static predicate of one argument, which holds of these objects.
+    fn mark<'o>(&mut self, name: &str, param: &TypedName, objects: impl Iterator<Item = &'o Name>) -> Atom {
+        let atom = self.declare(name, std::slice::from_ref(param));
+        let facts = objects.map(|it| Init::Fact(GroundAtom::new(atom.predicate.clone(), [it.clone()])));
+        self.problem.init.extend(facts);
+        atom
+    }
+
     /// An action for those robots that have it, where its duration has a value.
     fn action(&mut self, site: &Site<'_>, schema: &Schema<'_>, resting: &BTreeSet<&Name>) -> Action {
         let mut action = schema.action.clone();
@@ -74,13 +86,10 @@ impl Task {
             if index > 0 && !site.kinds.objects(&kinds).any(|object| resting.contains(object)) {
                 continue;
             }
-            let usable = self.declare(&format!("{} {index}", action.name), std::slice::from_ref(param));
             // Any one robot stands in for the equipment.
             let most = if index == 0 && schema.actor.is_none() { 1 } else { usize::MAX };
             let objects = site.kinds.objects(&kinds).filter(|object| !resting.contains(object)).take(most);
-            self.problem.init.extend(
-                objects.map(|it| Init::Fact(GroundAtom::new(usable.predicate.clone(), [it.clone()]))),
-            );
+            let usable = self.mark(&format!("{} {index}", action.name), param, objects);
             conditions.push(Condition::Atom(usable));
         }
         Action { precondition: all(conditions), ..action }
