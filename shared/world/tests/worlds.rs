@@ -3,7 +3,9 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 use lamma_pddl::Name;
-use lamma_world::internal::{Deliveries, Disconnected, idle, parse_map, positions, read_map_text, time_unit};
+use lamma_world::internal::{
+    Deliveries, Disconnected, idle, parse_map, positions, read_map_text, team_doubts, time_unit,
+};
 use lamma_world::{Shipped, World, WorldError};
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{RngCore, SeedableRng};
@@ -172,6 +174,43 @@ fn inferred_agent_types_cover_everything_that_acts() {
             [format!("{:?}", world.agent_types), format!("{:?}", world.task.agentless)],
             [types, without_actor]
         );
+    }
+}
+
+#[test]
+fn what_handles_a_load_is_a_robot_if_nothing_moves_and_is_else_named_in_the_doubt() {
+    let work = |name: &str, kind: &str, effect: &str| {
+        format!(
+            "(:action {name} :parameters (?p - part ?x - {kind}) :precondition (free ?x) :effect (and {effect}))"
+        )
+    };
+    let actions = [
+        work("weld", "welder", "(welded ?p)"),
+        work("spot-weld", "welder", "(welded ?p)"),
+        work("seam-weld", "welder", "(welded ?p)"),
+        work("grip", "arm", "(not (free ?x)) (held ?p ?x)"),
+        "(:action release :parameters (?p - part ?x - arm) :effect (and (free ?x) (not (held ?p ?x))))"
+            .to_owned(),
+    ]
+    .join(" ");
+    let roll =
+        "(:action roll :parameters (?w - welder ?a ?b - bay) :effect (and (not (at ?w ?a)) (at ?w ?b)))";
+    for (more, types, doubt) in [
+        ("", "[welder, arm]", "confirm that with --agent-type welder,arm,"),
+        (roll, "[welder]", "type arm are taken for no robots; if they are, use --agent-type welder,arm"),
+    ] {
+        let folder = tempfile::tempdir().unwrap();
+        let domain = format!(
+            "(define (domain d) (:types welder arm part bay)
+               (:predicates (free ?x) (welded ?p - part) (held ?p - part ?x - arm) (at ?w - welder ?b - bay)) {actions} {more})"
+        );
+        let problem =
+            "(define (problem p) (:domain d) (:objects w - welder a - arm p - part b - bay) (:init))";
+        std::fs::write(folder.path().join("domain.pddl"), domain).unwrap();
+        std::fs::write(folder.path().join("problem.pddl"), problem).unwrap();
+        let world = World::load(folder.path()).unwrap();
+        assert_eq!(format!("{:?}", world.agent_types), types);
+        assert!(matches!(team_doubts(&world), [only] if only.contains(doubt)), "{:?}", team_doubts(&world));
     }
 }
 
