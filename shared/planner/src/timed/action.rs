@@ -26,6 +26,8 @@ pub struct TimedInterpreter {
     pub(super) derived: BTreeSet<Name>,
     /// The predicates and functions that axioms read.
     pub(super) premises: BTreeSet<Name>,
+    /// The predicates that actions or timed literals change.
+    pub(super) changing: BTreeSet<Name>,
 }
 
 /// The names under which the interpreter knows the parts of a durative action.
@@ -90,12 +92,20 @@ impl TimedInterpreter {
             .collect();
         let mut literals = timing.literals.clone();
         literals.sort_by(|a, b| a.time.total_cmp(&b.time));
+        let effects = parts.actions.iter().flat_map(|action| action.effect.leaves());
+        let written = effects.filter_map(|effect| match effect {
+            Effect::Add(atom) | Effect::Delete(atom) => Some(&atom.predicate),
+            _ => None,
+        });
+        let changing =
+            written.chain(literals.iter().map(|literal| &literal.atom.predicate)).cloned().collect();
         Ok(TimedInterpreter {
             interpreter: Interpreter::new(&parts, objects)?,
             schemas,
             literals,
             derived: domain.axioms.iter().map(|axiom| axiom.head.name.clone()).collect(),
             premises: domain.axioms.iter().flat_map(|axiom| symbols(&axiom.body)).cloned().collect(),
+            changing,
         })
     }
 

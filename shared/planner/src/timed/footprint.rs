@@ -116,10 +116,30 @@ impl TimedInterpreter {
     ) -> Footprint {
         let mut uses = self.discrete_footprint(state.filter(|_| !action.reads_duration), action, at);
         if let Some(during) = &action.during {
-            reads(&during.precondition, Use::Holds, &mut uses);
+            self.holds(state, &during.precondition, &mut uses);
             during.effects.iter().for_each(|effect| writes(&effect.outcome, Use::Holds, &mut uses));
         }
         self.with_derived(uses)
+    }
+
+    /// What an invariant reads. A disjunction that a static fact makes true depends on nothing else. Otherwise a step with
+    /// `(forall (?p) (imply (post-of ?p ?task) (manned ?p)))` would depend on the posts of all other tasks.
+    fn holds(&self, state: Option<&WorldState>, invariant: &GroundCondition, into: &mut Footprint) {
+        let is_settled = |part: &&GroundCondition| {
+            let (Some(state), GroundCondition::Literal(Literal { atom, holds })) = (state, part) else {
+                return false;
+            };
+            !self.changing.contains(&atom.predicate)
+                && !self.derived.contains(&atom.predicate)
+                && state.facts.contains(atom) == *holds
+        };
+        match invariant {
+            GroundCondition::And(parts) => parts.iter().for_each(|part| self.holds(state, part, into)),
+            GroundCondition::Or(parts) => {
+                reads(parts.iter().find(is_settled).unwrap_or(invariant), Use::Holds, into)
+            }
+            GroundCondition::Literal(_) | GroundCondition::Compare(..) => reads(invariant, Use::Holds, into),
+        }
     }
 
     /// The conditions, duration constraints and discrete effects, which decide whether happenings may be simultaneous.

@@ -128,6 +128,25 @@ fn steps_wait_for_a_window_that_is_long_enough() {
 }
 
 #[test]
+fn an_invariant_does_not_depend_on_what_a_static_fact_exempts() {
+    let domain = "(:types job post) (:predicates (needs ?j - job ?p - post) (manned ?p - post) (done ?j - job))
+        (:durative-action work :parameters (?j - job) :duration (= ?duration 5)
+          :condition (over all (forall (?p - post) (imply (needs ?j ?p) (manned ?p)))) :effect (at end (done ?j)))
+        (:action leave :parameters (?p - post) :effect (not (manned ?p)))";
+    let problem = "(:objects j - job a b - post) (:init (needs j a) (manned a) (manned b)) (:goal (done j))";
+    let assign = "(:action assign :parameters (?j - job ?p - post) :effect (needs ?j ?p))";
+    for (more, post, waits) in [("", "a", true), ("", "b", false), (assign, "b", true)] {
+        let task = task(&format!("{domain} {more}"), problem);
+        let (timed, state) = task.start();
+        let acts = [(GroundAct::new("work", ["j"]), None), (GroundAct::new("leave", [post]), None)];
+        let steps = timed.schedule(&state, 0.0, &acts, &Constraints::default()).unwrap();
+        assert_eq!(steps[1].start >= 5.0, waits, "{more} {post}");
+        let verdict = task.verdict(&format!("0: (work j) [5]\n1: (leave {post})"));
+        assert_eq!(verdict.starts_with("the plan is valid"), post == "b", "{verdict}");
+    }
+}
+
+#[test]
 fn timing_survives_printing_renaming_and_merging() {
     let task = ferry(25, WINDOWS);
     assert_eq!(parse(&task.timing.domain_text(&task.domain), &task.timing.problem_text(&task.problem)), task);

@@ -4,6 +4,7 @@
 //! starts. A *gate* makes a step wait until another robot has ended so many steps, and *waits* order the starts and
 //! ends of steps that overlap. This file is unrelated to a standing team's dispatcher.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use lamma_pddl::ast::Condition;
@@ -63,6 +64,8 @@ struct Placed<'a> {
     overlapped: bool,
     /// What its start and its end depend on.
     after: Vec<(Moment, Source)>,
+    /// Finding out grounds the action, and many steps may ask.
+    is_continuous: OnceCell<bool>,
 }
 
 impl Placed<'_> {
@@ -120,7 +123,16 @@ fn place<'a>(
             });
             rank_of[number] = placed.len();
             latest.insert(member, (placed.len(), free));
-            placed.push(Placed { step, member, index, start, end, overlapped: false, after: Vec::new() });
+            placed.push(Placed {
+                step,
+                member,
+                index,
+                start,
+                end,
+                overlapped: false,
+                after: Vec::new(),
+                is_continuous: OnceCell::new(),
+            });
         }
         // Whoever needs a literal also waits for what precedes it.
         let indirect = happening.after.iter().filter_map(|before| preceding.get(before));
@@ -161,7 +173,8 @@ impl Precedence {
     fn of(task: &TimedTask<'_>, placed: &[Placed<'_>], rank: usize) -> Self {
         let (own, mut all) = (&placed[rank], Precedence::default());
         let is_continuous = |placed: &Placed<'_>| {
-            task.timed.action(&placed.step.act).is_ok_and(|action| action.is_continuous())
+            let ask = || task.timed.action(&placed.step.act).is_ok_and(|action| action.is_continuous());
+            *placed.is_continuous.get_or_init(ask)
         };
         for &(moment, source) in &own.after {
             let (before, at) = match source {
