@@ -233,7 +233,7 @@ BENCHMARKS = {
         lower=("with a warning",),
     ),
     "public-worlds": Benchmark(
-        "40 worlds from public repositories, unchanged",
+        "50 worlds from public repositories, unchanged",
         "tests/benchmarks/mistakes/public_worlds.py {data}/public-worlds",
         higher=("of them ran",),
     ),

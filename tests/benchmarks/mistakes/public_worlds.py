@@ -2,8 +2,8 @@
 
 public_worlds.csv has each world's repository, commit and files, its robots, and a verdict on whether it is sound. Robots and
 verdicts are model-labelled, from reading the files. The files are not part of the project: put each pair into
-FOLDER/SET/OWNER+NAME as domain.pddl and problem.pddl. Whether a warning is true is left to the reader. The half
-`held-out` has been used for mends since its first score.
+FOLDER/SET/OWNER+NAME as domain.pddl and problem.pddl. Whether a warning is true is left to the reader. The set
+`held-out` has been used for mends since its first score; `later` was chosen after those.
 """
 
 import argparse
@@ -15,7 +15,7 @@ from pathlib import Path
 import program
 from markdown import Table
 
-SETS = ["develop", "held-out"]
+SETS = ["develop", "held-out", "later"]
 
 
 def attempt(lamma: program.Lamma, source: Path, robots: set[str], options: list[str]) -> tuple[str, list[str]]:
@@ -41,7 +41,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     program.add_option(parser)
     parser.add_argument("folder", type=Path, metavar="FOLDER")
-    parser.add_argument("--set", choices=SETS, help="only this half")
+    parser.add_argument("--set", choices=SETS, help="only this set")
     parser.add_argument("--only", default="", metavar="TEXT", help="only the repositories whose names have this text")
     parser.add_argument("--time-limit", type=float, default=60, help="for each sound world, in seconds; others get a tenth")
     args = parser.parse_args()
@@ -49,11 +49,11 @@ def main() -> None:
     with Path(__file__).with_suffix(".csv").open(newline="") as file:
         worlds = [world for world in csv.DictReader(file) if args.only in world["repository"]]
     rows = []
-    for half in [args.set] if args.set else SETS:
-        own = [world for world in worlds if world["set"] == half]
+    for name in [args.set] if args.set else SETS:
+        own = [world for world in worlds if world["set"] == name]
         sound = ran = warnings = 0
         for world in own:
-            source = args.folder / half / world["repository"].replace("/", "+")
+            source = args.folder / name / world["repository"].replace("/", "+")
             if not source.is_dir():
                 raise SystemExit(f"{source} is missing; public_worlds.csv says where its files are")
             is_sound = world["verdict"] == "sound"
@@ -63,7 +63,7 @@ def main() -> None:
             sound += is_sound
             ran += is_sound and outcome == "ran"
             warnings += sum("[world::" in line for line in said)
-        rows.append([half, *map(str, [len(own), sound, ran, warnings])])
+        rows.append([name, *map(str, [len(own), sound, ran, warnings])])
     print(f"\n{Table(['set', 'worlds', 'sound', 'of them ran', 'warnings'], rows)}")
 
 
