@@ -9,11 +9,13 @@
 
 mod admission;
 mod assign;
+mod assignment;
 mod batch;
 mod battery;
 mod dispatcher;
 mod distance_tables;
 mod distances;
+mod effort;
 mod floor;
 mod ids;
 mod job;
@@ -33,3 +35,4 @@ pub use ids::{JobId, Place, Pose, RobotId};
 pub use job::{Begun, Job, Obstruction, Purpose, Stop, Urgency, Visit};
 pub use roadmap::{Battery, Closures, Graph, Link, LinkId, Roadmap, Time, Zone};
 pub use robot::Duty;
+pub use traffic::Reached;
