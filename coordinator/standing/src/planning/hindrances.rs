@@ -6,6 +6,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Effect, GroundAtom, Term};
 use lamma_planner::{GroundAct, Literal, WorldState};
 use lamma_planning::mission::bans::Ban;
+use lamma_planning::plan::team_plan::ground_act;
 use lamma_planning::proof::culprits::Hindrance;
 use lamma_rolling::{FailingStep, Outage};
 use lamma_structure::requirements;
@@ -38,7 +39,13 @@ pub(super) fn hindrance(
         Outage::Failing(step) if dispatching.plan().is_some_and(|plan| plan.is_refill(&step.action)) => {
             Hindrance::banning([FailingStep { actor: None, ..step.clone() }.ban()])
         }
-        Outage::Failing(step) => Hindrance::banning([step.ban()]),
+        Outage::Failing(step) => {
+            // Another mission may be trying it at this moment, and the door would then seem to be open.
+            let open = cx.core.running_attempts().map(|attempt| ground_act(&attempt.act));
+            let tries = open.filter(|act| step.is(act) && team.is_equipment_action(&act.action));
+            let lacking = tries.flat_map(|act| awaited_effects(&cx.core, &act, state)).collect();
+            Hindrance { lacking, ..Hindrance::banning([step.ban()]) }
+        }
         Outage::Equipment => {
             let any: &[Option<&str>] = &[None];
             let bans = team.equipment_actions().map(|action| Ban::matching(action.as_str(), any));
