@@ -78,6 +78,8 @@ struct WorldPrompt {
     key: (String, usize),
     /// The facts that it shows, without their parentheses.
     facts: BTreeSet<String>,
+    /// The request's settings and the answer that it sends back, which tell the tries of one question apart.
+    attempt: Value,
 }
 
 impl WorldPrompt {
@@ -90,8 +92,16 @@ impl WorldPrompt {
             let facts =
                 state.split('(').filter_map(|part| Some(part.split_once(')')?.0.to_owned())).collect();
             let key = (instruction.to_owned(), later);
-            is_about_world.then_some(WorldPrompt { key, facts })
+            is_about_world.then(|| WorldPrompt { key, facts, attempt: Self::attempt(body, later) })
         })
+    }
+
+    fn attempt(body: &Value, later: usize) -> Value {
+        let mut attempt = body.clone();
+        let repair = body["messages"].as_array().into_iter().flatten().rev().take(later);
+        attempt["messages"] = repair.filter(|it| it["role"] == "assistant").cloned().collect();
+        attempt["response_format"] = body["response_format"]["type"].clone();
+        attempt
     }
 }
 
@@ -214,9 +224,9 @@ pub struct Replay {
     /// The answers to prompts that quote the planner's objections, by a key that leaves out the objections'
     /// wording.
     objected: BTreeMap<String, Vec<Recorded>>,
-    /// The answers that earlier releases have recorded for worlds other than the household, by their
-    /// instruction.
-    earlier: BTreeMap<(String, usize), Vec<(WorldPrompt, Reply)>>,
+    /// What earlier releases have asked about worlds other than the household, by the instruction. Each prompt has its
+    /// key in `lines`.
+    earlier: BTreeMap<(String, usize), Vec<(WorldPrompt, String)>>,
     asked: Asked,
     model: Option<String>,
     /// The format of its last request.
@@ -261,11 +271,10 @@ impl Replay {
                 (None, None) => format,
             };
             let shortened = without_wording(&line.request);
-            if let (Some(asked), Ok(reply)) =
-                (WorldPrompt::of(shortened.as_ref().unwrap_or(&line.request)), &result)
+            if let Some(asked) = WorldPrompt::of(shortened.as_ref().unwrap_or(&line.request))
                 && line.format < Some(FORMAT)
             {
-                earlier.entry(asked.key.clone()).or_default().push((asked, reply.clone()));
+                earlier.entry(asked.key.clone()).or_default().push((asked, line.key.clone()));
             }
             prompts = line.prompts.or(prompts);
             model = line.request["model"].as_str().map(str::to_owned).or(model);
@@ -303,6 +312,20 @@ impl Replay {
     pub fn model(&self) -> Option<&str> {
         self.model.as_deref()
     }
+
+    /// What an earlier release has recorded for the same instruction in the most similar state, in which a standing team may
+    /// have read it several times. An error counts only for the same attempt: another may be the way around it.
+    fn earlier_answers(&self, body: &Value) -> Option<&Vec<Recorded>> {
+        let asked = WorldPrompt::of(body)?;
+        let recorded =
+            self.earlier.get(&asked.key)?.iter().filter_map(|(old, key)| Some((old, self.lines.get(key)?)));
+        let usable = recorded.filter(|(old, answers)| {
+            old.attempt == asked.attempt || answers.iter().all(|it| it.result.is_ok())
+        });
+        let likeness =
+            |old: &WorldPrompt| (old.facts.intersection(&asked.facts).count(), old.attempt == asked.attempt);
+        usable.max_by_key(|(old, _)| likeness(old)).map(|(_, answers)| answers)
+    }
 }
 
 impl Transport for Replay {
@@ -311,16 +334,11 @@ impl Transport for Replay {
         let by_objections = shortened.as_ref().and_then(|request| self.objected.get(&key(request)));
         let key = key(body);
         let again = self.asked.before(&key) as usize;
-        let answer =
-            self.lines.get(&key).or(by_objections).and_then(|answers| answers.get(again).or(answers.last()));
-        self.cut_off = answer.and_then(|answer| answer.cut_off.clone());
-        // A standing team may have read one instruction in several states.
-        let earlier = || {
-            let asked = WorldPrompt::of(shortened.as_ref().unwrap_or(body))?;
-            let likeness = |(old, _): &&(WorldPrompt, Reply)| old.facts.intersection(&asked.facts).count();
-            self.earlier.get(&asked.key)?.iter().max_by_key(likeness).map(|(_, reply)| Ok(reply.clone()))
-        };
-        answer.map(|answer| answer.result.clone()).or_else(earlier).unwrap_or_else(|| {
+        let earlier = || self.earlier_answers(shortened.as_ref().unwrap_or(body));
+        let answers = self.lines.get(&key).or(by_objections).or_else(earlier);
+        let answer = answers.and_then(|answers| answers.get(again).or(answers.last())).cloned();
+        self.cut_off = answer.as_ref().and_then(|answer| answer.cut_off.clone());
+        answer.map(|answer| answer.result).unwrap_or_else(|| {
             Err(TransportError::Cassette(format!(
                 "{}: none of its {} answers is to this prompt ({key}): the instruction, the scene, the team, the \
                  model, the token limit (--lm-max-tokens) or the prompts (version {}) have changed; record it again \

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::time::Instant;
 
 use lamma_lm::cassette::Replay;
-use lamma_lm::chat::Transport;
+use lamma_lm::chat::{Reply, Transport, TransportError};
 use serde_json::{Value, json};
 
 #[test]
@@ -29,4 +29,36 @@ fn an_answer_to_an_objection_is_found_whatever_its_wording() {
         }
         assert!(objected > 0);
     }
+}
+
+#[test]
+fn a_world_prompt_with_other_examples_gets_its_errors_and_its_repairs_in_their_order() {
+    let request = |example: &str, form: &str, sent_back: Option<&str>| {
+        let mut turns = vec![("user", example), ("user", "True now: (at a p)\nInstruction: a to q")];
+        turns.extend(sent_back.into_iter().flat_map(|answer| [("assistant", answer), ("user", "Mend it")]));
+        let messages =
+            Vec::from_iter(turns.into_iter().map(|(role, it)| json!({"role": role, "content": it})));
+        json!({"messages": messages, "response_format": {"type": form}})
+    };
+    let reply = |content: &str| Ok(Reply { content: content.into(), usage: None });
+    let exchanges = [
+        ("json_schema", None, Err(TransportError::Status { status: 400, body: "no schemas".into() })),
+        ("json_object", None, reply("first")),
+        ("json_object", Some("first"), reply("second")),
+        ("json_object", Some("second"), Err(TransportError::Cut("too long".into()))),
+    ];
+    let mut cassette = String::new();
+    for (key, (form, sent_back, result)) in exchanges.iter().enumerate() {
+        let (request, error) = (request("old", form, *sent_back), result.as_ref().err());
+        let line = json!({"key": key.to_string(), "format": 6, "request": request, "reply": result.as_ref().ok(), "error": error, "cut_off": error.map(|_| "{")});
+        cassette += &format!("{line}\n");
+    }
+    let file = std::env::temp_dir().join(format!("lamma-world-cassette-{}", std::process::id()));
+    std::fs::write(&file, cassette).unwrap();
+    let mut replay = Replay::read(&file).unwrap();
+    std::fs::remove_file(&file).unwrap();
+    for (form, sent_back, result) in exchanges {
+        assert_eq!(replay.send(&request("new", form, sent_back), Instant::now(), &false.into()), result);
+    }
+    assert_eq!(replay.cut_off(), Some("{"));
 }
