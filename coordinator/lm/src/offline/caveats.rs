@@ -5,12 +5,15 @@
 //! reading. A *note* is shown as an assumption, a *gap* makes the model ask, and a *hint* is an instruction
 //! that only implies its goals.
 
+use std::ops::Range;
+
 use super::clauses::{is_remark, segments};
 use super::nouns::nouns;
 use super::reading::Reading;
 use super::text::{blank, has_word};
 use crate::world::grammar::caveats::{Caveat, caveats};
-use crate::world::grammar::modifiers::{Modifier, Said, modifiers};
+use crate::world::grammar::modifiers::{Modifier, Reach, Said, modifiers};
+use crate::world::words::{Word, words};
 
 /// A time after one of these words belongs to a reason, and postpones nothing.
 const REASONS: &str = "so as because since";
@@ -61,23 +64,7 @@ impl Caveats {
                 _ => {}
             }
         }
-        for Said { modifier, bytes, .. } in modifiers(&said) {
-            let clause = segments.iter().find(|it| it.contains(&bytes.start)).unwrap_or(&bytes);
-            let before = &said[clause.start..bytes.start];
-            let quoted = format!("\"{}\" ({})", &said[bytes], modifier.shortfall());
-            match modifier {
-                _ if is_remark(before) || has_word(before, REASONS) => {}
-                Modifier::Times(Some(1.0)) => {}
-                Modifier::Times(_)
-                | Modifier::Endless
-                | Modifier::Period
-                | Modifier::Lasting(_)
-                | Modifier::Stay
-                | Modifier::Forever => found.shortfalls.push(quoted),
-                // A goal that holds already is reported as such, and `audit` sees to what must stay.
-                Modifier::Anew | Modifier::Kept | Modifier::Round | Modifier::Manner => {}
-            }
-        }
+        found.shortfalls = shortfalls(&said, true);
         found
     }
 
@@ -94,6 +81,55 @@ impl Caveats {
             *reading = Reading { gaps: [self.gaps, times].concat(), ..Reading::default() };
         }
     }
+}
+
+/// The durations and waits of a text's commands, and its `repetitions`. The household keeps none of them.
+pub fn shortfalls(text: &str, repetitions: bool) -> Vec<String> {
+    let (segments, mut said) = (segments(text), modifiers(text));
+    for clause in &segments {
+        let is_found = said.iter().any(|it| clause.contains(&it.bytes.start));
+        let duration = bare_duration(&text[clause.clone()]).filter(|_| !is_found);
+        said.extend(duration.map(|bytes| Said {
+            modifier: Modifier::Lasting(None),
+            bytes: clause.start + bytes.start..clause.start + bytes.end,
+            reach: Reach::Clause,
+        }));
+    }
+    let shortfall = |Said { modifier, bytes, .. }: Said| {
+        let clause = segments.iter().find(|it| it.contains(&bytes.start)).unwrap_or(&bytes);
+        let before = &text[clause.start..bytes.start];
+        let is_lost = match modifier {
+            _ if is_remark(before) || has_word(before, REASONS) => false,
+            Modifier::Times(Some(1.0)) => false,
+            Modifier::Times(_) => repetitions,
+            Modifier::Endless
+            | Modifier::Period
+            | Modifier::Lasting(_)
+            | Modifier::Stay
+            | Modifier::Forever => true,
+            // A goal that holds already is reported as such, and `audit` sees to what must stay.
+            Modifier::Anew | Modifier::Kept | Modifier::Round | Modifier::Manner => false,
+        };
+        is_lost.then(|| format!("\"{}\" ({})", &text[bytes.clone()], modifier.shortfall()))
+    };
+    said.into_iter().filter_map(shortfall).collect()
+}
+
+/// A duration without "for", in a clause about an object: "give the egg two minutes", "briefly open it".
+fn bare_duration(clause: &str) -> Option<Range<usize>> {
+    let said = words(clause);
+    if is_remark(clause) || nouns(clause).is_empty() || has_word(clause, "i we") {
+        return None;
+    }
+    let is_duration = |run: &&[Word]| {
+        // After these, a time is a deadline or a delay.
+        !run[0].is("in within after than under most of")
+            && run[1].value().is_some()
+            && run[2].is("second seconds sec secs minute minutes min mins hour hours")
+    };
+    let counted = said.windows(3).find(is_duration).map(|run| run[1].span.start..run[2].span.end);
+    counted
+        .or_else(|| Some(said.iter().find(|word| word.is("briefly momentarily temporarily"))?.span.clone()))
 }
 
 /// Whether a text ends with a noun, or a noun and a particle: "slice the tomato", "turn the TV on".

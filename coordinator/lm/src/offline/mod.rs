@@ -5,12 +5,13 @@
 //! `parsed` has the grammar read the text, or else its prohibitions, exceptions, descriptions, deadlines and reports.
 //! `robots` and `lexicon` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
-//! compares the result with what the `tagger` says was requested, and `audit` with the words. `subtasks` makes goals of it, and `answer` acts or asks.
+//! compares the result with what the `tagger` says was requested, and `audit` and `amounts` with the words. `subtasks` makes goals of it, and `answer` acts or asks.
 //! The programs in `training/` make the weights. Everything is deterministic.
 
+pub(crate) mod amounts;
 pub(crate) mod answer;
 mod audit;
-mod caveats;
+pub(crate) mod caveats;
 pub(crate) mod clauses;
 pub(crate) mod commands;
 mod conditions;
@@ -140,6 +141,9 @@ impl Offline {
         let caveats = caveats::Caveats::extract(&mut instruction);
         let constraints = Constraints::of(&Request { instruction, ..request.clone() });
         let (mut reading, names) = self.reading(&constraints, request, &room);
+        if !reading.hint && reading.gaps.is_empty() {
+            reading.gaps = amounts::unkept(&reading.wishes, &constraints.rest.text, &room);
+        }
         caveats.report(&mut reading);
         let (asked, _) = self.lexicon.reworded(&constraints.rest.text, &room);
         let places = answer::chosen_places(&reading, &asked.text, &room);

@@ -63,11 +63,11 @@ pub fn squash(text: &str) -> String {
     text.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
-/// A number in digits or, up to ten, in small letters.
+/// A number in digits or, up to twenty, in small letters.
 pub fn number(word: &str) -> Option<usize> {
-    const NUMBERS: [&str; 10] =
-        ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
-    NUMBERS.iter().position(|number| *number == word).map(|at| at + 1).or_else(|| word.parse().ok())
+    const NUMBERS: &str = "one two three four five six seven eight nine ten eleven twelve thirteen fourteen fifteen \
+                           sixteen seventeen eighteen nineteen twenty";
+    NUMBERS.split(' ').position(|number| number == word).map(|at| at + 1).or_else(|| word.parse().ok())
 }
 
 /// What a word may be a form of.

@@ -315,3 +315,39 @@ fn a_landmark_is_no_goal_and_what_is_absent_is_not_replaced() {
     assert!(asked("carry the mug to the kitchen", "FloorPlan301").question.contains("kitchen"));
     assert!(asked("turn the oven on", "FloorPlan1").question.contains("oven"));
 }
+
+#[test]
+#[ignore = "long"]
+fn an_amount_or_a_duration_that_is_not_kept_is_asked_about() {
+    for (said, lost) in [
+        ("Put three pieces of bread on the plate", "three pieces of bread"),
+        ("Toast two thin slices of bread", "two thin slices of bread"),
+        ("Put two tomato slices on the plate", "two tomato slices"),
+        ("Cut the tomato into four pieces", "into four pieces"),
+        ("Slice the apple into six", "into six"),
+        ("Put half the apple in the bowl", "half the apple"),
+        ("I'd like you to pop three eggs into the pan", "three eggs"),
+        ("Put both tomatoes in the bowl", "both tomatoes"),
+        ("Put the apple on two plates", "two plates"),
+        ("Open a few cabinets", "few cabinets"),
+        ("Open forty cabinets", "forty cabinets"),
+        ("Give the potato five minutes in the microwave", "five minutes"),
+        ("Briefly open the fridge", "Briefly"),
+        ("Run the faucet until the pot is full", "until the pot is full"),
+    ] {
+        let question = asked(said, "FloorPlan6").question;
+        assert!(question.contains(&format!("\"{lost}\"")), "{said}: {question}");
+    }
+    for said in [
+        "Cut the tomato in half",
+        "Put a slice of bread on the plate",
+        "Open one of the three drawers",
+        "Robot 2 open the drawers",
+        "Slice the bread, we eat in five minutes",
+        "Put two vegetables in the bowl",
+    ] {
+        understood(said);
+    }
+    let cabinets = understood("Open eleven cabinets").subtasks.iter().flat_map(|it| &it.goal).count();
+    assert_eq!(cabinets, 11);
+}

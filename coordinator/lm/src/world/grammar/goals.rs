@@ -337,6 +337,18 @@ impl World<'_> {
         found.map_err(|_| why)
     }
 
+    /// Whether work is for any so many robots, as in "with two robots". A goal can only name those that may do it.
+    /// "Different" robots are dealt out to the goals.
+    fn loses_number_of_robots(&self, act: &Act) -> bool {
+        let is_choice = |agent: &Group| {
+            !agent.has("different")
+                && matches!(agent.count, Count::Some(count @ 2..) if count != agent.objects.len())
+        };
+        !self.vocabulary.is_household()
+            && !act.has("moves_itself")
+            && act.agent.as_ref().is_some_and(is_choice)
+    }
+
     /// Whether a goal has no robots, or one that may be able to reach it.
     fn is_for_its_robots(&self, goal: &Goal) -> bool {
         let is_able = |robot: &Name| {
@@ -458,6 +470,9 @@ impl World<'_> {
             let mover = self.mover(&condition);
             if mover.as_ref().is_some_and(|mover| !crew.is_empty() && !crew.contains(mover)) {
                 return Err("a robot can only move itself".into());
+            }
+            if found.doubts.is_empty() && mover.is_none() && !is_test && self.loses_number_of_robots(&act) {
+                found.doubts.push("the number of robots would not be kept: name them".to_owned());
             }
             let robots = mover.map_or(crew.clone(), |mover| vec![mover]);
             let is_described =

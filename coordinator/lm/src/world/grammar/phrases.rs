@@ -77,6 +77,7 @@ impl World<'_> {
         }
         // "The three full kegs", where two are full.
         let stated = phrase.all("count").find_map(|count| count.numbers().next());
+        let stated = stated.or(phrase.has("both").then_some(2.0));
         if group.count == Count::All && stated.is_some_and(|count| count as usize != group.objects.len()) {
             group.doubt = Some(format!("there are {} of them", group.objects.len()));
         }
