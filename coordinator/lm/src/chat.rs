@@ -115,8 +115,10 @@ pub struct ChatModel<T> {
     may_lengthen: bool,
     /// The grammar's part in the last reading.
     pub(crate) stand_in: Option<StandIn>,
-    /// The second reader; `None` where the model is scored alone.
+    /// The second reader, if there is one.
     pub(crate) built_in: Option<Arc<Offline>>,
+    /// The built-in readers neither object to an answer nor waive an objection.
+    is_alone: bool,
     /// Whether a plan for a whole instruction is written in SMART-LLM's stages.
     writes_in_stages: bool,
     /// Whether it is told the robots' skills, payloads and preconditions.
@@ -186,6 +188,7 @@ impl<T: Transport> ChatModel<T> {
             may_lengthen: false,
             stand_in: None,
             built_in: None,
+            is_alone: false,
             writes_in_stages: false,
             knows_domains: true,
             observers: Vec::new(),
@@ -281,6 +284,11 @@ impl<T: Transport> ChatModel<T> {
     /// Whether its readings are compared with the built-in model's.
     pub(crate) fn has_second_reader(&self) -> bool {
         self.built_in.is_some() && self.asks_since(Format::Current)
+    }
+
+    /// Whether the model is scored alone. Earlier releases asked the built-in readers even then, as their cassettes expect.
+    pub(crate) fn is_scored(&self) -> bool {
+        self.is_alone && self.asks_since(Format::Current)
     }
 
     fn sent_schema(&self, schema: &Schema) -> Value {
@@ -698,7 +706,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             Setting::Observer(observer) => self.observers.push(observer),
             Setting::WithoutDomains => self.knows_domains = false,
             Setting::LongerAnswers => self.may_lengthen = true,
-            Setting::WithoutSecondReader => self.built_in = None,
+            Setting::WithoutSecondReader => (self.built_in, self.is_alone) = (None, true),
             Setting::SmartLlm => self.writes_in_stages = true,
         }
     }

@@ -21,7 +21,8 @@ impl<T: Transport> ChatModel<T> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Said<Ranked>, LmError> {
-        let (prompt, grammar) = (Prompt::new(request, self.wording.allocate), SecondReader::new(request));
+        let prompt = Prompt::new(request, self.wording.allocate, self.is_scored());
+        let grammar = SecondReader::new(request);
         let mut objections = std::mem::take(&mut self.objections);
         objections.retain(|why| !self.replays_before(Format::V5) || Rejection::of(why) == Rejection::Goals);
         let is_legacy = self.replays_before(Format::Current);
@@ -34,6 +35,7 @@ impl<T: Transport> ChatModel<T> {
             let checked = prompt.read(text)?;
             Ok(match &checked.answer {
                 _ if is_legacy => Checked { doubts: Vec::new(), ..checked },
+                _ if prompt.is_scored => checked,
                 Ranked::Understood(meaning) if checked.flaws() > 0 && grammar.confirms(meaning) => {
                     Checked::whole(checked.answer)
                 }

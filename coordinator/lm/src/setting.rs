@@ -11,7 +11,7 @@ pub enum Setting {
     WithoutDomains,
     /// The user has set no limit on an answer, so a model whose thoughts use up the default gets more tokens.
     LongerAnswers,
-    /// The model is being scored, so its readings are not compared with the built-in model's.
+    /// The model is being scored, so the built-in model's readings count neither for nor against its own.
     WithoutSecondReader,
     /// A plan for a whole instruction is written in SMART-LLM's three stages.
     SmartLlm,

@@ -10,6 +10,7 @@ use crate::chat::{ChatModel, LONGEST};
 use crate::http::Http;
 use crate::modules::format::Format;
 use crate::secret::without_secrets;
+use crate::setting::Setting;
 use crate::{Fallback, LanguageModel, LmError, Offline, Prompts, Wording};
 
 /// Settings from flags; what is missing is looked up in the environment.
@@ -203,6 +204,8 @@ pub(crate) fn chat<T: crate::chat::Transport>(
     model.reasoning_effort = variable("LAMMA_LM_REASONING_EFFORT");
     if options.fallback {
         model.built_in = Some(Arc::new(offline(options)?));
+    } else {
+        model.adjust(Setting::WithoutSecondReader);
     }
     Ok(model)
 }

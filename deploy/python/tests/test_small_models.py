@@ -8,6 +8,7 @@ import os
 import threading
 from pathlib import Path
 
+from studies import rows
 from support import HANG, lamma
 from test_method import WithService, WithTeam, completion, prompt_of, right_answer
 
@@ -71,7 +72,7 @@ class Household(WithService):
         for node in nodes([schema_of(body) for body in service.requests]):
             self.assertTrue(node.get("type") not in ("array", "string") or {"maxItems", "maxLength", "enum"} & set(node))
 
-    def test_nothing_is_objected_where_the_built_in_model_agrees(self):
+    def test_a_word_that_only_looks_like_an_object_or_a_prohibition_is_not_objected_to(self):
         for scene, said, stated, goal in [
             ("201", "I want to see the news.", "Television on", {"object": "Television", "is": {"isToggled": True}}),
             ("6", "Make a cup of coffee in the mug.", "Mug full of coffee", {"object": "Mug", "is": {"fillLiquid": "coffee"}}),
@@ -80,6 +81,26 @@ class Household(WithService):
             service = self.answering([stated])
             row = self.bench(service, said, [goal], scene=scene)
             self.assertEqual((row["sr"], row["unrequested"], len(service.requests)), (1, 0, 2), said)
+
+    def test_the_built_in_model_waives_objections_in_a_run_and_in_no_experiment(self):
+        goal = [{"object": "Tomato", "is": {"isSliced": True}}]
+        for said in ("Don't forget to slice the tomato", "Slice the tomato that lies in the sink"):
+            service = self.answering(["Tomato sliced"])
+            self.assertEqual((solve(said, *KITCHEN, *service.flags)["outcome"], len(service.requests)), ("success", 2), said)
+            self.assertEqual(self.bench(service, said, goal)["sr"], 0, said)
+        self.assertEqual(self.bench(service, said, goal, "--fall-back")["sr"], 0)
+
+    def test_a_count_or_a_duration_that_an_answer_lacks_is_questioned(self):
+        for said, stated, lost in [
+            ("Toast three slices of bread", "Bread cooked", "three slices of bread"),
+            ("Switch on the faucet for five seconds", "Faucet on", "for five seconds"),
+        ]:
+            self.assertIn(f'does not keep "{lost}"', solve(said, *KITCHEN, *self.answering([stated]).flags)["reason"])
+
+    def test_the_allocator_hears_only_of_the_skills_that_are_needed(self):
+        service = self.answering(["Apple at Bowl"], robots={"1": ["robot1"]})
+        solve(APPLE_IN_BOWL[0], *KITCHEN, *service.flags, "--allocator=lm")
+        self.assertIn("robot2: GoToObject, PickupObject, PutObject; lifts", service.requests[2]["messages"][0]["content"])
 
     def test_repairs_add_and_the_best_answer_is_kept(self):
         said, stated = "Slice the tomato and open the fridge.", ["Tomato sliced", "Fridge open"]
@@ -96,6 +117,15 @@ class Household(WithService):
         for options in ([], ["--fall-back"]):
             row = self.bench(service, *APPLE_IN_BOWL, *options)
             self.assertEqual((row["sr"], row["unrequested"]), (1, 1))
+
+    def test_a_study_counts_the_unrequested_goals_of_each_method(self):
+        said, goal = APPLE_IN_BOWL
+        Path("t.jsonl").write_text(json.dumps({"id": "t", "scene": "6", "team": ["robot1"], "instruction": said, "goal": goal}))
+        exact, eager = (json.dumps(self.answering(["Apple at Bowl", *more]).flags) for more in ([], ["Fridge open"]))
+        Path("s.toml").write_text(f"seeds = 1\n[task]\ntasks = 't.jsonl'\n[methods]\nexact = {exact}\neager = {eager}")
+        self.succeed("study", "s.toml", "--out=out")
+        counts = {run["method"]: (run["completed"], run["unrequested"]) for run in rows("out/runs.csv")}
+        self.assertEqual(counts, {"exact": ("1", "0"), "eager": ("1", "1")})
 
     def test_both_readings_are_offered_where_they_differ(self):
         for said, stated in [
@@ -163,9 +193,9 @@ class Warehouse(WithService):
         self.assertIn("reads the instruction differently", self.read(". ".join(steps), steps)["reason"])
 
     def test_an_absent_object_is_not_replaced_by_another(self):
-        said = "Bring Kiste 77 nach Bucht 9"
-        for goal in ("tote-at tote1 bay9", "impossible"):
-            self.assertEqual(self.read(said, {said: goal})["outcome"], "needs_clarification")
+        for said in ("Bring Kiste 77 nach Bucht 9", "Bring the piano to bay 9"):
+            for goal in ("tote-at tote1 bay9", "impossible"):
+                self.assertEqual(self.read(said, {said: goal})["outcome"], "needs_clarification")
 
     def test_a_cassette_of_format_6_is_replayed_with_its_repair(self):
         cassette = f"--lm=replay:{ROOT}/deploy/lamma/tests/cassettes/v6-world.jsonl.gz"

@@ -9,20 +9,24 @@ use lamma_pddl::Name;
 use super::account;
 use super::facts::Facts;
 use super::goals::kind;
+use super::requested::is_plain_text;
 use crate::household::Supplement;
+use crate::offline::clauses::{is_remark, segments};
 use crate::offline::nouns::{Noun, nouns};
 use crate::offline::robots::named_robots;
 use crate::offline::room::Room;
-use crate::world::completeness::not_used;
+use crate::offline::text::{follows, has_word};
+use crate::world::completeness::{negations, not_used};
 use crate::{Answer, Decomposition, Offline, Request};
 
 /// What an answer leaves out, each as a sentence. `reading` is what its `facts` come to. This fills in what the
-/// supplement shows as unused.
+/// supplement shows as unused. If the model `is_scored`, only the words decide what needs no goal, and not the built-in model.
 pub fn omissions(
     request: &Request,
     reading: &Decomposition,
     facts: &Facts,
     supplement: &mut Supplement,
+    is_scored: bool,
 ) -> Vec<String> {
     let (text, room) = (request.instruction.as_str(), &Room::new(&request.objects));
     let kinds = |noun: &Noun| BTreeSet::from_iter(noun.candidates(room).into_iter().map(|it| kind(it, room)));
@@ -38,7 +42,7 @@ pub fn omissions(
     let mut account = account::of_answer(reading, facts, supplement, &named(text), room);
     supplement.unused = account.list(&facts.unused, text, &object, &named);
 
-    let built_in = LazyCell::new(|| built_in_types(request, room));
+    let built_in = LazyCell::new(|| if is_scored { None } else { built_in_types(request, room) });
     let mut found = Vec::new();
     let nouns = nouns(text);
     for noun in &nouns {
@@ -60,12 +64,41 @@ pub fn omissions(
         if is_in_doubt && built_in.as_ref().map_or(!is_plain, |used| used.is_disjoint(&meant)) {
             continue;
         }
+        let tells_source = is_source && follows(text, noun.span.start, "from of off");
+        let is_measure = measured(noun, text).is_some_and(|liquid| account.used.contains(&liquid));
+        if is_scored && (tells_source || is_measure || !is_plain && is_in_hint(noun, text)) {
+            continue;
+        }
         let meant = Vec::from_iter(meant.iter().map(Name::as_str)).join(" or ");
         found.push(not_used(format!("\"{}\" ({meant})", &text[noun.span.clone()])));
     }
     found.extend(robots(text).filter(|robot| !account.used.contains(robot)).map(not_used));
-    found.extend(account.missing_negations(text, &named));
+    if !(is_scored && only_describes(text)) {
+        found.extend(account.missing_negations(text, &named));
+    }
     found
+}
+
+/// The "coffee" of "a cup of coffee", which may come in any vessel.
+fn measured(noun: &Noun, text: &str) -> Option<Name> {
+    let is_indefinite = text[..noun.span.start].split_whitespace().next_back()?.eq_ignore_ascii_case("a");
+    let rest = text[noun.span.end..].strip_prefix(" of ").filter(|_| is_indefinite)?;
+    rest.split(|c: char| !c.is_alphabetic()).next().map(Name::new)
+}
+
+/// Whether a noun is in a clause in which people speak of themselves, and give no plain command.
+fn is_in_hint(noun: &Noun, text: &str) -> bool {
+    let mut own = segments(text).into_iter().filter(|it| it.contains(&noun.span.start)).map(|it| &text[it]);
+    own.any(|clause| has_word(clause.split(' ').next().unwrap_or_default(), "i we") && !is_plain_text(clause))
+}
+
+/// Whether a text only tells how things are, or what is not needed. Its negations are then the reason for the work.
+fn only_describes(text: &str) -> bool {
+    let denies_need = |clause: &str| {
+        has_word(clause, "need needs") && negations::count(clause) > 0 && !has_word(clause, "to")
+    };
+    let is_description = |clause: &str| is_remark(clause) || denies_need(clause);
+    !has_word(text, "be may allowed") && segments(text).into_iter().all(|it| is_description(&text[it]))
 }
 
 /// The types in the built-in model's readings, if it has any.

@@ -17,13 +17,14 @@ use super::{goals, repairs, requested};
 use crate::Request;
 use crate::decode::{MOST_SUBTASKS, spelt};
 use crate::offline::commands::for_each_visitor;
-use crate::offline::instruments;
 use crate::offline::parsed::Prohibition;
 use crate::offline::reading::{Count, Reading, Wish};
 use crate::offline::room::{Room, spaced};
 use crate::offline::sequence::{Stage, join};
 use crate::offline::states::{FURTHER_STATES, STATES, States, states_of};
+use crate::offline::{amounts, instruments};
 use crate::world::completeness::negations;
+use crate::world::dialogue::answers::split;
 
 /// The largest count that is read.
 const MOST: usize = 1000;
@@ -150,6 +151,11 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
         return Err(errors);
     }
     all.reading = if v3 { super::legacy::v3::merge(stages, &room) } else { join(stages, &room) };
+    // The user's answers may take any part of the instruction back.
+    if format == Format::Current && split(&request.instruction).1.is_empty() {
+        let unkept = amounts::unkept(&all.reading.wishes, &request.instruction, &room);
+        all.doubts.extend(unkept.iter().map(|amount| format!("the answer does not keep {amount}")));
+    }
     Ok(all)
 }
 

@@ -20,7 +20,12 @@ use crate::world::completeness::Checked;
 use crate::{Answer, Ban, Clarification, Decomposition, Request};
 
 /// The mission for an answer that lists facts for each part of the instruction.
-pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> Checked<HouseholdAnswer> {
+pub fn of_facts(
+    facts: &Facts,
+    asked: &HouseholdRequest<'_>,
+    format: Format,
+    is_scored: bool,
+) -> Checked<HouseholdAnswer> {
     let (request, room) = (asked.request, Room::of(asked.request));
     let names = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
     let mut answer = answer(facts.reading.clone(), Vec::new(), request, &names, &room);
@@ -29,7 +34,7 @@ pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> 
             // The answer's own list `unused` replaces these notes.
             reading.assumptions.retain(|note| Assumption::of(note) != Some(Assumption::Unused));
         }
-        return checked(answer, facts, asked);
+        return checked(answer, facts, asked, is_scored);
     }
     let omissions = match &answer {
         Answer::Understood(reading) if format == Format::V4 => v4::omissions(request, reading),
@@ -40,7 +45,12 @@ pub fn of_facts(facts: &Facts, asked: &HouseholdRequest<'_>, format: Format) -> 
 
 /// The mission for an answer that gives sub-tasks with their goals directly, in the format of the first
 /// release.
-pub fn of_subtasks(answer: Answer, asked: &HouseholdRequest<'_>, format: Format) -> Checked<HouseholdAnswer> {
+pub fn of_subtasks(
+    answer: Answer,
+    asked: &HouseholdRequest<'_>,
+    format: Format,
+    is_scored: bool,
+) -> Checked<HouseholdAnswer> {
     if format < Format::V5 {
         return Checked::whole((answer, Supplement::of(asked.constraints)));
     }
@@ -50,25 +60,30 @@ pub fn of_subtasks(answer: Answer, asked: &HouseholdRequest<'_>, format: Format)
     let distinct: BTreeSet<Vec<String>> = bans.iter().map(names).collect();
     let restrictions = distinct.into_iter().map(|names| (names, String::new())).collect();
     let reading = Reading { bans, ..Reading::default() };
-    checked(answer, &Facts { reading, restrictions, ..Facts::default() }, asked)
+    checked(answer, &Facts { reading, restrictions, ..Facts::default() }, asked, is_scored)
 }
 
 /// A user's own prompt may not ask for deadlines and all kinds of prohibitions. So the grammar adds those that the answer
 /// neither states nor lists as unused.
-fn checked(mut answer: Answer, facts: &Facts, asked: &HouseholdRequest<'_>) -> Checked<HouseholdAnswer> {
+fn checked(
+    mut answer: Answer,
+    facts: &Facts,
+    asked: &HouseholdRequest<'_>,
+    is_scored: bool,
+) -> Checked<HouseholdAnswer> {
     let mut supplement = stated(facts, asked.request);
     let Answer::Understood(reading) = &mut answer else {
         add_missing(&mut supplement, asked.constraints, facts, asked.request);
         return Checked::whole((answer, supplement));
     };
-    let mut omissions = coverage::omissions(asked.request, reading, facts, &mut supplement);
+    let mut omissions = coverage::omissions(asked.request, reading, facts, &mut supplement, is_scored);
     let grammar = asked.constraints.without(&supplement.unused, asked.request);
     if add_missing(&mut supplement, &grammar, facts, asked.request) {
         supplement.is_completed_by_grammar = true;
         reading
             .assumptions
             .push(Assumption::Guessed.encode("a prohibition or deadline that only the grammar has read"));
-        omissions = coverage::omissions(asked.request, reading, facts, &mut supplement);
+        omissions = coverage::omissions(asked.request, reading, facts, &mut supplement, is_scored);
     }
     Checked { answer: (answer, supplement), omissions, doubts: facts.doubts.clone() }
 }

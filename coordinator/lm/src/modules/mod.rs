@@ -90,6 +90,8 @@ struct Inquiry<'a> {
     cancel: &'a AtomicBool,
     /// The model is told only the names of things.
     is_bare: bool,
+    /// The model is scored alone.
+    is_scored: bool,
     built_in: SecondReader<'a>,
 }
 
@@ -140,6 +142,7 @@ impl Inquiry<'_> {
     /// Withdraws the objections to an answer with which the built-in model agrees.
     fn unless_confirmed(&self, mut checked: Checked<HouseholdAnswer>) -> Checked<HouseholdAnswer> {
         if self.prompts.format == Format::Current
+            && !self.is_scored
             && checked.flaws() > 0
             && let (Answer::Understood(reading), supplement) = &mut checked.answer
             && let Some(remarks) = self.built_in.confirmation(reading, supplement)
@@ -161,11 +164,12 @@ impl<T: Transport> ChatModel<T> {
         cancel: &AtomicBool,
     ) -> Result<Said<HouseholdAnswer>, LmError> {
         let built_in = SecondReader::new(asked, self.built_in.clone());
-        let inquiry = Inquiry { asked, prompts, deadline, cancel, is_bare: self.wording.bare, built_in };
+        let (is_bare, is_scored) = (self.wording.bare, self.is_scored());
+        let inquiry = Inquiry { asked, prompts, deadline, cancel, is_bare, is_scored, built_in };
         let told = match self.parts(&inquiry)? {
             Said::Answer(Told::This(parts)) => self.facts(&inquiry, &parts)?,
             Said::Answer(Told::All(answer)) => {
-                let checked = mission::of_subtasks(answer, asked, prompts.format);
+                let checked = mission::of_subtasks(answer, asked, prompts.format, is_scored);
                 Said::Answer(inquiry.unless_confirmed(checked).map(|answer| (answer, true)))
             }
             Said::No(words) => Said::No(words),
@@ -196,6 +200,9 @@ impl<T: Transport> ChatModel<T> {
         }
         if let Some(second) = second {
             second.restore_prohibitions(&mut reading, &mut supplement);
+            if second.sure().is_none() {
+                doubts.extend(second.shortfalls(&reading));
+            }
         }
         if self.wording.allocate && !is_allocated {
             reading = match self.robots(&inquiry, &reading, &supplement)? {
@@ -260,11 +267,12 @@ impl<T: Transport> ChatModel<T> {
             said.push_str(why);
         }
         let read = |text: &str| {
-            let (checked, is_allocated) =
-                match told(text, request, |body| facts::read(body, parts, request, format))? {
-                    Told::This(facts) => (mission::of_facts(&facts, asked, format), false),
-                    Told::All(answer) => (mission::of_subtasks(answer, asked, format), true),
-                };
+            let (checked, is_allocated) = match told(text, request, |body| {
+                facts::read(body, parts, request, format)
+            })? {
+                Told::This(facts) => (mission::of_facts(&facts, asked, format, inquiry.is_scored), false),
+                Told::All(answer) => (mission::of_subtasks(answer, asked, format, inquiry.is_scored), true),
+            };
             Ok(inquiry.unless_confirmed(checked).map(|answer| (answer, is_allocated)))
         };
         let (first, schema) = if inquiry.prompts.is_short(Question::Facts) {
@@ -295,7 +303,7 @@ impl<T: Transport> ChatModel<T> {
     ) -> Result<Said<Decomposition>, LmError> {
         let (request, prompts) = (inquiry.asked.request, inquiry.prompts);
         // Without the domains, the objections to an answer must not give them away either.
-        let (request, team) = match self.knows_domains {
+        let (request, mut team) = match self.knows_domains {
             true => (request.clone(), scene::team(request)),
             false => (scene::with_all_skills(request), scene::robot_names(request)),
         };
@@ -305,6 +313,9 @@ impl<T: Transport> ChatModel<T> {
         let failures = Vec::from_iter(failures.cloned());
         if self.knows_domains && prompts.is_short(Question::Robots) {
             allocation.offer_crews(!failures.is_empty());
+            if failures.is_empty() {
+                team = scene::team(&allocation.with_needed_skills());
+            }
         }
         if let Some(allocated) = allocation.only_choice() {
             return Ok(Said::Answer(allocated));

@@ -100,6 +100,15 @@ impl<'a> Allocation<'a> {
         is_forced.then(|| self.with_crews(|crews| crews[0].clone()))
     }
 
+    /// The request in which the robots have only the skills that some sub-task needs. The others cost tokens, and do not
+    /// bear on a choice among able crews.
+    pub fn with_needed_skills(&self) -> Request {
+        let needed = BTreeSet::from_iter((0..self.planned.len()).flat_map(|at| self.needs(at).skills));
+        let mut request = self.request.clone();
+        request.robots.iter_mut().for_each(|robot| robot.skills.retain(|skill| needed.contains(skill)));
+        request
+    }
+
     fn offered(&self, at: usize) -> Vec<String> {
         self.crews.get(at).into_iter().flatten().map(|crew| crew.join(AND)).collect()
     }

@@ -9,6 +9,7 @@ use lamma_domains::goal::{Content, GoalEntry};
 use super::goals::{kind, named_types};
 use crate::assumption::Assumption;
 use crate::household::{HouseholdRequest, Supplement};
+use crate::offline::caveats;
 use crate::offline::nouns::nouns;
 use crate::offline::parsed::Prohibition;
 use crate::offline::robots::named_robots;
@@ -88,6 +89,15 @@ impl<'a> SecondReader<'a> {
     /// The built-in model's reading, if that is sure and asks for something else.
     pub fn rival(&self, reading: &Decomposition, supplement: &Supplement) -> Option<Decomposition> {
         self.sure().filter(|own| !self.agree(own, reading, supplement)).cloned()
+    }
+
+    /// The durations and repetitions that a reading lacks. No repair can add a duration, so only the user hears of them.
+    pub fn shortfalls(&self, reading: &Decomposition) -> Vec<String> {
+        let (text, answers) = split(&self.asked.request.instruction);
+        // A repetition is spelt out by goals that later ones undo.
+        let is_done_once = reading.subtasks.iter().all(|subtask| subtask.lasting);
+        let lost = if answers.is_empty() { caveats::shortfalls(text, is_done_once) } else { Vec::new() };
+        lost.iter().map(|words| format!("it does not keep {words}")).collect()
     }
 
     /// Adds the prohibitions that only the built-in model has read.

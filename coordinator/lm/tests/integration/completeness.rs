@@ -38,7 +38,7 @@ const NEGATIONS: [&str; 14] = [
 ];
 
 /// Takes an instruction as one part, or as two at a line break. It repeats its answer to every other question.
-struct Scripted(Value);
+pub struct Scripted(Value);
 
 impl Transport for Scripted {
     fn send(&mut self, body: &Value, _: Instant, _: &AtomicBool) -> Result<Reply, TransportError> {
@@ -51,7 +51,7 @@ impl Transport for Scripted {
     }
 }
 
-fn model(answer: Value) -> ChatModel<Scripted> {
+pub fn model(answer: Value) -> ChatModel<Scripted> {
     ChatModel::new(Scripted(answer), "scripted".into(), 0, 0)
         .with_prompts(Prompts::built_in().expect("built in"))
 }

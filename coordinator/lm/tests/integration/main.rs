@@ -16,4 +16,5 @@ mod names;
 mod offline;
 mod polarity;
 mod server;
+mod wording;
 mod worlds;

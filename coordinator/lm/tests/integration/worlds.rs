@@ -35,6 +35,15 @@ impl World {
         Self::with_domain(name, &text(&format!("../../domains/{name}/domain.pddl")), [])
     }
 
+    pub fn in_folder(folder: &str) -> Self {
+        Self::of(
+            folder,
+            &text(&format!("{folder}/domain.pddl")),
+            &text(&format!("{folder}/problem.pddl")),
+            [],
+        )
+    }
+
     fn with_domain(name: &str, pddl: &str, more: impl IntoIterator<Item = TypedName>) -> Self {
         let text = |file: &str| text(&format!("tests/data/worlds/{name}/{file}"));
         Self { commands: text("commands.txt"), ..Self::of(name, pddl, &text("problem.pddl"), more) }
@@ -524,8 +533,8 @@ fn a_chat_answer_lists_what_it_leaves_out_and_repeating_it_does_not_help() {
     };
     for (said, unused, missing) in [
         ("Get that red thingamajig on its way", &["red"][..], "names red"),
-        ("Get c2 on its way, sorry, the other thingamajig", &["C2"], "names c2"),
-        ("Get a thingamajig on its way, though never a blue one", &["blue"], "never a blue one"),
+        ("Get c2 on its way, sorry, the other doggone crate", &["C2"], "names c2"),
+        ("Hustle a crate on its way, though never a blue one", &["blue"], "never a blue one"),
         ("Don't dawdle, get the thingamajig c1 going", &["don't dawdle"], "Don't dawdle"),
     ] {
         let (question, requests) = ask(said, "c1", &[]);

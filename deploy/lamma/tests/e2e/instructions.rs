@@ -253,8 +253,11 @@ fn a_chat_model_allocates_in_any_world_and_its_draft_is_not_executed() {
             assert!(body["messages"].to_string().contains("(heavy tote4)"), "{body}");
             format!("<thought>{:#}</thought>{}", answer("bay9", "r1"), answer("bay3", robot))
         });
-        let (code, result) =
-            solve(&folder, "bring it", &["--lm-url", &url, "--lm-model", "tiny", "--allocator", "lm"]);
+        let (code, result) = solve(
+            &folder,
+            "schlep tote 1 to bay 3",
+            &["--lm-url", &url, "--lm-model", "tiny", "--allocator", "lm"],
+        );
         assert_eq!(
             (code, steps(&result).pop()),
             (0, Some(format!("unload {robot} tote1 bay3"))),
@@ -271,8 +274,11 @@ fn a_chat_models_robots_bind_where_the_instruction_only_describes_them() {
         let goal = json!([{"predicate": "tote-at", "args": {"1": "tote1", "2": "bay3"}, "value": true}]);
         let answer = json!({"steps": [{"text": "bring it", "goal": goal, "robots": [robot]}]}).to_string();
         let url = model(move |_, _| answer.clone());
-        let (code, result) =
-            solve(&folder, "let the newest one bring it", &["--lm-url", &url, "--lm-model", "tiny"]);
+        let (code, result) = solve(
+            &folder,
+            "let the newest one schlep tote 1 to bay 3",
+            &["--lm-url", &url, "--lm-model", "tiny"],
+        );
         assert_eq!(
             (code, steps(&result).pop()),
             (0, Some(format!("unload {robot} tote1 bay3"))),

@@ -15,8 +15,8 @@ use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
 use super::coverage::complete;
+use super::goals;
 use super::prompt::Prompt;
-use super::{goals, requested};
 use crate::answer::json_part;
 use crate::assumption::Assumption;
 use crate::schema::IMPOSSIBLE;
@@ -30,6 +30,8 @@ use crate::world::meaning::{Draft, MOST_GOALS, Meaning, Wanted};
 
 /// The most leaves that a condition may have once its quantifiers are written out.
 const MOST_LEAVES: usize = 64 * MOST_GOALS;
+/// An objection to an allocation names at most so many able robots.
+const MOST_SUGGESTED: usize = 8;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -329,10 +331,9 @@ impl Prompt<'_> {
             Ranked::Understood(mut meaning) => {
                 let account = answer.account(&meaning);
                 let mut used = account.used.clone();
-                used.extend(answer.extent.iter().map(|it| &it.text).chain(&answer.unused).map(Name::new));
-                let doubts = requested::doubts(self.request, &meaning, &self.named.objects, &used);
-                let omissions =
-                    complete(self.request, &mut meaning, account, &answer.unused, &answer.unclear);
+                used.extend(answer.extent.iter().filter_map(|it| Some(Name::new(it.value?.to_string()))));
+                let doubts = self.doubts(&meaning, &used, &answer.unused);
+                let omissions = complete(self, &mut meaning, account, &answer.unused, &answer.unclear);
                 Checked { answer: Ranked::Understood(meaning), omissions, doubts }
             }
             Ranked::Clarify(question, _) => {
@@ -392,9 +393,17 @@ impl Prompt<'_> {
             literals(part).into_iter().any(|literal| !is_able(literal) && is_anybodys(literal))
         };
         if let Some(part) = goal.conjuncts().into_iter().filter(is_open).find(beyond) {
+            let can = |robot: &&Name| {
+                literals(part)
+                    .into_iter()
+                    .all(|it| is_feasible(vocabulary, self.request.facts, it, Some(robot)))
+            };
+            let able =
+                Vec::from_iter(vocabulary.robots.iter().filter(can).take(MOST_SUGGESTED).map(Name::as_str));
             return Err(format!(
-                "\"{text}\": {} cannot bring {part} about; allocate it to another robot",
-                step.allocated.join(" and ")
+                "\"{text}\": {} cannot bring {part} about; allocate it to {}",
+                step.allocated.join(" and "),
+                if able.is_empty() { "another robot".to_owned() } else { able.join(" or ") }
             ));
         }
         let wanted =

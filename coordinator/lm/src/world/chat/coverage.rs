@@ -6,6 +6,7 @@
 
 use lamma_pddl::Name;
 
+use super::prompt::Prompt;
 use crate::world::completeness::{Account, not_used};
 use crate::world::dialogue::answers::{is_at_once, split};
 use crate::world::dialogue::follow_up::only_names;
@@ -16,12 +17,13 @@ use crate::world::{Meaning, WorldRequest};
 
 /// Gives a meaning what its answer lists as `unused`, and returns what the answer leaves out, each as a sentence.
 pub fn complete(
-    request: &WorldRequest<'_>,
+    prompt: &Prompt<'_>,
     meaning: &mut Meaning,
     mut account: Account,
     unused: &[String],
     unclear: &[String],
 ) -> Vec<String> {
+    let request = prompt.request;
     let named = |text: &str| request.vocabulary.objects_named(request.facts, text);
     let object =
         |entry: &str| Some(request.vocabulary.objects.types.get_key_value(&Name::new(entry))?.0.clone());
@@ -41,7 +43,7 @@ pub fn complete(
         understood(request, text)
             .is_some_and(|own| is_same(meaning, &Meaning { extent: meaning.extent, ..own }))
     };
-    if !found.is_empty() && matches!(texts[..], [text] if is_grammars(text)) {
+    if !found.is_empty() && !prompt.is_scored && matches!(texts[..], [text] if is_grammars(text)) {
         found.clear();
     }
     for text in texts {

@@ -15,3 +15,4 @@ mod requested;
 pub mod schema;
 pub mod second_reader;
 mod state;
+mod wording;

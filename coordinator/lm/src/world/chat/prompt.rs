@@ -37,6 +37,8 @@ pub struct Prompt<'a> {
     pub named: Named,
     /// Whether the model also chooses the robots for each sub-goal.
     pub allocates: bool,
+    /// The model is scored alone, so the grammar's reading has no part in the checks.
+    pub is_scored: bool,
 }
 
 fn parameters(params: &[TypedName]) -> String {
@@ -125,8 +127,8 @@ fn described<'v>(
 }
 
 impl<'a> Prompt<'a> {
-    pub fn new(request: &'a WorldRequest<'a>, allocates: bool) -> Self {
-        Self { request, named: grammar::named(request), allocates }
+    pub fn new(request: &'a WorldRequest<'a>, allocates: bool, is_scored: bool) -> Self {
+        Self { request, named: grammar::named(request), allocates, is_scored }
     }
 
     pub fn messages(&self, objections: &[String]) -> Vec<Value> {

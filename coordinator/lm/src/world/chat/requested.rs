@@ -1,58 +1,85 @@
-//! Finds the goals of a chat model that the instruction has no words for.
+//! Finds the goals of a chat model that the instruction has no words for, and the words for what the world lacks.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, Term};
-use lamma_pddl::internal::terms;
+use lamma_pddl::ast::Condition;
 
-use super::goals::numbers;
+use super::coverage::texts_in_force;
+use super::prompt::Prompt;
+use super::wording::{Wording, objects};
+use crate::world::Meaning;
 use crate::world::completeness::{not_requested, occurrences};
 use crate::world::dialogue::reader::understood;
-use crate::world::{Meaning, WorldRequest};
 
-fn objects(goal: &Condition) -> impl Iterator<Item = &Name> {
-    terms(goal).filter_map(|term| if let Term::Constant(name) = term { Some(name) } else { None })
+impl Prompt<'_> {
+    /// A sentence for each doubt. The answer has the names and numbers `used`, and lists the words `unused`.
+    pub(super) fn doubts(&self, meaning: &Meaning, used: &BTreeSet<Name>, unused: &[String]) -> Vec<String> {
+        let (request, named) = (self.request, &self.named.objects);
+        let mut by_clause: BTreeMap<&str, Vec<&Condition>> = BTreeMap::new();
+        meaning.steps.iter().for_each(|step| by_clause.entry(&step.text).or_default().push(&step.goal));
+        let (mut found, mut unread) = (Vec::new(), Vec::new());
+        for (clause, goals) in by_clause {
+            if occurrences(clause, request.instruction).is_empty() {
+                // A server that enforces no schema lets the model reword a clause, which does no harm by itself.
+                if request.vocabulary.objects_named(request.facts, clause).is_subset(named) {
+                    unread.extend(goals);
+                } else {
+                    found.push(format!("the instruction has no words \"{clause}\""));
+                }
+            } else if goals.iter().any(|goal| objects(goal).any(|object| !named.contains(object)))
+                && let Some(plain) = self.grammars_reading(clause)
+            {
+                found.extend(beyond(&plain, &goals, named).map(|goal| not_requested(clause, goal)));
+            } else {
+                unread.extend(goals);
+            }
+        }
+        let by_words = self.doubts_by_words(meaning, &unread, used, unused);
+        // Where the grammar accounts for every word, none is for something absent.
+        if !by_words.is_empty() && self.grammars_reading(request.instruction).is_none() {
+            found.extend(by_words);
+        }
+        found
+    }
+
+    fn grammars_reading(&self, text: &str) -> Option<Meaning> {
+        if self.is_scored { None } else { understood(self.request, text) }
+    }
+
+    fn doubts_by_words(
+        &self,
+        meaning: &Meaning,
+        goals: &[&Condition],
+        used: &BTreeSet<Name>,
+        unused: &[String],
+    ) -> Vec<String> {
+        let (wording, text) = (Wording::new(self.request, &self.named.objects), self.request.instruction);
+        let quantities = used.iter().filter_map(|it| it.as_str().parse().ok()).collect();
+        let mut absent = wording.absent(&quantities);
+        // The user's answer to a question may say what was meant.
+        if texts_in_force(self.request) != [text] {
+            absent.clear();
+        }
+        let stray = wording.unsupported(goals, absent.is_empty());
+        let listed = Vec::from_iter(unused.iter().flat_map(|words| occurrences(words, text)));
+        let is_listed =
+            |bytes: &Range<usize>| listed.iter().any(|it| it.start < bytes.end && bytes.start < it.end);
+        absent.retain(|it| it.is_certain && !is_listed(&it.bytes));
+        let mut found = Vec::from_iter(absent.into_iter().map(|it| {
+            format!("nothing in this world matches \"{}\", so that may be impossible", &text[it.bytes])
+        }));
+        let stray = meaning.steps.iter().find(|step| Some(&step.goal) == stray);
+        found.extend(stray.map(|step| not_requested(&step.text, &step.goal)));
+        found
+    }
 }
 
-/// A sentence for each such goal. The instruction names `named`, and the answer has the names and numbers `used`.
-pub fn doubts(
-    request: &WorldRequest<'_>,
-    meaning: &Meaning,
-    named: &BTreeSet<Name>,
-    used: &BTreeSet<Name>,
-) -> Vec<String> {
-    let mut by_clause: BTreeMap<&str, Vec<&Condition>> = BTreeMap::new();
-    meaning.steps.iter().for_each(|step| by_clause.entry(&step.text).or_default().push(&step.goal));
-    let said = numbers(request.instruction);
-    let explained = BTreeSet::from_iter(used.union(named).flat_map(|name| numbers(name.as_str())));
-    let mut found = Vec::new();
-    for (clause, goals) in by_clause {
-        if occurrences(clause, request.instruction).is_empty() {
-            // A server that enforces no schema lets the model reword a clause, which does no harm by itself.
-            let own = request.vocabulary.objects_named(request.facts, clause);
-            if !own.is_subset(named) {
-                found.push(format!("the instruction has no words \"{clause}\""));
-            }
-            continue;
-        }
-        let stray = if goals.iter().all(|goal| objects(goal).all(|object| named.contains(object))) {
-            None
-        } else if let Some(plain) = understood(request, clause) {
-            let asked =
-                BTreeSet::from_iter(plain.steps.iter().flat_map(|step| objects(&step.goal)).chain(named));
-            let is_open = !plain.assumptions.is_empty()
-                || plain.steps.iter().any(|it| matches!(it.goal, Condition::Exists(..)));
-            goals.iter().find(|goal| !is_open && objects(goal).any(|object| !asked.contains(object)))
-        } else {
-            // For a "tote 9" that is not there, the schema leaves the model only other totes.
-            let has_lost_number =
-                numbers(clause).iter().any(|it| !explained.contains(it) && *it != goals.len());
-            let is_other =
-                |object: &Name| !named.contains(object) && !numbers(object.as_str()).is_subset(&said);
-            goals.iter().find(|goal| has_lost_number && objects(goal).any(is_other))
-        };
-        found.extend(stray.map(|goal| not_requested(clause, goal)));
-    }
-    found
+/// The first goal about an object that is neither in the grammar's `plain` reading of its clause nor named.
+fn beyond<'g>(plain: &Meaning, goals: &[&'g Condition], named: &BTreeSet<Name>) -> Option<&'g Condition> {
+    let asked = BTreeSet::from_iter(plain.steps.iter().flat_map(|step| objects(&step.goal)).chain(named));
+    let is_open = !plain.assumptions.is_empty()
+        || plain.steps.iter().any(|it| matches!(it.goal, Condition::Exists(..)));
+    goals.iter().copied().find(|goal| !is_open && objects(goal).any(|object| !asked.contains(object)))
 }

@@ -3,7 +3,7 @@
 //! | step | files |
 //! |---|---|
 //! | the grammar and the words of English | `rules`, `senses` (on `world::lexicon`) |
-//! | the words of the world | `world`, `names`, `frames`, `sorts`, `spelling` |
+//! | the words of the world | `world`, `names`, `frames`, `sorts`, `spelling`, `mentions` |
 //! | a sentence to trees | `sentence`, `chart`, `tree` |
 //! | a phrase to objects | `group`, `phrases`, `descriptions`, `outdated` |
 //! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `routes`, `prohibitions` |
@@ -32,6 +32,7 @@ mod goals;
 mod group;
 mod islands;
 mod links;
+pub(crate) mod mentions;
 mod mission;
 pub(crate) mod modifiers;
 mod names;
@@ -372,7 +373,7 @@ fn names_in(
     let world = World::new(&vocabulary, facts);
     let mut objects = BTreeSet::new();
     let mut kinds = Vec::new();
-    for group in Sentence::split(&world, text).iter().flat_map(Sentence::heads) {
+    for (_, group) in Sentence::split(&world, text).iter().flat_map(Sentence::heads) {
         if group.is_described { kinds.push(group.objects) } else { objects.extend(group.objects) }
     }
     (objects, kinds)

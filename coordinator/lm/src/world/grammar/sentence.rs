@@ -192,8 +192,8 @@ impl<'a> Sentence<'a> {
         likely.max_by_key(|edge| (edge.end, Cost::MAX - edge.cost)).map(|edge| edge.nodes[0].clone())
     }
 
-    /// What the names and kinds in it stand for, even if the sentence is not understood.
-    pub fn heads(&self) -> Vec<Group> {
+    /// What the names and kinds in it stand for, with their tokens, even if the sentence is not understood.
+    pub fn heads(&self) -> Vec<(Range<usize>, Group)> {
         let mut chart = Chart::new(&ENGLISH, self);
         let mut found = Vec::new();
         let mut at = 0;
@@ -209,8 +209,9 @@ impl<'a> Sentence<'a> {
                 ))
             };
             let longest = edges.filter_map(group).min_by_key(|(end, _)| std::cmp::Reverse(*end));
-            at = longest.as_ref().map_or(at + 1, |(end, _)| *end);
-            found.extend(longest.map(|(_, group)| group));
+            let end = longest.as_ref().map_or(at + 1, |(end, _)| *end);
+            found.extend(longest.map(|(_, group)| (at..end, group)));
+            at = end;
         }
         found
     }
