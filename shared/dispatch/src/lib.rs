@@ -30,9 +30,8 @@ mod tests;
 mod traffic;
 
 pub use dispatcher::{Dispatcher, Prospect};
-pub use floor::{Cause, Floor, Progress, Refusal};
+pub use floor::{Cause, Floor, Progress, Reached, Refusal};
 pub use ids::{JobId, Place, Pose, RobotId};
 pub use job::{Begun, Job, Obstruction, Purpose, Stop, Urgency, Visit};
 pub use roadmap::{Battery, Closures, Graph, Link, LinkId, Roadmap, Time, Zone};
 pub use robot::Duty;
-pub use traffic::Reached;

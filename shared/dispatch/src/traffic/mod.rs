@@ -23,7 +23,6 @@ mod timing;
 use std::collections::BTreeSet;
 
 use reservations::Reservations;
-pub use take_back::Reached;
 
 use crate::ids::{Place, RobotId};
 use crate::job::BeforeWork;
