@@ -26,7 +26,6 @@ mod stays;
 mod time_bounds;
 mod timed_plan;
 mod whole_plan;
-mod work_log;
 
 pub use floor::Availability;
 pub use lamma_dispatch::{Duty, Urgency};

@@ -1,6 +1,5 @@
 //! The dispatcher on a simulated floor.
 
-mod effort;
 mod scale;
 mod simulation;
 mod traffic;

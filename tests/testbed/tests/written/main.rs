@@ -6,7 +6,6 @@ mod achievements;
 mod batteries;
 mod corridors;
 mod effort;
-mod epochs;
 mod fleet;
 mod independence;
 mod layouts;
