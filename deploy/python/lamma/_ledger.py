@@ -38,6 +38,8 @@ class Ledger:
         self._is_committing = False
         self._turn = threading.Condition()
         self.existed = path.exists()
+        # A robot starts no step while an earlier one is in doubt, so a new file lacks nothing about these.
+        self._robots_started: set[str] = set()
         Path(f"{path}.reserve").unlink(missing_ok=True)
         self._db = sqlite3.connect(path, check_same_thread=False)
         self._db.execute("PRAGMA synchronous = EXTRA")
@@ -66,8 +68,10 @@ class Ledger:
         """
 
         def change() -> tuple[bool, Message | None]:
-            known = self._db.execute("SELECT 1 FROM attempt WHERE robot = ?", (robot,)).fetchone()
-            outcome = json.dumps(if_unknown) if if_unknown and (self.existed or known) else None
+            if if_unknown is None:
+                self._robots_started.add(robot)
+            is_complete = self.existed or robot in self._robots_started
+            outcome = json.dumps(if_unknown) if if_unknown and is_complete else None
             added = self._db.execute("INSERT OR IGNORE INTO attempt VALUES (?, ?, ?)", (attempt, robot, outcome))
             old = "SELECT id FROM attempt WHERE robot = ? ORDER BY rowid DESC LIMIT -1 OFFSET ?"
             self._db.execute(f"DELETE FROM attempt WHERE id IN ({old})", (robot, _KEPT_PER_ROBOT))

@@ -19,7 +19,7 @@ from pathlib import Path
 from benchmark import report
 from lamma import Executor, Failed, Step, Team
 from lamma._team import command
-from support import HANG, eventually, kill_at_random
+from support import HANG, eventually, kill_at_random, serve
 
 # Metres and seconds.
 TOP_SPEED = 1.5
@@ -63,10 +63,7 @@ class Site:
             self.executor.action(action)(self.perform)
 
     def serve(self, name: str) -> str:
-        path = Path(f"{name}.sock").absolute()
-        threading.Thread(target=self.executor.serve, args=(path,), daemon=True).start()
-        eventually(path.exists)
-        return f"unix:{path}"
+        return serve(self.executor, f"{name}.sock")
 
     def now(self) -> float:
         return time.monotonic() * float(self.args.speed)

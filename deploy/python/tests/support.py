@@ -42,9 +42,14 @@ def eventually(condition: Callable[[], T | None]) -> T:
     return value
 
 
-def serve(executor: Executor, name: str = "executor.sock") -> str:
-    """Serve from this process, and return the address."""
+def serve(executor: Executor, name: str = "executor.sock", *, is_first_start: bool = False) -> str:
+    """Serve from this process, and return the address.
+
+    At its first start an executor has a new ledger. A kill just before a robot's first step then leaves that in doubt.
+    """
     path = Path(name).absolute()
+    if not is_first_start:
+        Path(f"{path}.ledger").touch()
     threading.Thread(target=executor.serve, args=(path,), daemon=True).start()
     # The path exists before the executor listens, and a robot that is refused records a fault.
     with socket.socket(socket.AF_UNIX) as probe:

@@ -15,21 +15,21 @@ from unittest import mock
 import numpy
 from lamma import Executor, Step
 from lamma._ledger import Ledger
-from support import HANG, InFolder, eventually, isolated
+from support import HANG, InFolder, eventually, isolated, serve
 
 
 class Answers(InFolder):
-    def connect(self, executor: Executor) -> Callable[[str, str], Any]:
-        """Gives a function that starts a step and returns the answer."""
-        path = self.serve(executor).removeprefix("--executor=unix:")
+    def connect(self, executor: Executor, *, is_first_start: bool = True) -> Callable[..., Any]:
+        """Gives a function that starts a step, or asks about it, and returns the answer."""
+        path = serve(executor, is_first_start=is_first_start).removeprefix("unix:")
         robot = socket.socket(socket.AF_UNIX)
         self.addCleanup(robot.close)
         eventually(lambda: robot.connect_ex(path) == 0)
         robot.settimeout(HANG)
         answers = map(json.loads, robot.makefile("rb"))
 
-        def start(attempt: str, action: str) -> Any:
-            step = {"type": "start", "id": attempt, "robot": "r1", "action": action, "args": []}
+        def start(attempt: str, action: str, kind: str = "start") -> Any:
+            step = {"type": kind, "id": attempt, "robot": "r1", "action": action, "args": []}
             robot.sendall(json.dumps(step).encode() + b"\n")
             return next(answer for answer in answers if answer.get("id") == attempt)
 
@@ -57,6 +57,17 @@ class Answers(InFolder):
             executor.action("act")(function)
             answer = start(str(number), "act")
             self.assertEqual((answer["type"], answer.get("ok")), ("unknown" if ok is None else "end", ok), number)
+
+    def test_a_new_ledger_rules_out_no_step_until_the_robot_has_started_one(self) -> None:
+        send = self.connect(Executor())
+        # With look-ahead, a lost ledger had several open steps of one robot.
+        self.assertEqual([send(attempt, "act", "recover")["type"] for attempt in "ab"], ["unknown"] * 2)
+        send("c", "act")
+        self.assertEqual(send("d", "act", "recover")["reason"], "it was never started")
+
+    def test_an_older_ledger_rules_out_a_step_that_it_lacks(self) -> None:
+        send = self.connect(Executor(), is_first_start=False)
+        self.assertEqual([send("a", "act", kind)["reason"] for kind in ("recover", "start")], ["it was never started"] * 2)
 
     def test_robots_share_the_commits_of_their_ledger(self) -> None:
         """Thirty robots start a step while the disk is busy with one commit."""

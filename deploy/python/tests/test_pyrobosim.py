@@ -5,23 +5,47 @@ import logging
 import os
 import random
 import runpy
+import socket
 import time
 from collections import Counter, deque
 
 from lamma import Mission
-from support import HANG, PACKAGE, InFolder, crash_and_resume, kill_at_random
+from support import HANG, PACKAGE, InFolder, crash_and_resume, kill_at_random, serve
 
 EXAMPLE = PACKAGE / "examples/pyrobosim"
 MISSIONS = int(os.environ.get("LAMMA_MISSIONS", "12"))
 
 
 class Pyrobosim(InFolder):
+    def test_a_step_that_the_ledger_lacks_is_settled_by_the_simulators_state(self) -> None:
+        flat = runpy.run_path(str(EXAMPLE / "flat.py"))
+        world = flat["build_world"]()
+        self.addCleanup(world.shutdown)
+        with socket.socket(socket.AF_UNIX) as robot:
+            robot.settimeout(HANG)
+            robot.connect(serve(flat["executor_for"](world), is_first_start=True).removeprefix("unix:"))
+            answers = map(json.loads, robot.makefile())
+
+            def was_done(attempt, action, *args):
+                step = {"type": "recover", "id": attempt, "robot": "r3", "action": action, "args": args}
+                robot.sendall(json.dumps(step).encode() + b"\n")
+                return next(answer for answer in answers if answer.get("id") == attempt)["ok"]
+
+            self.assertFalse(was_done("1", "pick", "water", "shelf"))
+            self.assertTrue(was_done("2", "place", "water", "shelf"))
+            self.assertFalse(was_done("3", "navigate", "shelf", "desk"))
+            self.assertTrue(was_done("4", "navigate", "desk", "shelf"))
+            self.assertTrue(any(world.get_robot_by_name("r3").pick_object("water").is_success() for _ in range(20)))
+            self.assertTrue(was_done("5", "pick", "water", "shelf"))
+            self.assertFalse(was_done("6", "place", "water", "shelf"))
+
     def test_what_is_reported_done_was_done(self) -> None:
         logging.disable(logging.WARNING)
         flat = runpy.run_path(str(EXAMPLE / "flat.py"))
         world = flat["build_world"]()
         self.addCleanup(world.shutdown)
-        team = self.up(EXAMPLE / "world", self.serve(flat["executor_for"](world, speed=50)))
+        address = serve(flat["executor_for"](world, speed=50), is_first_start=True)
+        team = self.up(EXAMPLE / "world", f"--executor={address}")
         rng = random.Random(int(os.environ.get("LAMMA_SEED", "0")))
 
         def place_of(item: str) -> str:

@@ -75,6 +75,14 @@ def executor_for(world: World, speed: float = 1.0) -> Executor:
     def place(step: Step, item: str, location: str) -> None:
         execute(step)
 
+    @executor.recover
+    def was_done(step: Step) -> bool:
+        robot = world.get_robot_by_name(step.robot)
+        if step.action == "navigate":
+            return bool(robot.location.parent.name == step.args[1])
+        is_holding = robot.manipulated_object is not None
+        return is_holding if step.action == "pick" else not is_holding
+
     return executor
 
 
