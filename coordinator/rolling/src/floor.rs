@@ -12,6 +12,7 @@ use lamma_dispatch::{
 };
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
+use lamma_planner::interpreter::Change;
 use lamma_planner::timed::Target;
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal};
 use lamma_planning::mission::bans::Ban;
@@ -28,6 +29,7 @@ use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::sequence::{Sequence, Uses};
 use super::site::Site;
 use super::stays::Stays;
+use super::work_log::{Entry, LoggedStage, WorkLog};
 
 /// How often a refill that adds a fixed amount is repeated at most.
 const MOST_REFILLS: usize = 100;
@@ -85,6 +87,14 @@ pub(super) struct Begun {
     pub stages: usize,
 }
 
+/// A job as it was before the work of one stage.
+#[derive(Debug)]
+pub(super) enum JobBefore {
+    /// It has further stages, so the plan still has it.
+    Open(Option<Begun>),
+    Finished(Box<Job>),
+}
+
 pub(super) struct ProjectedFloor<'a> {
     pub semantics: Semantics<'a>,
     pub site: &'a Site,
@@ -99,6 +109,7 @@ pub(super) struct ProjectedFloor<'a> {
     pub obstacles: &'a mut Obstacles,
     pub stays: &'a mut Stays,
     pub sequence: &'a mut Sequence,
+    pub work_log: &'a mut WorkLog<JobBefore>,
     pub outcome: Outcome,
 }
 
@@ -607,29 +618,60 @@ impl ProjectedFloor<'_> {
         Ok(time)
     }
 
-    fn note_work(&mut self, robot: RobotId, visit: &Visit) {
-        let Some(job) = self.jobs.get_mut(&visit.job) else { return };
-        match visit.purpose {
-            Purpose::Stop { recipe, index } if index + 1 < job.offer.recipes[recipe].len() => {
-                job.begun = Some(Begun { member: self.site.member(robot), recipe, stages: index + 1 });
-            }
-            Purpose::Stop { .. } => {
-                let (mission, member) = (job.mission, self.site.member(robot));
-                self.jobs.remove(&visit.job);
-                self.sequence.retain(self.jobs);
-                if !self.jobs.values().any(|other| other.mission == mission && other.may_need(member)) {
-                    self.stays.arrive(member, mission);
+    /// Whether a stage's work changes nothing of the plan but its own job.
+    fn is_self_contained(&self, id: JobId, job: &Job, is_last: bool) -> bool {
+        let follows = |other: &Job| {
+            other.after.contains(&id) || matches!(other.partner, Some(Partner::Coming(it)) if it == id)
+        };
+        let has_sequel = || self.stays.missions.contains(&job.mission) || self.jobs.values().any(follows);
+        job.partner.is_none() && !self.sequence.has(id) && !(is_last && has_sequel())
+    }
+
+    /// Takes note of a visit's work, whose steps are those of the outcome from `first` on, and logs it if it can be taken back.
+    fn log_work(&mut self, robot: RobotId, visit: &Visit, first: usize, change: Change) {
+        let member = self.site.member(robot);
+        let committed = &self.outcome.committed[first..];
+        let is_own = !committed.is_empty() && committed.iter().all(|step| step.agent.index() == member);
+        let steps = is_own.then(|| committed[0].index.index()..self.progress(robot).committed);
+        match (visit.purpose, self.jobs.get(&visit.job)) {
+            (Purpose::Recharge, _) => {
+                if let Some(steps) = steps {
+                    self.work_log.push(member, Entry { steps, stage: None });
                 }
-                for other in self.jobs.values_mut() {
-                    if matches!(other.partner, Some(Partner::Coming(own)) if own == visit.job) {
-                        other.partner = Some(Partner::Waiting(member));
-                        self.outcome.waiting.insert(member);
-                    }
-                }
             }
-            Purpose::SetDown => self.outcome.interrupted.push(job.mission),
-            Purpose::Recharge => {}
+            (Purpose::SetDown, Some(job)) => self.outcome.interrupted.push(job.mission),
+            (Purpose::Stop { recipe, index }, Some(job)) => {
+                let (mission, is_last) = (job.mission, index + 1 >= job.offer.recipes[recipe].len());
+                let steps = steps.filter(|_| self.is_self_contained(visit.job, job, is_last));
+                let before = if is_last {
+                    self.finish(visit.job, member).map(Box::new).map(JobBefore::Finished)
+                } else {
+                    let begun = Begun { member, recipe, stages: index + 1 };
+                    self.jobs.get_mut(&visit.job).map(|job| JobBefore::Open(job.begun.replace(begun)))
+                };
+                // Earlier work cannot be taken back without this.
+                let Some((steps, before)) = steps.zip(before) else { return self.work_log.forget(mission) };
+                let stage = LoggedStage { mission, job: visit.job, index, change, before };
+                self.work_log.push(member, Entry { steps, stage: Some(stage) });
+            }
+            (_, None) => {}
         }
+    }
+
+    /// Removes a job whose last stage a member has been given.
+    fn finish(&mut self, id: JobId, member: usize) -> Option<Job> {
+        let job = self.jobs.remove(&id)?;
+        self.sequence.retain(self.jobs);
+        if !self.jobs.values().any(|other| other.mission == job.mission && other.may_need(member)) {
+            self.stays.arrive(member, job.mission);
+        }
+        for other in self.jobs.values_mut() {
+            if matches!(other.partner, Some(Partner::Coming(own)) if own == id) {
+                other.partner = Some(Partner::Waiting(member));
+                self.outcome.waiting.insert(member);
+            }
+        }
+        Some(job)
     }
 }
 
@@ -687,14 +729,17 @@ impl Floor for ProjectedFloor<'_> {
             self.outcome.has_early_work = true;
             return Err(Refusal::NotYet);
         }
+        let (first, mut change) = (self.outcome.committed.len(), Change::default());
         let time = self.commit(robot, Some(visit.job), Kind::Work, |floor, trial| {
-            floor.apply_visit(trial, robot, visit, Mode::Real)
+            floor.apply_visit(trial, robot, visit, Mode::Real)?;
+            change = std::mem::take(&mut trial.last_change);
+            Some(())
         });
         let time = time.map_err(|obstacle| match obstacle {
             Obstacle::CarriedStep => Refusal::NotYet,
             Obstacle::Rule | Obstacle::Other => Refusal::Impossible,
         })?;
-        self.note_work(robot, visit);
+        self.log_work(robot, visit, first, change);
         Ok(time)
     }
 

@@ -26,6 +26,7 @@ mod stays;
 mod time_bounds;
 mod timed_plan;
 mod whole_plan;
+mod work_log;
 
 pub use floor::Availability;
 pub use lamma_dispatch::{Duty, Urgency};

@@ -102,6 +102,8 @@ pub enum Kind {
 #[derive(Default)]
 pub(super) struct Trial {
     pub steps: Vec<(GroundAct, Footprint, f64)>,
+    /// What its last step has changed.
+    pub last_change: Change,
     undo: UndoLog,
     /// The monitors as they were before the trial; `None` until a step changes what they read.
     monitors: Option<Monitors>,
@@ -468,6 +470,7 @@ impl Projection {
             monitors.advance_excused(semantics.snapshot(&self.state), &change);
         }
         trial.undo.note_facts(&change);
+        trial.last_change = change;
         Some(())
     }
 

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lamma_dispatch::{
-    self as dispatch, Dispatcher, Duty, Floor, JobId, Obstruction, Prospect, Purpose, Urgency,
+    self as dispatch, Dispatcher, Duty, Floor, JobId, Obstruction, Prospect, Purpose, Reached, Urgency,
 };
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -25,7 +25,7 @@ use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::Place;
 
 use super::closures::ClosedWays;
-use super::floor::{Availability, Begun, Job, Outcome, Partner, ProjectedFloor};
+use super::floor::{Availability, Begun, Job, JobBefore, Outcome, Partner, ProjectedFloor};
 use super::interludes;
 use super::obstacles::Obstacles;
 use super::outage::{FailingStep, Outage};
@@ -36,6 +36,7 @@ use super::site::Site;
 use super::stays::Stays;
 use super::timed_plan::TimedPlan;
 use super::whole_plan::{Misfit, Ordering, WholePlan};
+use super::work_log::{Settlement, WorkLog};
 
 /// Numbers that differ by less are the same.
 const TOLERANCE: f64 = 1e-6;
@@ -127,6 +128,7 @@ pub struct RollingPlan {
     reserved: BTreeSet<usize>,
     stays: Stays,
     sequence: Sequence,
+    work_log: WorkLog<JobBefore>,
     /// By member.
     availability: Vec<Availability>,
     /// The places that are kept for a whole plan which is being made.
@@ -156,6 +158,7 @@ impl RollingPlan {
             reserved: BTreeSet::new(),
             stays: Stays::default(),
             sequence: Sequence::default(),
+            work_log: WorkLog::default(),
             availability: Vec::new(),
             reserved_places: BTreeSet::new(),
             obstacles: Obstacles::default(),
@@ -182,6 +185,7 @@ impl RollingPlan {
     pub fn resurvey(&mut self, survey: Arc<Survey>) {
         self.site = Site::new(survey);
         self.dispatcher = self.site.dispatcher();
+        self.work_log = WorkLog::default();
         self.reserved_places.clear();
         self.locate();
         for id in Vec::from_iter(self.jobs.keys().copied()) {
@@ -200,6 +204,7 @@ impl RollingPlan {
     /// From now on the dispatcher knows of the committed steps only how long they keep each robot.
     fn forget_steps(&mut self) {
         self.dispatcher.forget_steps();
+        self.work_log = WorkLog::default();
         let members = self.site.robot_ids().map(|robot| self.site.member(robot));
         self.forgotten = members.map(|member| (member, self.projection.progress(member).committed)).collect();
     }
@@ -296,6 +301,7 @@ impl RollingPlan {
         if self.urgencies.remove(&mission).is_some() {
             self.whole.remove(&mission);
             self.stays.release(mission);
+            self.work_log.forget(mission);
             let own = self.jobs.iter().filter(|(_, job)| job.mission == mission);
             own.for_each(|(&id, _)| self.dispatcher.remove(id));
             self.jobs.retain(|_, job| job.mission != mission);
@@ -584,6 +590,7 @@ impl RollingPlan {
             }
         }
         self.projection.follow(done);
+        self.work_log.follow(|member| self.projection.progress(member).done);
         // A bound that has been missed asks for nothing any more.
         self.projection.rules.restraints.monitors.pass_time(now);
     }
@@ -594,7 +601,16 @@ impl RollingPlan {
         busy: &'a BTreeSet<usize>,
     ) -> (&'a mut Dispatcher, ProjectedFloor<'a>) {
         let RollingPlan {
-            site, dispatcher, projection, jobs, availability, obstacles, stays, sequence, ..
+            site,
+            dispatcher,
+            projection,
+            jobs,
+            availability,
+            obstacles,
+            stays,
+            sequence,
+            work_log,
+            ..
         } = self;
         let outcome = Outcome::default();
         (
@@ -610,6 +626,7 @@ impl RollingPlan {
                 obstacles,
                 stays,
                 sequence,
+                work_log,
                 outcome,
             },
         )
@@ -639,10 +656,17 @@ impl RollingPlan {
             committed.extend(steps);
             self.is_outdated |= changes_map;
             interrupted.into_iter().for_each(|mission| self.withdraw(mission));
-            if !self.release_jobs(semantics) && self.waiters() == waiters && self.stays.count() == arrivals {
+            let is_settled =
+                !self.release_jobs(semantics) && self.waiters() == waiters && self.stays.count() == arrivals;
+            if is_settled || self.is_behind() {
                 return committed;
             }
         }
+    }
+
+    /// Whether [`RollingPlan::advance`] has run out of effort, and should soon be called again.
+    pub fn is_behind(&self) -> bool {
+        self.dispatcher.is_behind()
     }
 
     /// The members that wait for another robot to come for a step.
@@ -900,8 +924,9 @@ impl RollingPlan {
 
 /// Changes from outside.
 impl RollingPlan {
-    /// Begins a new epoch in this state. The steps that have `begun` count as done in it. Gives the objects of what has
-    /// changed, and withdraws the missions that name them or whose work may not have been done.
+    /// Begins a new epoch in this state. The steps that have `begun` count as done in it. The others go back into the routes, to
+    /// be judged and committed again. Gives the objects of what has changed, and withdraws the missions that name them or
+    /// whose work cannot be handed back to its job.
     pub fn restart(
         &mut self,
         semantics: Semantics<'_>,
@@ -913,25 +938,53 @@ impl RollingPlan {
         let old = std::mem::replace(&mut self.projection, Projection::new(semantics, state, restraints));
         self.projection.carried_ends =
             old.pending.iter().filter(|it| begun(it)).map(|it| old.end_of_step(it)).collect();
-        self.dispatcher.forget_steps();
         self.forgotten.clear();
         self.note_disturbance();
         if !has_same_rules {
             // A new dispatcher forgets what the old rules have meant for the map.
             self.resurvey(self.site.survey.clone());
         }
-        let is_work = |step: &&Committed| {
-            step.kind == Kind::Work || step.mission.is_some_and(|mission| self.whole.contains_key(&mission))
-        };
-        let (work, moves): (Vec<&Committed>, Vec<&Committed>) =
-            old.pending.iter().filter(|step| !begun(step)).partition(is_work);
-        work.iter().filter_map(|step| step.mission).for_each(|mission| self.withdraw(mission));
-        let footprints = moves.iter().filter_map(|it| old.footprint(semantics, &ground_act(&it.step.act)));
-        let explained = BTreeSet::from_iter(footprints.flatten().map(|(target, _)| target.atom().clone()));
+        let mut known = Vec::from_iter((0..semantics.team.members.len()).map(|it| old.progress(it).done));
+        for step in old.pending.iter().filter(|step| begun(step)) {
+            known[step.agent.index()] = step.index.index() + 1;
+        }
+        let settlement = std::mem::take(&mut self.work_log).settle(&self.projection.state, known);
+        let (mut lost, mut explained) = (BTreeSet::new(), BTreeSet::new());
+        for step in old.pending.iter().filter(|step| !begun(step)) {
+            let is_work =
+                step.kind == Kind::Work || step.mission.is_some_and(|it| self.whole.contains_key(&it));
+            if is_work && !settlement.covers(step.agent.index(), step.index.index()) {
+                lost.extend(step.mission);
+                continue;
+            }
+            let footprint = old.footprint(semantics, &ground_act(&step.step.act)).unwrap_or_default();
+            // If what work only reads has changed, its bid may be out of date.
+            let own = footprint.iter().filter(|(_, how)| !is_work || how.writes());
+            explained.extend(own.map(|(target, _)| target.atom().clone()));
+        }
+        lost.into_iter().for_each(|mission| self.withdraw(mission));
+        self.take_back(settlement);
         let mut changed = differences(&old.state, &self.projection.state);
         changed.retain(|atom| !explained.contains(atom));
         self.relocate(semantics);
         self.take_note(semantics, changed)
+    }
+
+    /// Hands the undone work back to its jobs, and the steps back to the dispatcher.
+    fn take_back(&mut self, Settlement { begun, undone, .. }: Settlement<JobBefore>) {
+        let mut first_stages = BTreeMap::new();
+        for stage in undone.into_iter().filter(|stage| self.urgencies.contains_key(&stage.mission)) {
+            first_stages.insert(stage.job, stage.index);
+            match stage.before {
+                JobBefore::Finished(job) => self.jobs.extend([(stage.job, *job)]),
+                JobBefore::Open(begun) => {
+                    self.jobs.entry(stage.job).and_modify(|job| job.begun = begun);
+                }
+            }
+        }
+        let places = self.site.robot_ids().zip(self.site.places(&self.projection.state));
+        let reached = places.map(|(robot, place)| Reached { place, steps: begun[self.site.member(robot)] });
+        self.dispatcher.take_back_steps(&Vec::from_iter(reached), &first_stages);
     }
 
     /// Goes on from an observed state, in which the steps that have `begun` count as done. Gives the objects of what has

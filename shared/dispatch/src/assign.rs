@@ -8,14 +8,17 @@
 //! alternative *recipes*, each a list of stops. A robot's *agenda* is the stops that it will visit. The *floor* is the
 //! caller, which says whether a robot can do an agenda. A *typical move* is the median duration of a move.
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::dispatcher::{Dispatcher, Scope};
+use crate::assignment::{Assignment, Scope, Search};
+use crate::dispatcher::{Dispatcher, LARGE_TEAM};
+use crate::effort::OFFER;
 use crate::floor::Floor;
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Purpose, Stop, Tier, Visit};
 use crate::matching::cheapest_matching;
-use crate::nearby::{NEAREST, Way};
+use crate::nearby::{JobsByPlace, NEAREST, Way};
 use crate::roadmap::Time;
 use crate::robot::{Duty, Position};
 
@@ -68,13 +71,42 @@ impl Offer {
     }
 }
 
+/// What the robots had before it was taken back to be assigned anew.
+#[derive(Default)]
+struct Before {
+    holders: BTreeMap<JobId, RobotId>,
+    agendas: BTreeMap<RobotId, Vec<Visit>>,
+}
+
+/// The jobs of one matching, in order. They are indexed once, when that is first needed.
+struct Jobs<'a> {
+    ids: &'a [JobId],
+    index: OnceCell<JobsByPlace>,
+}
+
+impl Jobs<'_> {
+    fn new(ids: &[JobId]) -> Jobs<'_> {
+        debug_assert!(ids.is_sorted(), "a job's row is found by binary search");
+        Jobs { ids, index: OnceCell::new() }
+    }
+}
+
 impl Dispatcher {
-    pub(crate) fn assign(&mut self, floor: &mut dyn Floor, scope: Scope) {
+    /// Makes one slice of an assignment, in which no search for candidates begins once the `allowance` is spent. Says whether
+    /// a further slice is needed.
+    pub(crate) fn assign(
+        &mut self,
+        floor: &mut dyn Floor,
+        assignment: &mut Assignment,
+        allowance: usize,
+    ) -> bool {
         self.adjust_admission();
-        let before = if scope == Scope::All { self.take_back() } else { BTreeMap::new() };
+        let before = if assignment.scope == Scope::All { self.take_back() } else { Before::default() };
         let mut releases = self.releases();
-        let late = self.judge_deadlines(&releases);
-        if scope == Scope::Unpaired {
+        if assignment.searches.is_first_slice() {
+            assignment.late = self.judge_deadlines(&releases);
+        }
+        if assignment.scope == Scope::Unpaired {
             let has_begun = |visit: &Visit| self.jobs.get(&visit.job).is_some_and(|entry| entry.has_begun);
             releases.retain(|release| self.robots[release.robot.0].agenda.iter().all(has_begun));
         }
@@ -82,22 +114,30 @@ impl Dispatcher {
         for (&job, entry) in self.jobs.iter().filter(|(_, entry)| entry.robot.is_none()) {
             tiers.entry(entry.tier()).or_default().push(job);
         }
+        self.roadmap.effort.allow(allowance);
         for (tier, mut jobs) in tiers.into_iter().rev() {
             let is_candidate =
                 |it: &Release| self.is_soon_free(it, tier) || self.may_interrupt(it, tier, false);
             let (mut candidates, others) = releases.into_iter().partition(is_candidate);
             for _ in 0..MATCHINGS {
-                if self.match_tier(floor, &mut candidates, &mut jobs, &before, &late) {
+                jobs.retain(|job| self.jobs[job].robot.is_none());
+                if self.match_tier(floor, &mut candidates, &Jobs::new(&jobs), &before, assignment) {
                     break;
                 }
             }
             releases = [candidates, others].concat();
         }
-        self.add_to_trips(floor);
-        self.plan_recharging();
-        if scope == Scope::Unpaired {
-            return;
+        for robot in self.add_to_trips(floor, &mut assignment.searches) {
+            self.keep_agenda(robot, &before);
         }
+        self.plan_recharging();
+        if assignment.scope == Scope::All {
+            self.forget_unused_distances();
+        }
+        assignment.searches.end_slice()
+    }
+
+    fn forget_unused_distances(&mut self) {
         let stops = self.jobs.values().flat_map(|entry| entry.job.recipes.iter().flatten());
         let chargers =
             self.roadmap.graphs.iter().flat_map(|graph| &graph.battery).flat_map(|it| &it.chargers);
@@ -106,14 +146,15 @@ impl Dispatcher {
     }
 
     /// Takes what has not begun off the agendas, and says who had it. A robot that leaves keeps what it has.
-    fn take_back(&mut self) -> BTreeMap<JobId, RobotId> {
-        let mut before = BTreeMap::new();
+    fn take_back(&mut self) -> Before {
+        let mut before = Before::default();
         for (&job, entry) in self.jobs.iter_mut().filter(|(_, entry)| !entry.has_begun) {
             let Some(id) = entry.robot else { continue };
             let robot = &self.robots[id.0];
             if robot.duty != Duty::Leaving || robot.unable.iter().any(|(other, ..)| *other == job) {
                 entry.robot = None;
-                before.insert(job, id);
+                before.holders.insert(job, id);
+                before.agendas.entry(id).or_insert_with(|| robot.agenda.clone());
             }
         }
         for robot in &mut self.robots {
@@ -122,6 +163,25 @@ impl Dispatcher {
             robot.agenda.retain(|it| is_kept(it.job) && (keeps_all || it.purpose != Purpose::SetDown));
         }
         before
+    }
+
+    /// Gives a robot its former agenda back without a trial, unless it or one of those jobs has been paired otherwise. Says
+    /// whether it has.
+    fn keep_agenda(&mut self, id: RobotId, before: &Before) -> bool {
+        let Some(agenda) = before.agendas.get(&id) else { return false };
+        let robot = &mut self.robots[id.0];
+        let is_available = |visit: &Visit| {
+            let holder = self.jobs.get(&visit.job).and_then(|entry| entry.robot);
+            holder.is_none_or(|holder| holder == id) && robot.unable.iter().all(|(job, ..)| *job != visit.job)
+        };
+        if !agenda.iter().all(is_available) || !robot.agenda.iter().all(|visit| agenda.contains(visit)) {
+            return false;
+        }
+        robot.agenda.clone_from(agenda);
+        for visit in agenda {
+            self.jobs.entry(visit.job).and_modify(|entry| entry.robot = Some(id));
+        }
+        true
     }
 
     /// When and where each robot that can take jobs is free.
@@ -142,6 +202,7 @@ impl Dispatcher {
         let busy = Vec::from_iter(releases.iter().map(|it| it.time).filter(|time| time.is_finite()));
         // If it is passed over, it may have to wait for a whole job of another robot.
         let wait = busy.iter().copied().fold(0.0, Time::max);
+        let robots = Vec::from_iter(releases.iter().map(|it| (it.robot, it.time, it.place)));
         let mut late = BTreeSet::new();
         for job in Vec::from_iter(self.jobs.keys().copied()) {
             let entry = &self.jobs[&job];
@@ -149,7 +210,10 @@ impl Dispatcher {
             let end = match entry.robot {
                 Some(robot) => releases.iter().find(|it| it.robot == robot).map_or(0.0, |it| it.time),
                 None => {
-                    let offers = releases.iter().filter_map(|it| self.offer(it, job, false));
+                    let is_large = releases.len() >= LARGE_TEAM;
+                    let near =
+                        if is_large { self.robots_near(job, &robots) } else { (0..releases.len()).collect() };
+                    let offers = near.into_iter().filter_map(|at| self.offer(&releases[at], job, false));
                     offers.map(Offer::end).fold(Time::INFINITY, Time::min)
                 }
             };
@@ -159,24 +223,25 @@ impl Dispatcher {
         late
     }
 
-    /// Matches robots and jobs, and removes those that it has paired. Says whether every pair was possible.
+    /// Matches robots and jobs, and removes the robots that it has paired. Says whether a further matching would be of no use.
     fn match_tier(
         &mut self,
         floor: &mut dyn Floor,
         releases: &mut Vec<Release>,
-        jobs: &mut Vec<JobId>,
-        before: &BTreeMap<JobId, RobotId>,
-        late: &BTreeSet<JobId>,
+        jobs: &Jobs<'_>,
+        before: &Before,
+        Assignment { late, searches, .. }: &mut Assignment,
     ) -> bool {
+        let holders = &before.holders;
         let cost = |release: &Release, job: JobId, known: Option<Way>| {
             let mut offer = self.offer_at(release, job, late.contains(&job), known)?;
             let entry = &self.jobs[&job];
-            if let Some(&holder) = before.get(&job) {
+            if let Some(&holder) = holders.get(&job) {
                 let first = entry.job.recipes[offer.recipe].iter().find_map(|stop| stop.place);
                 offer.approach =
                     offer.approach.max(self.time_to_replace(holder, release, first).unwrap_or(0.0));
             }
-            let inertia = match before.get(&job) == Some(&release.robot) {
+            let inertia = match holders.get(&job) == Some(&release.robot) {
                 true => INERTIA + INERTIA_PER_WASTED_MOVE * entry.wasted_moves as Time,
                 false => 0.0,
             };
@@ -186,21 +251,31 @@ impl Dispatcher {
             let time_left = entry.job.urgency.time_left.filter(|_| entry.tier().is_pressed);
             Some(cost + time_left.unwrap_or(0.0).max(0.0))
         };
-        let costs = self.candidates(releases, jobs, before, cost);
-        let mut pairs = cheapest_matching(jobs.len(), releases.len(), &costs);
+        let costs =
+            self.candidates(releases, jobs, holders, |it| searches.admit(it, &self.roadmap.effort), cost);
+        let (rows, columns) = (jobs.ids.len(), releases.len());
+        let mut pairs = cheapest_matching(rows, columns, &costs);
         // Where only near pairs are offered, those that are left over may still make one.
-        let is_short = pairs.len() < jobs.len().min(releases.len());
-        let mut is_complete = pairs.is_empty() || !is_short || jobs.len().max(releases.len()) <= NEAREST;
+        let mut is_complete =
+            pairs.is_empty() || pairs.len() == rows.min(columns) || rows.max(columns) <= NEAREST;
         let mut paired = BTreeSet::new();
-        let mut vacancies = jobs.first().map_or(0, |job| self.vacancies(self.jobs[job].tier()));
+        let mut vacancies = jobs.ids.first().map_or(0, |job| self.vacancies(self.jobs[job].tier()));
         pairs.sort_by(|a, b| a.2.total_cmp(&b.2));
         for (row, column, _) in pairs {
-            let job = jobs[row];
+            let job = jobs.ids[row];
             let release = releases[column];
             // A job that only this robot can do, such as parking, gains nothing by waiting for a nearer one.
             let is_personal = self.jobs[&job].job.robots.as_ref().is_some_and(|robots| robots.len() == 1);
             let sets_out = self.robots[release.robot.0].agenda.is_empty() && !is_personal;
-            if sets_out && vacancies == 0 {
+            // The job may have come back with a whole agenda.
+            if sets_out && vacancies == 0 || self.jobs[&job].robot.is_some() {
+                continue;
+            }
+            let is_short_of_effort = self.roadmap.effort.is_exhausted() || !searches.is_first_slice();
+            let is_as_before = holders.get(&job) == Some(&release.robot);
+            if is_short_of_effort && is_as_before && self.keep_agenda(release.robot, before) {
+                paired.insert(release.robot);
+                vacancies -= usize::from(sets_out);
                 continue;
             }
             let Some(offer) = self.offer(&release, job, late.contains(&job)) else { continue };
@@ -209,7 +284,7 @@ impl Dispatcher {
                     self.robots[release.robot.0].agenda = agenda;
                     self.jobs.entry(job).and_modify(|entry| {
                         entry.robot = Some(release.robot);
-                        if before.get(&job) != Some(&release.robot) {
+                        if !is_as_before {
                             entry.wasted_moves = entry.moves;
                         }
                     });
@@ -218,16 +293,17 @@ impl Dispatcher {
                 }
                 None => {
                     self.robots[release.robot.0].unable.insert((job, offer.recipe, offer.position));
-                    self.find_able(floor, release, jobs, releases, job);
-                    let is_refused = !self.all_robots().any(|id| self.could_do(floor, id, job));
-                    self.jobs.entry(job).and_modify(|entry| entry.is_refused = is_refused);
+                    if !self.roadmap.effort.is_exhausted() {
+                        self.find_able(floor, release, jobs, releases, job);
+                        let is_refused = !self.all_robots().any(|id| self.could_do(floor, id, job));
+                        self.jobs.entry(job).and_modify(|entry| entry.is_refused = is_refused);
+                    }
                     is_complete = false;
                 }
             }
         }
         releases.retain(|release| !paired.contains(&release.robot));
-        jobs.retain(|job| self.jobs[job].robot.is_none());
-        is_complete
+        is_complete || self.roadmap.effort.is_exhausted()
     }
 
     /// The positions of the jobs and robots that are worth pairing, each pair with its cost. The search is from the side that
@@ -235,27 +311,30 @@ impl Dispatcher {
     fn candidates(
         &self,
         releases: &[Release],
-        jobs: &[JobId],
-        before: &BTreeMap<JobId, RobotId>,
+        Jobs { ids: jobs, index }: &Jobs<'_>,
+        holders: &BTreeMap<JobId, RobotId>,
+        mut admit: impl FnMut(Search) -> bool,
         cost: impl Fn(&Release, JobId, Option<Way>) -> Option<Time>,
     ) -> Vec<(usize, usize, Time)> {
-        debug_assert!(jobs.is_sorted(), "a job's row is found by binary search");
         let mut pairs = BTreeMap::new();
         let priced =
             |row: usize, column: usize| Some(((row, column), cost(&releases[column], jobs[row], None)?));
         if jobs.len() <= releases.len() {
             let robots = Vec::from_iter(releases.iter().map(|it| (it.robot, it.time, it.place)));
-            for (row, &job) in jobs.iter().enumerate() {
+            for (row, &job) in jobs.iter().enumerate().filter(|(_, job)| admit(Search::RobotsFor(**job))) {
                 pairs.extend(
                     self.robots_near(job, &robots).into_iter().filter_map(|column| priced(row, column)),
                 );
             }
         } else {
-            let index = self.by_place(jobs);
-            for (column, release) in releases.iter().enumerate() {
+            let tier = self.jobs[&jobs[0]].tier();
+            for (column, release) in
+                releases.iter().enumerate().filter(|(_, it)| admit(Search::JobsFor(it.robot, tier)))
+            {
+                let index = index.get_or_init(|| self.by_place(jobs));
                 // The only job that a robot can do may be anywhere.
                 let places = self.roadmap.places();
-                let near = self.jobs_near(&index, release.robot, release.place, places, |job, way| {
+                let near = self.jobs_near(index, release.robot, release.place, places, |job, way| {
                     cost(release, job, way)
                 });
                 pairs.extend(
@@ -265,7 +344,7 @@ impl Dispatcher {
             }
         }
         let columns = BTreeMap::from_iter(releases.iter().enumerate().map(|(column, it)| (it.robot, column)));
-        for (job, robot) in before {
+        for (job, robot) in holders {
             let pair = jobs.binary_search(job).ok().zip(columns.get(robot).copied());
             let missing = pair.filter(|pair| !pairs.contains_key(pair));
             pairs.extend(missing.and_then(|(row, column)| priced(row, column)));
@@ -296,15 +375,16 @@ impl Dispatcher {
         &mut self,
         floor: &mut dyn Floor,
         own: Release,
-        jobs: &[JobId],
+        jobs: &Jobs<'_>,
         releases: &[Release],
         job: JobId,
     ) {
         let time = |release: &Release, job, way| self.offer_at(release, job, false, way).map(Offer::end);
-        let near =
-            |releases: &[Release], jobs: &[JobId]| self.candidates(releases, jobs, &BTreeMap::new(), time);
-        let own_pairs = near(&[own], jobs).into_iter().map(|it| (own, jobs[it.0]));
-        let others = near(releases, &[job]).into_iter().map(|it| (releases[it.1], job));
+        let near = |releases: &[Release], jobs: &Jobs<'_>| {
+            self.candidates(releases, jobs, &BTreeMap::new(), |_| true, time)
+        };
+        let own_pairs = near(&[own], jobs).into_iter().map(|it| (own, jobs.ids[it.0]));
+        let others = near(releases, &Jobs::new(&[job])).into_iter().map(|it| (releases[it.1], job));
         for (release, job) in own_pairs.chain(others) {
             if self.jobs[&job].robot.is_some() {
                 continue;
@@ -324,7 +404,7 @@ impl Dispatcher {
         let entry = &self.jobs[&job];
         let mut agendas =
             (0..entry.job.recipes.len()).map(|it| [robot.agenda.clone(), entry.visits(job, it)].concat());
-        robot.duty.takes_jobs() && entry.allows(id) && agendas.any(|agenda| floor.can_do(id, &agenda))
+        robot.duty.takes_jobs() && entry.allows(id) && agendas.any(|agenda| self.can_do(floor, id, &agenda))
     }
 
     fn weigh(&self, offer: Offer) -> Time {
@@ -353,6 +433,7 @@ impl Dispatcher {
     fn offer_at(&self, release: &Release, job: JobId, is_late: bool, known: Option<Way>) -> Option<Offer> {
         let robot = &self.robots[release.robot.0];
         let entry = self.jobs.get(&job).filter(|entry| entry.allows(release.robot))?;
+        self.roadmap.effort.add(OFFER * entry.job.recipes.len());
         let tier = entry.tier();
         let may_interrupt = self.may_interrupt(release, tier, is_late);
         let mut best: Option<Offer> = None;
@@ -411,7 +492,7 @@ impl Dispatcher {
             Position::Last => [&robot.agenda[..], &visits].concat(),
             Position::First => [&visits[..], &robot.agenda].concat(),
         };
-        if floor.can_do(id, &agenda) {
+        if self.can_do(floor, id, &agenda) {
             return Some(agenda);
         }
         let load = robot.agenda.last().filter(|_| offer.position == Position::First)?;
@@ -424,7 +505,7 @@ impl Dispatcher {
         [visits.first()?.stop.place, robot.place].into_iter().flatten().find_map(|place| {
             let stop = Stop { place: Some(place), ..load.stop };
             let set_down = [Visit { job: load.job, purpose: Purpose::SetDown, stop }];
-            let is_possible = floor.can_do(id, &[&set_down[..], &visits, &others].concat());
+            let is_possible = self.can_do(floor, id, &[&set_down[..], &visits, &others].concat());
             // The load's own visits stay until it is set down, since the job may go to another robot before.
             is_possible.then(|| [&set_down[..], &agenda].concat())
         })

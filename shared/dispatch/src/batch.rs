@@ -5,7 +5,9 @@
 
 use std::collections::BTreeSet;
 
+use crate::assignment::{Search, Searches};
 use crate::dispatcher::{Dispatcher, LARGE_TEAM, Prospect};
+use crate::effort::OFFER;
 use crate::floor::Floor;
 use crate::ids::{JobId, RobotId};
 use crate::job::{Purpose, Visit};
@@ -33,9 +35,14 @@ struct Insertion {
 }
 
 impl Dispatcher {
-    pub(crate) fn add_to_trips(&mut self, floor: &mut dyn Floor) {
-        let mut index = None;
+    /// Gives the robots whose search is left to another slice of the assignment.
+    pub(crate) fn add_to_trips(&mut self, floor: &mut dyn Floor, searches: &mut Searches) -> Vec<RobotId> {
+        let (mut index, mut left_out) = (None, Vec::new());
         for id in self.all_robots() {
+            if self.is_on_trip(id) && !searches.admit(Search::Trip(id), &self.roadmap.effort) {
+                left_out.push(id);
+                continue;
+            }
             while self.has_room(floor, id) {
                 let waiting = self.jobs.iter().filter(|(_, entry)| !entry.has_begun).map(|(job, _)| *job);
                 let index = index.get_or_insert_with(|| self.by_place(&Vec::from_iter(waiting)));
@@ -44,20 +51,29 @@ impl Dispatcher {
                 }
             }
         }
+        left_out
+    }
+
+    /// Whether a robot is under way with an agenda that a job could be added to.
+    fn is_on_trip(&self, id: RobotId) -> bool {
+        let robot = &self.robots[id.0];
+        // A recharge may be for no job, so the purposes are looked at first.
+        robot.agenda.iter().all(|visit| matches!(visit.purpose, Purpose::Stop { .. }))
+            && robot.agenda.first().is_some_and(|visit| self.jobs[&visit.job].has_begun)
+            && robot.duty == Duty::Working
+            && robot.agenda.len() < MOST_VISITS
     }
 
     fn has_room(&mut self, floor: &mut dyn Floor, id: RobotId) -> bool {
-        let robot = &self.robots[id.0];
-        let is_under_way = robot.agenda.first().is_some_and(|visit| self.jobs[&visit.job].has_begun);
-        let is_plain = robot.agenda.iter().all(|visit| matches!(visit.purpose, Purpose::Stop { .. }));
-        if !is_under_way || !is_plain || robot.duty != Duty::Working || robot.agenda.len() >= MOST_VISITS {
+        if !self.is_on_trip(id) {
             return false;
         }
+        let robot = &self.robots[id.0];
         // Most robots take one load at a time, which a few trials show sooner than the search for an insertion.
         let waiting = self.jobs.iter().filter(|(_, entry)| !entry.has_begun && entry.allows(id));
         let firsts = waiting.filter_map(|(&job, entry)| entry.visits(job, 0).first().copied());
         let trials = Vec::from_iter(firsts.take(MOST_REFUSALS.saturating_sub(robot.refusals)));
-        let has_room = trials.iter().any(|first| floor.can_do(id, &[*first]));
+        let has_room = trials.iter().any(|first| self.can_do(floor, id, &[*first]));
         self.robots[id.0].refusals += if has_room { 0 } else { trials.len() };
         has_room
     }
@@ -78,7 +94,7 @@ impl Dispatcher {
         insertions.sort_by(|a, b| a.share.total_cmp(&b.share));
         let tried = insertions.len().min(MOST_REFUSALS);
         let mut best = insertions.into_iter().take(tried);
-        let Some(Insertion { job, agenda, .. }) = best.find(|it| floor.can_do(id, &it.agenda)) else {
+        let Some(Insertion { job, agenda, .. }) = best.find(|it| self.can_do(floor, id, &it.agenda)) else {
             // A full robot passes `has_room` if a waiting job's first stop needs no room, and then repeats this search
             // at every assignment. Only in a large team is that costly enough to count these failures as refusals.
             if self.robots.len() >= LARGE_TEAM {
@@ -101,7 +117,10 @@ impl Dispatcher {
 
     /// The job's first stop goes into the trip, and its others follow together, each where that adds least.
     fn insertion(&self, robot: &Robot, job: JobId) -> Option<Insertion> {
-        let time = |agenda: &[Visit]| self.travel(robot, robot.place, agenda).0;
+        let time = |agenda: &[Visit]| {
+            self.roadmap.effort.add(OFFER);
+            self.travel(robot, robot.place, agenda).0
+        };
         let visits = self.jobs[&job].visits(job, 0);
         let (first, rest) = visits.split_at_checked(1)?;
         let trip = Vec::from_iter(robot.agenda.iter().filter(|visit| visit.job != job).copied());

@@ -9,9 +9,11 @@ use std::collections::BTreeMap;
 
 use lamma_roadmap::{ANY_POSE, Dijkstra, Random};
 
+use crate::assignment::{Assignment, Scope};
+use crate::effort::{Allowance, TRIAL};
 use crate::floor::{Floor, Refusal};
 use crate::ids::{JobId, Place, RobotId};
-use crate::job::{Begun, Entry, Job, Obstruction, Purpose, Stop, Tier, Urgency, Visit};
+use crate::job::{BeforeWork, Begun, Entry, Job, Obstruction, Purpose, Stop, Tier, Urgency, Visit};
 use crate::roadmap::{Closures, LinkId, Roadmap, Time};
 use crate::robot::{Duty, Position, Robot};
 use crate::traffic::Traffic;
@@ -46,11 +48,11 @@ pub enum Prospect {
     OutOfRange,
 }
 
-/// Which of the jobs that have not begun an assignment covers: all, or only those without a robot.
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Scope {
-    All,
-    Unpaired,
+/// How often [`Dispatcher::advance`] has planned and committed, and how often of that all robots stood.
+#[derive(Clone, Copy, Default)]
+struct Rounds {
+    all: usize,
+    idle: usize,
 }
 
 /// What has changed since jobs were assigned.
@@ -81,6 +83,10 @@ pub struct Dispatcher {
     assigned_at: u64,
     reassigned_at: u64,
     changes: Changes,
+    pub(crate) allowance: Allowance,
+    /// The assignment and the rounds that the next call goes on with, since the effort of the last one has run out.
+    assignment: Option<Assignment>,
+    interrupted: Option<Rounds>,
     is_at_standstill: bool,
 }
 
@@ -110,6 +116,9 @@ impl Dispatcher {
             assigned_at: 0,
             reassigned_at: 0,
             changes: Changes::Any,
+            allowance: Allowance::PER_CALL,
+            assignment: None,
+            interrupted: None,
             is_at_standstill: false,
         }
     }
@@ -120,12 +129,14 @@ impl Dispatcher {
         let is_surprise = self.robots.iter().map(|robot| robot.place).ne(places.iter().copied());
         if is_surprise {
             self.forget_steps();
+            self.note_change();
         }
         for (robot, &place) in self.robots.iter_mut().zip(places) {
             robot.place = place;
             robot.refusals = 0;
         }
-        self.try_again();
+        self.forget_refusals();
+        self.note_local_change();
         is_surprise
     }
 
@@ -142,8 +153,19 @@ impl Dispatcher {
         self.changes = self.changes.max(Changes::Jobs);
     }
 
+    /// A change for which single robots need other jobs or routes.
+    fn note_local_change(&mut self) {
+        self.note_progress();
+        self.traffic.routed_at = None;
+    }
+
     /// Forgets what robots have turned out to be unable to do, since the world has changed.
     pub fn try_again(&mut self) {
+        self.forget_refusals();
+        self.note_change();
+    }
+
+    fn forget_refusals(&mut self) {
         for robot in &mut self.robots {
             robot.unable.clear();
             robot.barred.clear();
@@ -151,7 +173,6 @@ impl Dispatcher {
                 robot.review_at = 0.0;
             }
         }
-        self.note_change();
     }
 
     /// Says what a robot may be asked to do, and the multiple of the usual times that it takes.
@@ -218,13 +239,18 @@ impl Dispatcher {
 
     /// Forgets a job.
     pub fn remove(&mut self, id: JobId) {
+        self.take_out(id);
+    }
+
+    fn take_out(&mut self, id: JobId) -> Option<Entry> {
         self.note_progress();
-        let Some(entry) = self.jobs.remove(&id) else { return };
+        let entry = self.jobs.remove(&id)?;
         if let Some(robot) = entry.robot.filter(|robot| self.robots[robot.0].has_job(id)) {
             self.robots[robot.0].drop_job(id);
-            self.note_change();
+            self.note_local_change();
         }
         self.robots.iter_mut().for_each(|robot| robot.unable.retain(|(job, ..)| *job != id));
+        Some(entry)
     }
 
     /// Changes how soon a job is wanted.
@@ -235,18 +261,20 @@ impl Dispatcher {
         }
     }
 
-    /// Commits the steps that are due, up to `horizon` pending ones for each robot.
+    /// Commits the steps that are due, up to `horizon` pending ones for each robot. Its effort is bounded, so it may leave the
+    /// dispatcher [behind](Dispatcher::is_behind).
     pub fn advance(&mut self, floor: &mut dyn Floor, horizon: usize) {
         self.follow(floor);
-        let mut idle_rounds = 0;
-        for round in 0..MOST_ROUNDS {
-            let is_fresh = round == 0 || self.robots.len() < LARGE_TEAM;
-            // The rounds of a large team share one effort, unless all its robots stand.
-            if is_fresh || idle_rounds > 0 {
-                self.traffic.renew_effort();
-            }
-            if is_fresh || self.traffic.routed_at.is_none() {
-                self.plan(floor);
+        let mut allowance = self.allowance;
+        let Rounds { all: first, mut idle } = self.interrupted.take().unwrap_or_default();
+        self.is_at_standstill = false;
+        for round in first..MOST_ROUNDS {
+            if round == first || self.robots.len() < LARGE_TEAM || self.traffic.routed_at.is_none() {
+                if allowance.is_used_up() {
+                    self.interrupted = Some(Rounds { all: round, idle });
+                    return;
+                }
+                self.plan(floor, &mut allowance);
             }
             if self.commit(floor, horizon) {
                 continue;
@@ -254,45 +282,77 @@ impl Dispatcher {
             let is_moving =
                 floor.has_early_work() || self.all_robots().any(|robot| floor.progress(robot).pending() > 0);
             if is_moving || self.jobs.is_empty() || self.all_robots().any(|robot| !floor.takes_steps(robot)) {
-                break;
+                return;
+            }
+            // A lack of effort is no standstill.
+            if self.is_behind() {
+                self.interrupted = Some(Rounds { all: round, idle });
+                return;
             }
             // Another robot's work may have made possible what was not.
-            if idle_rounds == 0 {
+            if idle == 0 {
                 self.try_again();
             }
-            idle_rounds += 1;
-            if idle_rounds == IDLE_ROUNDS {
-                break;
+            idle += 1;
+            if idle == IDLE_ROUNDS {
+                self.is_at_standstill = true;
+                return;
             }
         }
-        self.is_at_standstill = idle_rounds == IDLE_ROUNDS;
+    }
+
+    /// Whether the last call of [`Dispatcher::advance`] has left work to the next one, which should then come soon.
+    pub fn is_behind(&self) -> bool {
+        self.interrupted.is_some() || self.assignment.is_some() || self.traffic.is_behind()
     }
 
     /// Assigns jobs and finds routes, as far as that is due.
-    fn plan(&mut self, floor: &mut dyn Floor) {
-        let scope = self.assignment_due(floor);
-        if scope.is_none() && !self.needs_routing() {
+    fn plan(&mut self, floor: &mut dyn Floor, allowance: &mut Allowance) {
+        let assignment = self.assignment.take().or_else(|| self.begin_assignment(floor));
+        if assignment.is_none() && !self.needs_routing() {
             return;
         }
-        self.retime(floor);
-        if let Some(scope) = scope {
-            self.assign(floor, scope);
-            self.assigned_at = self.steps;
-            self.reassigned_at = if scope == Scope::All { self.steps } else { self.reassigned_at };
-            self.changes = Changes::None;
+        self.charge(&mut allowance.routing, |own, _| own.retime(floor));
+        if let Some(mut assignment) = assignment {
+            if self.charge(&mut allowance.matching, |own, left| own.assign(floor, &mut assignment, left)) {
+                self.assignment = Some(assignment);
+            }
+            // A job whose pair has come to nothing has then had no second try.
+            if allowance.matching == 0 {
+                self.changes = self.changes.max(Changes::Jobs);
+            }
         }
-        self.route(floor);
+        // However long retiming takes, one robot gets its turn.
+        self.charge(&mut allowance.routing, |own, left| own.route(floor, left.max(1)));
+    }
+
+    /// Does some work with what is `left` of an allowance, and deducts its effort from that.
+    fn charge<T>(&mut self, left: &mut usize, work: impl FnOnce(&mut Dispatcher, usize) -> T) -> T {
+        let start = self.roadmap.effort.spent();
+        let result = work(self, *left);
+        *left = left.saturating_sub(self.roadmap.effort.spent() - start);
+        result
+    }
+
+    fn begin_assignment(&mut self, floor: &dyn Floor) -> Option<Assignment> {
+        let scope = self.assignment_due(floor)?;
+        self.assigned_at = self.steps;
+        if scope == Scope::All {
+            self.reassigned_at = self.steps;
+        }
+        self.changes = Changes::None;
+        Some(Assignment::new(scope))
     }
 
     /// In a large team that is at work, changes are collected for a fraction of a step.
     fn assignment_due(&self, floor: &dyn Floor) -> Option<Scope> {
         let robots = self.robots.len();
-        if self.steps - self.reassigned_at >= REASSIGN_STEPS * robots as u64 {
+        if self.steps >= self.reassigned_at + REASSIGN_STEPS * robots as u64 {
             return Some(Scope::All);
         }
         let is_busy =
             || self.all_robots().map(|robot| floor.progress(robot).pending()).sum::<usize>() > 2 * robots;
-        let is_due = || self.steps - self.assigned_at >= robots as u64 / ASSIGNMENTS_PER_STEP || !is_busy();
+        let is_due = || self.steps >= self.assigned_at + robots as u64 / ASSIGNMENTS_PER_STEP || !is_busy();
         // A more urgent job may take a robot from another one.
         let has_one_tier = || {
             let mut tiers = self.jobs.values().map(Entry::tier);
@@ -452,17 +512,27 @@ impl Dispatcher {
         robot.agenda.iter().filter_map(|visit| self.jobs.get(&visit.job)).map(Entry::tier).max()
     }
 
+    /// Has the floor try out visits.
+    pub(crate) fn can_do(&self, floor: &mut dyn Floor, id: RobotId, visits: &[Visit]) -> bool {
+        self.roadmap.effort.add(TRIAL * visits.len());
+        floor.can_do(id, visits)
+    }
+
     /// Has a robot do the work of its next visit, where it is.
     pub(crate) fn work(
         &mut self,
         floor: &mut dyn Floor,
         id: RobotId,
         visit: &Visit,
-    ) -> Result<Time, Refusal> {
+    ) -> Result<(Time, BeforeWork), Refusal> {
         debug_assert_eq!(self.robots[id.0].agenda.first(), Some(visit));
         let duration = floor.work(id, visit)?;
         self.note_progress();
-        self.jobs.entry(visit.job).and_modify(|entry| entry.setbacks = 0);
+        let mut before = BeforeWork::default();
+        if let Some(entry) = self.jobs.get_mut(&visit.job) {
+            entry.setbacks = 0;
+            before.has_begun = entry.has_begun;
+        }
         let robot = &mut self.robots[id.0];
         robot.agenda.remove(0);
         robot.goals.retain(|goal| goal != visit);
@@ -477,13 +547,13 @@ impl Dispatcher {
             }
             Purpose::Stop { .. } | Purpose::SetDown => {
                 robot.recharged_to.clear();
-                self.remove(visit.job);
+                before.finished = self.take_out(visit.job).map(Box::new);
             }
             Purpose::Recharge => {
                 robot.must_recharge = false;
                 robot.recharged_to.insert(visit.stop.place, floor.charge(id));
             }
         }
-        Ok(duration)
+        Ok((duration, before))
     }
 }

@@ -1,15 +1,19 @@
 //! Distances on the roadmap. Only those to the targets that are in use are kept, since a table of all would not fit into memory.
 
-use std::collections::{BTreeSet, VecDeque};
-use std::sync::{MutexGuard, PoisonError};
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, BinaryHeap, VecDeque};
+use std::sync::{Arc, MutexGuard, PoisonError};
 
 use lamma_roadmap::{Dijkstra, Place};
 
 use crate::distance_tables::{Distances, Entrance, Table, Ways};
-use crate::roadmap::{Closures, LinkId, Roadmap, Time};
+use crate::effort::{ITEM, TABLE_ENTRY};
+use crate::roadmap::{Closures, Link, LinkId, Roadmap, Time};
 
 /// The most entries in all tables that are kept: half a GiB, or the targets of some hundred robots on the largest map.
 const CACHED_ENTRIES: usize = 1 << 26;
+/// A table is dropped instead of repaired if that would look at more than one of so many places.
+const PLACES_PER_REPAIR: usize = 8;
 
 impl Roadmap {
     pub(crate) fn cache(&self) -> MutexGuard<'_, Distances> {
@@ -96,8 +100,73 @@ impl Roadmap {
         cache.legs.retain(|(_, to, from), _| targets.contains(to) && targets.contains(from));
     }
 
+    /// Brings the tables into line with new closures. Without this, one robot that stops would have all of them made anew.
+    pub(crate) fn repair_distances(&self, before: &Closures) {
+        let origins = Vec::from_iter(self.graphs.iter().map(|graph| {
+            let places = before.places.symmetric_difference(&self.closed.places);
+            let entrances = places.flat_map(|&place| &graph.incoming.moves[place]);
+            let links = before.links.symmetric_difference(&self.closed.links);
+            Vec::from_iter(entrances.map(|it| it.from as Place).chain(links.map(|link| link.from)))
+        }));
+        let Distances { ways, legs, connected, .. } = &mut *self.cache();
+        legs.clear();
+        connected.clear();
+        ways.retain(|&(graph, to, is_closed), ways| {
+            !is_closed
+                || !self.graphs[graph].turns_use_energy
+                    && self.repair(graph, to, ways, &origins[graph]).is_some()
+        });
+    }
+
+    /// Repairs a table after moves from the `origins` have closed or opened, by the method of Ramalingam and Reps. `None` if it
+    /// has given up, which leaves the table useless.
+    fn repair(&self, graph: usize, to: Place, ways: &mut Ways, origins: &[Place]) -> Option<()> {
+        let (times, energies) = (Arc::make_mut(&mut ways.times), &mut ways.energies);
+        let entrances = &self.graphs[graph].incoming.moves;
+        let mut left = self.places() / PLACES_PER_REPAIR;
+        let mut spend = || {
+            self.effort.add(ITEM);
+            left = left.checked_sub(1)?;
+            Some(())
+        };
+        // First the places lose their ways that relied on a closed move, and then they take the best that a neighbour has.
+        let (mut suspects, mut changed) = (origins.to_vec(), origins.to_vec());
+        while let Some(place) = suspects.pop() {
+            let is_its_way = |link: &Link| {
+                times[link.to] + link.duration == times[place]
+                    && times[link.to] < times[place]
+                    && (energies.is_empty() || energies[link.to] + link.energy == energies[place])
+            };
+            if place != to && times[place].is_finite() && !self.moves(graph, place).any(is_its_way) {
+                spend()?;
+                times[place] = Time::INFINITY;
+                if let Some(energy) = energies.get_mut(place) {
+                    *energy = f64::INFINITY;
+                }
+                changed.push(place);
+                suspects.extend(entrances[place].iter().map(|it| it.from as Place));
+            }
+        }
+        let mut open = BinaryHeap::from_iter(changed.into_iter().map(|place| Reverse((0, place))));
+        while let Some(Reverse((_, place))) = open.pop() {
+            let time = |link: &Link| times[link.to] + link.duration;
+            let best = self.moves(graph, place).min_by(|a, b| time(a).total_cmp(&time(b)));
+            let Some(link) = best.filter(|link| time(link) < times[place]) else { continue };
+            spend()?;
+            times[place] = time(link);
+            if !energies.is_empty() {
+                energies[place] = energies[link.to] + link.energy;
+            }
+            // The bits of numbers that are not negative are ordered as the numbers are.
+            let key = |it: &Entrance| Reverse(((times[place] + it.duration).to_bits(), it.from as Place));
+            open.extend(entrances[place].iter().map(key));
+        }
+        Some(())
+    }
+
     /// The quickest ways from all places, by a search backwards from the target.
     fn search(&self, graph: usize, to: Place, closed: Option<&Closures>) -> Ways {
+        self.effort.add(TABLE_ENTRY * self.places());
         let own = &self.graphs[graph];
         let closed = closed.filter(|closed| **closed != Closures::default());
         let mut search = Dijkstra::new(self.places(), [to]);
@@ -132,8 +201,39 @@ impl Roadmap {
 
 #[cfg(test)]
 mod tests {
+    use lamma_roadmap::Random;
+
     use super::*;
-    use crate::roadmap::{Graph, Link};
+    use crate::roadmap::{Battery, Graph};
+
+    #[test]
+    fn a_repaired_table_is_what_a_new_search_finds() {
+        let (side, mut random) = (16, Random::new(1));
+        let pairs = (0..side * side).flat_map(|place| [(place, place + 1), (place, place + side)]);
+        let pairs = pairs.filter(|(_, other)| *other < side * side).flat_map(|(a, b)| [(a, b), (b, a)]);
+        let link = |(id, (from, to))| {
+            let duration = (1 + random.below(2)) as Time;
+            Link { id, from, to, duration, energy: 2.0 * duration, ..Link::default() }
+        };
+        let links = Vec::from_iter(pairs.enumerate().map(link));
+        let battery = Battery { reserves: vec![0.0; side * side], ..Battery::default() };
+        let mut roadmap =
+            Roadmap::new(vec![1; side * side], vec![Graph::new(side * side, &links, Some(battery))]);
+        let mut repaired = 0;
+        for _ in 0..100 {
+            let places = (0..random.below(3)).map(|_| random.below(side * side)).collect();
+            let closed =
+                (0..random.below(3)).map(|_| LinkId::from(&links[random.below(links.len())])).collect();
+            roadmap.close(Closures { places, links: closed, ..Closures::default() });
+            repaired += roadmap.cache().ways.len();
+            for target in [0, 77, 200] {
+                let new = roadmap.search(0, target, Some(&roadmap.closed));
+                let is_same = |own: &Ways| own.times == new.times && own.energies == new.energies;
+                assert!(roadmap.with_ways((0, target, true), is_same));
+            }
+        }
+        assert!(repaired > 150, "{repaired}");
+    }
 
     #[test]
     fn places_that_reach_each_other_need_no_table_and_the_others_get_one() {

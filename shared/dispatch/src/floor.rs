@@ -7,6 +7,15 @@ use crate::ids::{JobId, Place, Pose, RobotId};
 use crate::job::Visit;
 use crate::roadmap::{Link, Time, Zone};
 
+/// How far a robot has come when its other steps are taken back.
+#[derive(Clone, Copy, Debug)]
+pub struct Reached {
+    /// Where it is after the steps that have begun.
+    pub place: Option<Place>,
+    /// How many of the floor's steps have begun at least. Its place may show that more have.
+    pub steps: usize,
+}
+
 /// How many steps a robot has been given, and how many of them have ended.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Progress {

@@ -114,6 +114,14 @@ pub(crate) struct Entry {
     pub obstruction: Option<Obstruction>,
 }
 
+/// What a visit's work has changed of its job, in case it is taken back.
+#[derive(Debug, Default)]
+pub(crate) struct BeforeWork {
+    pub has_begun: bool,
+    /// The job, if the work was its last.
+    pub finished: Option<Box<Entry>>,
+}
+
 impl Entry {
     pub fn tier(&self) -> Tier {
         let Urgency { priority, is_pressed, .. } = self.job.urgency;

@@ -9,11 +9,13 @@
 
 mod admission;
 mod assign;
+mod assignment;
 mod batch;
 mod battery;
 mod dispatcher;
 mod distance_tables;
 mod distances;
+mod effort;
 mod floor;
 mod ids;
 mod job;
@@ -28,7 +30,7 @@ mod tests;
 mod traffic;
 
 pub use dispatcher::{Dispatcher, Prospect};
-pub use floor::{Cause, Floor, Progress, Refusal};
+pub use floor::{Cause, Floor, Progress, Reached, Refusal};
 pub use ids::{JobId, Place, Pose, RobotId};
 pub use job::{Begun, Job, Obstruction, Purpose, Stop, Urgency, Visit};
 pub use roadmap::{Battery, Closures, Graph, Link, LinkId, Roadmap, Time, Zone};

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use lamma_roadmap::Dijkstra;
 
 use crate::dispatcher::Dispatcher;
+use crate::effort::{ITEM, TABLE_ENTRY};
 use crate::ids::{JobId, Place, RobotId};
 use crate::roadmap::Time;
 
@@ -30,6 +31,7 @@ impl Dispatcher {
     }
 
     pub(crate) fn by_place(&self, jobs: &[JobId]) -> JobsByPlace {
+        self.roadmap.effort.add(ITEM * jobs.len());
         let mut index = JobsByPlace::default();
         let (mut due, mut anywhere) = (Vec::new(), Vec::new());
         for &job in jobs {
@@ -69,9 +71,12 @@ impl Dispatcher {
         }
         let most = near.len() + NEAREST;
         let mut search = Dijkstra::new(self.roadmap.places(), from);
+        // It fills a table too, but in one go.
+        self.roadmap.effort.add(TABLE_ENTRY * self.roadmap.places() / 16);
         let mut unseen = index.placed.len();
         for _ in 0..most_places {
             let Some((place, time)) = search.settle() else { break };
+            self.roadmap.effort.add(ITEM);
             if let Some(here) = index.placed.get(&place) {
                 let priced = here.iter().filter_map(|&job| Some((job, cost(job, Some((place, time)))?)));
                 near.extend(priced.take(NEAREST));
@@ -90,6 +95,7 @@ impl Dispatcher {
     /// Of some robots, each with when and where it is free, the positions of those that can be at a job first.
     pub(crate) fn robots_near(&self, job: JobId, robots: &[(RobotId, Time, Option<Place>)]) -> Vec<usize> {
         let entry = &self.jobs[&job];
+        self.roadmap.effort.add(ITEM * robots.len());
         let mut tables = BTreeMap::new();
         let mut arrivals = Vec::new();
         for (position, &(id, free, place)) in robots.iter().enumerate().filter(|(_, it)| entry.allows(it.0)) {

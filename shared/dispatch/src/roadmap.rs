@@ -9,6 +9,7 @@ pub use lamma_roadmap::Zone;
 use lamma_roadmap::{Place, Pose, PoseGraph, Turn, Turns, UNLIMITED, turn_from};
 
 use crate::distance_tables::{Distances, Entrance, Incoming};
+use crate::effort::Effort;
 use crate::reserves::Reserves;
 
 /// In the world's own unit.
@@ -202,6 +203,8 @@ pub struct Roadmap {
     pub(crate) closed: Closures,
     /// The mutex keeps a coordinator `Sync`.
     pub(crate) distances: Mutex<Distances>,
+    /// All work on this map, of which its tables are a part.
+    pub(crate) effort: Effort,
 }
 
 impl Roadmap {
@@ -240,6 +243,7 @@ impl Roadmap {
             step,
             closed: Closures::default(),
             distances: Mutex::default(),
+            effort: Effort::default(),
         }
     }
 
@@ -311,8 +315,8 @@ impl Roadmap {
                     if outages == Closures::default() { None } else { graph.reserves_under(&outages) };
             }
         }
-        self.closed = closures;
-        *self.cache() = Distances::default();
+        let before = std::mem::replace(&mut self.closed, closures);
+        self.repair_distances(&before);
         true
     }
 

@@ -1,5 +1,6 @@
 //! The dispatcher on a simulated floor.
 
+mod effort;
 mod scale;
 mod simulation;
 mod traffic;

@@ -1,7 +1,7 @@
 //! Continuous dispatching: missions are bid for, assigned and driven while the robots work.
 //!
 //! A mission's steps come from bids, or else from a plan that is made beside the others. Steps are only ever added within an
-//! epoch: taking one back needs a new epoch, which the jobs and their assignment outlast.
+//! epoch: taking one back needs a new epoch, which the jobs, their assignment and the routes outlast.
 //!
 //! `Dispatching::dispatch` is one pass of the main loop. It extends the *rolling plan*, which holds the jobs and
 //! committed steps. An *enquiry* collects the bids for some missions, the *survey* is the map as recognised from the
@@ -58,6 +58,8 @@ const INTERVAL_PER_STEP: f64 = 1.0 / 3.0;
 const LARGE_TEAM: usize = 256;
 const LARGE_INTERVAL_PER_STEP: f64 = 0.75;
 const INTERVAL_PER_ROBOT_US: u64 = 1_000;
+/// When the plan has run out of effort, it goes on after this pause, in which requests are answered.
+const BREAK_US: u64 = 1_000;
 
 #[derive(Default)]
 pub(super) struct Dispatching {
@@ -79,6 +81,8 @@ pub(super) struct Dispatching {
     /// When the missions that are being collected are bid for, even without news.
     collects_until: Option<Tick>,
     pacing: Pacing,
+    /// When the plan goes on with the work that one turn had no effort left for.
+    resumes_at: Option<Tick>,
 }
 
 /// How far the plan has taken note of each source of changes. `None` has it look again.
@@ -129,9 +133,10 @@ impl Dispatching {
         Some(format!("{} needs a plan for the whole team", mission.id()))
     }
 
-    /// When the input is looked at that has come during the interval.
+    /// When the input is looked at that has come during the interval, or the plan goes on.
     pub fn dispatches_at(&self, core: &ServiceView) -> Option<Tick> {
-        self.pacing.owed_at().filter(|_| core.activity() == Activity::Dispatching)
+        let next = self.pacing.owed_at().into_iter().chain(self.resumes_at).min();
+        next.filter(|_| core.activity() == Activity::Dispatching)
     }
 
     /// The moves of the roadmap that an outage closes, for a search.
@@ -195,7 +200,8 @@ impl Dispatching {
         if self.enquiries.collect_bids(&mut cx.core, outbox) {
             self.seen.world = None;
         }
-        if !self.pacing.admits(cx.now(), interval_us(&cx.core)) {
+        let resumes = self.resumes_at.take_if(|at| *at <= cx.now()).is_some();
+        if !self.pacing.admits(cx.now(), interval_us(&cx.core)) && !resumes {
             return;
         }
         if !self.follow_world(&mut cx.core, &mut cx.epochs, &cx.unavailable, &cx.closures, missions)
@@ -346,8 +352,12 @@ impl Dispatching {
         }
         self.set_situation(cx, missions);
         let (Some(plan), Some(semantics)) = (&mut self.plan, cx.core.semantics()) else { return Vec::new() };
-
-        plan.advance(semantics, &self.enquiries.bidders(), horizon(&cx.core))
+        let committed = plan.advance(semantics, &self.enquiries.bidders(), horizon(&cx.core));
+        if plan.is_behind() {
+            self.seen.world = None;
+            self.resumes_at = Some(cx.now().after_us(BREAK_US));
+        }
+        committed
     }
 
     fn set_situation(&mut self, cx: &Context, missions: &Missions) {

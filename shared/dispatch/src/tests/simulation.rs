@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::{
-    Battery, Cause, Dispatcher, Duty, Floor, Graph, Job, JobId, Link, Place, Progress, Purpose, Refusal,
-    Roadmap, RobotId, Stop, Time, Urgency, Visit, Zone,
+    Battery, Cause, Dispatcher, Duty, Floor, Graph, Job, JobId, Link, Place, Progress, Purpose, Reached,
+    Refusal, Roadmap, RobotId, Stop, Time, Urgency, Visit, Zone,
 };
 
 /// The links of a grid, whose places are numbered row by row.
@@ -185,6 +185,9 @@ impl Simulation {
     /// Lets the next steps end. False if no robot has any.
     pub fn tick(&mut self) -> bool {
         self.dispatcher.advance(&mut self.site, self.horizon);
+        while self.dispatcher.is_behind() {
+            self.dispatcher.advance(&mut self.site, self.horizon);
+        }
         let ends = self.site.robots.iter().filter_map(|robot| robot.ends.front().copied());
         let Some(next) = ends.reduce(Time::min) else { return false };
         self.site.now = next;
@@ -193,6 +196,38 @@ impl Simulation {
             robot.done += 1;
         }
         true
+    }
+
+    /// Takes back the steps that have not ended, all of which have to be moves or the two stops of a delivery.
+    pub fn open_epoch(&mut self) {
+        let site = &mut self.site;
+        let mut undone = BTreeMap::new();
+        for &(id, deed, _) in site.log.iter().rev().filter(|(.., end)| *end > site.now) {
+            let robot = &mut site.robots[id.0];
+            match deed {
+                Deed::Drive(from, _) => robot.place = from,
+                Deed::Load(job) => {
+                    robot.loads.retain(|load| *load != job);
+                    undone.insert(job, 0);
+                }
+                Deed::Unload(job) => {
+                    robot.loads.push(job);
+                    undone.insert(job, 1);
+                }
+                Deed::SetDown(..) | Deed::Recharge => unreachable!("{deed:?} cannot be taken back here"),
+            }
+        }
+        site.log.retain(|(.., end)| *end <= site.now);
+        site.left.clear();
+        let places = Vec::from_iter(site.robots.iter().map(|robot| Some(robot.place)));
+        // The places alone have to tell how far the robots have come.
+        let reached = Vec::from_iter(places.iter().map(|&place| Reached { place, steps: 0 }));
+        for robot in &mut site.robots {
+            (robot.ready, robot.done) = (site.now, 0);
+            robot.ends.clear();
+        }
+        self.dispatcher.take_back_steps(&reached, &undone);
+        assert!(!self.dispatcher.locate(&places));
     }
 
     pub fn run_until(&mut self, time: Time) {

@@ -8,6 +8,7 @@ use super::routing::RETRY;
 use crate::dispatcher::Dispatcher;
 use crate::floor::{Cause, Floor, Refusal};
 use crate::ids::RobotId;
+use crate::job::BeforeWork;
 use crate::roadmap::{Time, Zone};
 use crate::route::{Action, Step};
 
@@ -68,7 +69,7 @@ impl Dispatcher {
 
     /// Commits the first step of a robot's route.
     fn hand_over(&mut self, floor: &mut dyn Floor, id: RobotId, step: Step) -> Result<(), Refusal> {
-        let duration = match step.action {
+        let (duration, before) = match step.action {
             Action::Work(visit) => self.work(floor, id, &visit)?,
             Action::Move(link) => {
                 let robot = &mut self.robots[id.0];
@@ -83,7 +84,7 @@ impl Dispatcher {
                 if let Some(entry) = cause.job.and_then(|job| self.jobs.get_mut(&job)) {
                     entry.moves += 1;
                 }
-                duration
+                (duration, BeforeWork::default())
             }
         };
         let duration = (duration - step.turning / self.robots[id.0].pace).max(0.0);
@@ -98,7 +99,8 @@ impl Dispatcher {
         robot.charge = floor.charge(id);
         robot.pose = floor.pose(id);
         self.steps += 1;
-        self.traffic.pending.push(Pending { robot: id, step, duration, count: floor.progress(id).committed });
+        let count = floor.progress(id).committed;
+        self.traffic.pending.push(Pending { robot: id, step, duration, count, before });
         Ok(())
     }
 
@@ -134,7 +136,7 @@ impl Dispatcher {
                 // Another robot's work may make it possible.
                 robot.review_at = self.traffic.now + RETRY * self.roadmap.step;
                 robot.is_refused = true;
-                if !floor.can_do(id, &[visit]) {
+                if !self.can_do(floor, id, &[visit]) {
                     self.give_back(id, &visit);
                 }
             }

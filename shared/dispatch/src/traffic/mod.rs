@@ -8,7 +8,8 @@
 //! - `negotiation` plans a few robots again, with the resting ones that they displace.
 //! - `pebbles` finds a way where that fails.
 //! - `routing` decides who is planned when, and with whom.
-//! - `timing` keeps the times true to what has happened, and `commit` hands the steps out.
+//! - `timing` keeps the times true to what has happened, `commit` hands the steps out, and `take_back` returns
+//!   those that have not begun to the routes.
 
 mod commit;
 mod negotiation;
@@ -16,19 +17,20 @@ mod pebbles;
 mod reservations;
 mod routing;
 mod sipp;
+mod take_back;
 mod timing;
+
+use std::collections::BTreeSet;
 
 use reservations::Reservations;
 
 use crate::ids::{Place, RobotId};
+use crate::job::BeforeWork;
 use crate::roadmap::{Roadmap, Time};
 use crate::route::Step;
 
 /// Once a place has been entered so often, all counts are halved, so that they follow the recent traffic.
 const MOST_ENTRIES: u32 = 256;
-/// After so many states in one call, the robots that have routes get their steps before the others get routes. With more, a
-/// large team sets out sooner, and its caller answers requests later.
-const EFFORT_PER_CALL: usize = 200_000;
 
 /// A committed step that has not ended.
 #[derive(Debug)]
@@ -40,6 +42,7 @@ struct Pending {
     duration: Time,
     /// How many of the floor's steps the robot has done once it has ended.
     count: usize,
+    before: BeforeWork,
 }
 
 #[derive(Debug)]
@@ -51,8 +54,10 @@ pub(crate) struct Traffic {
     /// The states that searches may still expand to improve routes, and the time up to which that has been granted.
     credit: f64,
     credited_at: Time,
-    /// The states that searches have expanded since [`Traffic::renew_effort`].
-    effort: usize,
+    /// While robots wait for routes because a call's effort has run out: those that have had their turn.
+    reviewed: Option<BTreeSet<RobotId>>,
+    /// Steps were taken back, so moves may have lost their purpose.
+    has_stale_moves: bool,
     /// The committed steps that have not ended, in the order of their commitment.
     pending: Vec<Pending>,
     reservations: Reservations,
@@ -68,7 +73,8 @@ impl Traffic {
             routed_at: None,
             credit: f64::INFINITY,
             credited_at: 0.0,
-            effort: 0,
+            reviewed: None,
+            has_stale_moves: false,
             pending: Vec::new(),
             reservations: Reservations::default(),
             entries: vec![0; roadmap.places()],
@@ -76,16 +82,9 @@ impl Traffic {
         }
     }
 
-    fn is_out_of_effort(&self) -> bool {
-        self.effort > EFFORT_PER_CALL
-    }
-
-    /// Lets searches go on, also for the robots that had to wait for that.
-    pub fn renew_effort(&mut self) {
-        if self.is_out_of_effort() {
-            self.routed_at = None;
-        }
-        self.effort = 0;
+    /// Whether robots wait for a route only because a call's effort has run out.
+    pub fn is_behind(&self) -> bool {
+        self.reviewed.is_some()
     }
 
     fn count_entry(&mut self, place: Place) {

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::sipp::{DRIVING, Query};
 use crate::dispatcher::Dispatcher;
+use crate::effort::STATE;
 use crate::ids::RobotId;
 use crate::roadmap::{Resource, Time};
 use crate::route::Route;
@@ -132,7 +133,7 @@ impl Dispatcher {
     fn conclude(&mut self, negotiation: Negotiation, initiator: RobotId, is_kept: bool) {
         let job = self.robots[initiator.0].goals.first().map(|visit| visit.job);
         self.traffic.credit -= negotiation.effort.get() as f64;
-        self.traffic.effort += negotiation.effort.get();
+        self.roadmap.effort.add(STATE * negotiation.effort.get());
         for (id, member) in negotiation.members {
             if !is_kept {
                 self.set_route(id, member.before);

@@ -11,6 +11,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
 use crate::dispatcher::Dispatcher;
+use crate::effort::TABLE_ENTRY;
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Link, Resource, Time};
 
@@ -94,6 +95,12 @@ impl Dispatcher {
 }
 
 impl Search<'_> {
+    fn pass_over_map(&mut self) {
+        let roadmap = &self.dispatcher.roadmap;
+        self.effort += roadmap.places();
+        roadmap.effort.add(TABLE_ENTRY * roadmap.places());
+    }
+
     fn run(mut self, start: Configuration, target: Place) -> Option<Vec<(RobotId, Link)>> {
         let roadmap = &self.dispatcher.roadmap;
         let graph = self.dispatcher.robots[self.marked.0].open_graph;
@@ -132,7 +139,7 @@ impl Search<'_> {
     /// By place: the part that it is in if this one is taken out, numbered by the first neighbour in that part.
     fn parts_around(&mut self, cut: Place) -> Vec<Option<usize>> {
         let roadmap = &self.dispatcher.roadmap;
-        self.effort += roadmap.places();
+        self.pass_over_map();
         let mut parts = vec![None; roadmap.places()];
         for (part, &first) in roadmap.neighbours(cut).iter().enumerate() {
             let mut open = vec![first];
@@ -218,7 +225,7 @@ impl Search<'_> {
         is_sink: impl Fn(Place) -> bool,
     ) -> Option<Configuration> {
         let Dispatcher { roadmap, robots, .. } = self.dispatcher;
-        self.effort += roadmap.places();
+        self.pass_over_map();
         let first = |&mover: &RobotId| {
             Some(Push { mover, place: from.places[mover.0]?, vacated: None, parent: None })
         };

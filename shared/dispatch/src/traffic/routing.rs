@@ -43,7 +43,7 @@ impl Dispatcher {
     /// Retiming goes through every step, so it is not done each time that one ends.
     pub(crate) fn needs_routing(&self) -> bool {
         let is_old = |time| self.traffic.now >= time + INTERVAL * self.roadmap.step;
-        self.traffic.routed_at.is_none_or(is_old) || self.is_quiet()
+        self.traffic.routed_at.is_none_or(is_old) || self.traffic.is_behind() || self.is_quiet()
     }
 
     /// While no step is about to end, waiting brings nothing, and the time does not advance.
@@ -52,8 +52,9 @@ impl Dispatcher {
         self.traffic.pending.iter().all(|pending| pending.step.end > soon)
     }
 
-    /// Brings the routes into line with the agendas, and improves those that are due.
-    pub(crate) fn route(&mut self, floor: &dyn Floor) {
+    /// Brings the routes into line with the agendas, and improves those that are due. No robot's review begins once the
+    /// `allowance` is spent.
+    pub(crate) fn route(&mut self, floor: &dyn Floor, allowance: usize) {
         let mut order = Vec::from_iter(self.all_robots());
         for &id in &order {
             self.set_goals(id, floor.restricted_graph(id));
@@ -69,14 +70,23 @@ impl Dispatcher {
         let moves =
             (traffic.now - std::mem::replace(&mut traffic.credited_at, traffic.now)) / self.roadmap.step;
         traffic.credit = (traffic.credit.max(0.0) + CREDIT_PER_MOVE * moves).min(MOST_CREDIT);
+        self.roadmap.effort.allow(allowance);
+        self.drop_stale_moves();
+        let mut reviewed = self.traffic.reviewed.take().unwrap_or_default();
         for id in order {
             let robot = &self.robots[id.0];
-            if self.traffic.is_out_of_effort() && self.robots.iter().any(|it| !it.route.steps.is_empty()) {
-                break;
-            } else if robot.review_at <= self.traffic.now
-                || is_quiet && robot.lacks_route() && !robot.is_refused
-            {
+            let is_due =
+                robot.review_at <= self.traffic.now || is_quiet && robot.lacks_route() && !robot.is_refused;
+            if !is_due || reviewed.contains(&id) {
+                continue;
+            }
+            if !self.roadmap.effort.is_exhausted() {
                 self.review(floor, id, is_quiet);
+                reviewed.insert(id);
+            } else if robot.lacks_route() {
+                // A better route can wait for the usual time, but a first one is worth a further call.
+                self.traffic.reviewed = Some(reviewed);
+                return;
             }
         }
     }
@@ -145,7 +155,7 @@ impl Dispatcher {
         if let Some(entry) = robot.goals.first().and_then(|visit| self.jobs.get_mut(&visit.job)) {
             entry.obstruction = None;
         }
-        if self.traffic.credit <= 0.0 {
+        if self.traffic.credit <= 0.0 || self.roadmap.effort.is_exhausted() {
             return;
         }
         if !is_new && self.has_slack(id) {
@@ -153,7 +163,7 @@ impl Dispatcher {
         }
         for attempt in 0..GROUPS {
             let rivals = self.rivals(id, attempt);
-            if rivals.is_empty() {
+            if rivals.is_empty() || self.roadmap.effort.is_exhausted() {
                 break;
             }
             self.improve_routes(&[&[id], &rivals[..]].concat());

@@ -4,6 +4,7 @@
 //! lane or zone that holds only so many robots. The *floor* is the dispatcher's caller, which knows which steps have ended.
 
 use crate::dispatcher::Dispatcher;
+use crate::effort::ITEM;
 use crate::floor::Floor;
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Link, Resource, Roadmap, Time};
@@ -67,7 +68,7 @@ impl<'a> Occupancy<'a> {
 }
 
 impl Dispatcher {
-    /// Forgets all steps, since the floor has taken back those that had not begun.
+    /// Forgets all steps and routes, since the robots will be elsewhere than they lead.
     pub fn forget_steps(&mut self) {
         self.traffic.pending.clear();
         self.traffic.routed_at = None;
@@ -110,6 +111,7 @@ impl Dispatcher {
         let order = self.steps_in_order(Time::INFINITY);
         let Dispatcher { roadmap, robots, traffic, .. } = self;
         let now = traffic.now;
+        roadmap.effort.add(ITEM * (order.len() + traffic.pending.len()));
         traffic.reservations.reset(roadmap);
 
         let mut origins = Vec::from_iter(robots.iter().map(|robot| robot.place));

@@ -6,6 +6,7 @@ mod achievements;
 mod batteries;
 mod corridors;
 mod effort;
+mod epochs;
 mod fleet;
 mod independence;
 mod layouts;
