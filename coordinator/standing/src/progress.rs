@@ -59,6 +59,8 @@ pub(super) struct Progress {
     pub granted: BTreeSet<Key>,
     /// The grants that `lifecycle::workers` has not yet recorded in their missions.
     pub new_grants: Vec<Grant>,
+    /// The steps of all plans that this process has seen to end.
+    pub steps_ended: u64,
 }
 
 impl Progress {

@@ -48,10 +48,26 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
             missions.set_approach(key, Approach::Bids);
         }
     }
+    retry_unproved(cx, missions);
     match cx.unavailable.mission_on_trial() {
         Some(key) if missions.is(key, Mission::is_active) => {}
         Some(_) => cx.unavailable.end_trial(cx.core.now()),
         None => begin_trial(&cx.core, &mut cx.unavailable, missions),
+    }
+}
+
+/// Releases one mission in a turn, so that in an idle team each has the robots to itself.
+fn retry_unproved(cx: &Context, missions: &mut Missions) {
+    if !cx.unavailable.in_force().any(Outage::is_fault) {
+        return;
+    }
+    let is_idle = missions.open().all(|it| !it.is_active() || it.phase().awaits_repair());
+    let is_due = |it: &&Mission| {
+        !culprits(it).is_empty() && it.history.retry.is_due(cx.now(), cx.progress.steps_ended, is_idle)
+    };
+    let due = missions.submitted().find(is_due).map(|mission| mission.key);
+    if let Some(key) = due {
+        missions.apply(key, Event::Released);
     }
 }
 

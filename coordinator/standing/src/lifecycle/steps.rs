@@ -37,6 +37,7 @@ const MAX_FAILURES: u32 = 24;
 /// Takes note of what a new frame shows.
 pub(crate) fn follow(cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
     for (agent, act) in follow_ended_steps(&cx.core, &mut cx.progress, missions, outbox) {
+        cx.progress.steps_ended += 1;
         cx.robots.failures.succeeded(agent, &act);
         if !cx.robots.ranges.dead_refills().is_empty() {
             cx.robots.ranges.note_success(&ground_act(&act));

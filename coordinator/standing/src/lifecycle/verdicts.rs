@@ -94,7 +94,14 @@ pub(crate) fn give_up(
     }
 }
 
-/// A mission cannot be done without these things, which are unavailable.
+/// Why a mission is taken to need something that is unavailable.
+#[derive(Clone, Copy)]
+pub(crate) enum Evidence {
+    Proof,
+    SearchGaveUp,
+}
+
+/// A mission has no plan without these things, which are unavailable.
 pub(crate) fn hindered(
     cx: &Context,
     missions: &mut Missions,
@@ -102,6 +109,7 @@ pub(crate) fn hindered(
     key: Key,
     mut culprits: Vec<Outage>,
     generation: u64,
+    evidence: Evidence,
 ) {
     let words = cx.unavailable.describe(&culprits);
     let is_failing = culprits.iter().any(|outage| matches!(outage, Outage::Failing(_)));
@@ -115,14 +123,11 @@ pub(crate) fn hindered(
         // moment.
         block(cx, missions, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::GaveUp, words) });
     } else if is_failing && missions.is(key, |mission| mission.history.failures >= MOST_TRIES) {
-        fail(
-            &cx.core,
-            &cx.vocabulary,
-            missions,
-            key,
-            OutcomeKind::GaveUp,
-            format!("{words}, and there is no way without it"),
-        );
+        let why = match evidence {
+            Evidence::Proof => format!("{words}, and there is no way without it"),
+            Evidence::SearchGaveUp => format!("{words}, and no way without it was found"),
+        };
+        fail(&cx.core, &cx.vocabulary, missions, key, OutcomeKind::GaveUp, why);
     } else {
         // The mission goes back to plain bids, unless a constraint waits for its whole plan.
         if !plan.is_some_and(RollingPlan::has_obligations) {
@@ -133,7 +138,7 @@ pub(crate) fn hindered(
             let tried = cx.unavailable.tried_by(key).iter().filter(|it| cx.unavailable.lists(it));
             culprits = Vec::from_iter(BTreeSet::from_iter(tried.cloned().chain(culprits)));
         }
-        obstruct(cx, missions, key, culprits);
+        await_repair(cx, missions, key, culprits, evidence);
     }
 }
 
@@ -145,13 +150,27 @@ fn forget_escalation(missions: &mut Missions, key: Key) {
 
 /// Has a mission wait until one of these things is available again.
 pub(crate) fn obstruct(cx: &Context, missions: &mut Missions, key: Key, culprits: Vec<Outage>) {
+    await_repair(cx, missions, key, culprits, Evidence::Proof);
+}
+
+fn await_repair(cx: &Context, missions: &mut Missions, key: Key, culprits: Vec<Outage>, evidence: Evidence) {
     let words = cx.unavailable.describe(&culprits);
     if Chore::of(key).is_some() {
         return fail(&cx.core, &cx.vocabulary, missions, key, OutcomeKind::GaveUp, words);
     }
     // The wait may be long, and other missions may need what is reserved.
     missions.note(key, |mission| mission.escalation.reserved.clear());
-    missions.apply(key, Event::CutOff(culprits, Reason::Unavailable(words)));
+    let why = match evidence {
+        Evidence::Proof => {
+            missions.note(key, |mission| mission.history.retry.cancel());
+            Reason::Unavailable(words)
+        }
+        Evidence::SearchGaveUp => {
+            missions.note(key, |mission| mission.history.retry.schedule(cx.now(), cx.progress.steps_ended));
+            Reason::NoPlanMeanwhile(words)
+        }
+    };
+    missions.apply(key, Event::CutOff(culprits, why));
 }
 
 /// A mission has no plan as things are.

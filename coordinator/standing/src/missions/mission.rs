@@ -20,6 +20,7 @@ use super::escalation::Escalation;
 use super::phase::{Phase, Staying};
 use super::prepared::Prepared;
 use super::reason::Reason;
+use super::retry::Retry;
 use super::turns::Turns;
 use super::unread::Preview;
 use crate::api::{MissionStatus, State, Submission};
@@ -160,6 +161,7 @@ pub(crate) struct History {
     pub is_guarded: bool,
     /// The robots that were in the way when it last stalled.
     pub obstruction: Option<String>,
+    pub retry: Retry,
 }
 
 impl Mission {

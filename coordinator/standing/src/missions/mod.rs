@@ -10,6 +10,7 @@ mod phase;
 pub(super) mod prepared;
 mod reason;
 mod record;
+mod retry;
 mod store;
 mod turns;
 mod unread;

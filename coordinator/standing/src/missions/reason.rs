@@ -67,6 +67,8 @@ pub(crate) enum Reason {
     StepHeld(String),
     /// It needs things that are unavailable. Holds their description.
     Unavailable(String),
+    /// Its search has given up while these things were unavailable. It is not known to need them.
+    NoPlanMeanwhile(String),
     InDoubt(String),
     Unconfirmed(String),
     NoPlan(String),
@@ -135,6 +137,7 @@ impl fmt::Display for Reason {
             Reason::OtherStepOverdue(step) => write!(f, "waits while {step} is overdue"),
             Reason::StepHeld(step) => write!(f, "waits while {step} is held"),
             Reason::Unavailable(what) => write!(f, "waits for what it needs: {what}"),
+            Reason::NoPlanMeanwhile(what) => write!(f, "no plan has been found yet while {what}"),
             Reason::InDoubt(doubt) => write!(f, "{doubt}; settle it with `lamma resolve`"),
             Reason::TimeLimit => f.write_str("its time limit has passed"),
             Reason::Unconfirmed(text)

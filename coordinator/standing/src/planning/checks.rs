@@ -23,7 +23,7 @@ use super::hindrances::lasting_hindrance;
 use crate::context::Context;
 use crate::dispatching::Dispatching;
 use crate::jobs::{CHECK, Check, StandingJob};
-use crate::lifecycle::verdicts::{block, hindered, request_plan, settle, verdict};
+use crate::lifecycle::verdicts::{Evidence, block, hindered, request_plan, settle, verdict};
 use crate::missions::{Event, Key, Mission, Missions, Phase, Verdict};
 use crate::outbox::Outbox;
 use crate::robots::Robots;
@@ -137,7 +137,7 @@ impl Checks {
             }
             (Finding::Hindered(positions), _) => {
                 let culprits = positions.into_iter().map(|position| suspects[position].clone()).collect();
-                hindered(cx, missions, plan, key, culprits, generation);
+                hindered(cx, missions, plan, key, culprits, generation, Evidence::Proof);
             }
             (Finding::Undecided, Phase::Checking(Some(verdict))) => {
                 // The search has failed while these things were unavailable, and may succeed once they are back.
@@ -145,7 +145,9 @@ impl Checks {
                 let closed =
                     Vec::from_iter(suspects.into_iter().filter(|it| matches!(it, Outage::Closed(_))));
                 if !faults.is_empty() {
-                    hindered(cx, missions, plan, key, faults, generation);
+                    let is_proved = verdict.kind == OutcomeKind::Infeasible;
+                    let evidence = if is_proved { Evidence::Proof } else { Evidence::SearchGaveUp };
+                    hindered(cx, missions, plan, key, faults, generation, evidence);
                 } else if closed.is_empty() {
                     settle(cx, missions, plan, key, verdict);
                 } else {
