@@ -296,8 +296,8 @@ impl Parser {
     ) -> Option<(Name, &'t [Sexpr<'s>])> {
         let form = format!("a {kind} file has the form `(define ({kind} NAME) ...)`");
         let Some((first, more)) = top.split_first() else {
-            let found =
-                Diagnostic::error(codes::WRONG_FILE, Span::NONE, format!("the text is empty, not a {kind}"));
+            let message = format!("{} is empty, not a {kind}", self.report.source().name);
+            let found = Diagnostic::error(codes::WRONG_FILE, Span::NONE, message);
             self.report.push(found.help(form));
             return None;
         };
