@@ -150,6 +150,7 @@ fn inferred_agent_types_cover_everything_that_acts() {
         )
     };
     let lift = "(:action lift :parameters (?x - crate ?r - robot ?a - row) :effect (not (at ?x ?a)))";
+    let swap = "(:action swap :parameters (?r - robot ?d - drone ?x ?y - crate) :effect (and (not (on ?x ?d)) (on ?y ?d)))";
     for (actions, types, without_actor) in [
         (go("fly", "drone"), "[robot, drone]", "[]"),
         (
@@ -157,12 +158,13 @@ fn inferred_agent_types_cover_everything_that_acts() {
             "[robot, sprinkler]",
             "[]",
         ),
+        (go("fly", "drone") + swap, "[robot, drone]", "[]"),
         (go("convey", "crate") + lift, "[robot]", "[convey]"),
         ("(:action seep :parameters (?a ?b - row) :effect (wet ?b))".into(), "[robot]", "[seep]"),
     ] {
         let folder = tempfile::tempdir().unwrap();
         let domain = format!(
-            "(define (domain d) (:types robot drone sprinkler crate row) (:predicates (at ?x - object ?a - row) (wet ?a - row))
+            "(define (domain d) (:types robot drone sprinkler crate row) (:predicates (at ?x - object ?a - row) (wet ?a - row) (on ?x ?y))
                {} {actions})",
             go("drive", "robot")
         );
