@@ -4,11 +4,12 @@
 //!
 //! An action that fills the place requires the fact and takes it, and one that leaves the place gives it back. Any two
 //! of these three signs are evidence enough, so that a capacity is still found when the third is missing by mistake.
+//! But a mistake is the exception, so the other actions may refute a candidate.
 
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, GroundAtom};
+use lamma_pddl::ast::{Atom, Condition, GroundAtom};
 
 use crate::kinds::KindSet;
 use crate::positions::{Placed, Positions, Role};
@@ -148,9 +149,40 @@ fn note<'w>(
 }
 
 impl Capacity<'_> {
-    /// False for a fact such as `(dirty ?p)`, which an action other than leaving resets.
+    /// Whether it is room for one. False for a fact such as `(dirty ?p)`, which an action other than leaving resets.
     pub fn is_room(&self, site: &Site<'_>, positions: &Positions<'_>) -> bool {
-        self.is_given_back || self.is_never_renewed(site, positions)
+        (self.is_given_back || self.is_never_renewed(site, positions))
+            && self.is_mostly_kept(site, positions)
+            && !self.is_threshold(site)
+    }
+
+    /// Whether the actions that fill or leave it show at least half of the signs that they should.
+    fn is_mostly_kept(&self, site: &Site<'_>, positions: &Positions<'_>) -> bool {
+        let mut signs = Vec::new();
+        for schema in &site.schemas {
+            for (_, fact) in self.changed(positions, schema, true) {
+                signs.push(schema.tested(self.available).any(|it| *it == fact));
+                signs.push(schema.written(!self.available).any(|it| *it == fact));
+            }
+            for (_, fact) in self.changed(positions, schema, false) {
+                signs.push(schema.written(self.available).any(|it| *it == fact));
+            }
+        }
+        2 * signs.iter().filter(|is_shown| **is_shown).count() >= signs.len()
+    }
+
+    /// Whether it changes with only some of a holder's occupants, as `(full ?bus)` does with the last. A condition such
+    /// as `(narrow ?p)` only tells which holders have the limit.
+    fn is_threshold(&self, site: &Site<'_>) -> bool {
+        let changes = site.schemas.iter().flat_map(|schema| &schema.changes);
+        changes.filter(|change| change.atom.predicate == *self.predicate).any(|change| {
+            change.guard.into_iter().flat_map(Condition::leaves).any(|leaf| match leaf {
+                Condition::Atom(atom) => {
+                    !site.is_static(atom) || atom.args.iter().any(|arg| !change.atom.args.contains(arg))
+                }
+                other => matches!(other, Condition::Compare(..)),
+            })
+        })
     }
 
     /// Whether every action should keep it. Where only some places have the fact, those that ignore it are for the others.

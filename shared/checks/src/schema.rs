@@ -43,6 +43,8 @@ pub(crate) struct Change<'w> {
     pub is_at_end: bool,
     /// Whether no `when` or `forall` stands around it.
     pub is_certain: bool,
+    /// The condition of the innermost `when`.
+    pub guard: Option<&'w Condition>,
 }
 
 /// A change of a number.
@@ -99,7 +101,7 @@ impl<'w> Schema<'w> {
             Some(durative) => schema.add_durative(durative),
             None => {
                 schema.add_condition(&action.precondition, true, TestTime::Start);
-                schema.add_effect(&action.effect, false, true);
+                schema.add_effect(&action.effect, false, true, None);
             }
         }
         schema.kinds = schema.kinds_of_terms(&action.name, kinds, changing);
@@ -111,13 +113,17 @@ impl<'w> Schema<'w> {
         self.add_condition(&durative.over_all, true, TestTime::OverAll);
         self.add_condition(&durative.at_end, true, TestTime::End);
         for timed in &durative.effects {
+            let mut guard = None;
             for around in &timed.around {
                 match around {
                     Around::Forall(variables) => self.quantified.extend(variables),
-                    Around::When(_, condition) => self.add_condition(condition, false, TestTime::Start),
+                    Around::When(_, condition) => {
+                        self.add_condition(condition, false, TestTime::Start);
+                        guard = Some(condition);
+                    }
                 }
             }
-            self.add_effect(&timed.effect, timed.at == Moment::End, timed.around.is_empty());
+            self.add_effect(&timed.effect, timed.at == Moment::End, timed.around.is_empty(), guard);
         }
     }
 
@@ -144,19 +150,31 @@ impl<'w> Schema<'w> {
         }
     }
 
-    fn add_effect(&mut self, effect: &'w Effect, is_at_end: bool, is_certain: bool) {
+    fn add_effect(
+        &mut self,
+        effect: &'w Effect,
+        is_at_end: bool,
+        is_certain: bool,
+        guard: Option<&'w Condition>,
+    ) {
         match effect {
-            Effect::And(parts) => parts.iter().for_each(|part| self.add_effect(part, is_at_end, is_certain)),
+            Effect::And(parts) => {
+                parts.iter().for_each(|part| self.add_effect(part, is_at_end, is_certain, guard))
+            }
             Effect::Forall(variables, inner) => {
                 self.quantified.extend(variables);
-                self.add_effect(inner, is_at_end, false);
+                self.add_effect(inner, is_at_end, false, guard);
             }
             Effect::When(condition, inner) => {
                 self.add_condition(condition, false, TestTime::Start);
-                self.add_effect(inner, is_at_end, false);
+                self.add_effect(inner, is_at_end, false, Some(condition));
             }
-            Effect::Add(atom) => self.changes.push(Change { atom, holds: true, is_at_end, is_certain }),
-            Effect::Delete(atom) => self.changes.push(Change { atom, holds: false, is_at_end, is_certain }),
+            Effect::Add(atom) => {
+                self.changes.push(Change { atom, holds: true, is_at_end, is_certain, guard })
+            }
+            Effect::Delete(atom) => {
+                self.changes.push(Change { atom, holds: false, is_at_end, is_certain, guard })
+            }
             Effect::Assign(op, target, value) => {
                 self.updates.push(Update { op: *op, target, value, is_certain })
             }

@@ -418,6 +418,59 @@ fn a_goal_may_offer_two_places_but_not_ask_for_both() {
     }
 }
 
+/// A ferry whose steps of boarding and leaving have these further conditions and effects.
+fn ferry(condition: &str, boarding: &str, leaving: &str, more: &str) -> String {
+    format!(
+        "(define (domain d) (:types robot guest place)
+    (:predicates (at ?r - robot ?p - place) (lane ?a ?b - place) (waits ?g - guest ?p - place)
+      (aboard ?g - guest ?r - robot) (used ?r - robot) (full ?r - robot) (noted ?p - place))
+    (:action sail :parameters (?r - robot ?a ?b - place) :precondition (and (at ?r ?a) (lane ?a ?b))
+      :effect (and (not (at ?r ?a)) (at ?r ?b)))
+    (:action board :parameters (?r - robot ?g - guest ?p - place) :precondition (and (at ?r ?p) (waits ?g ?p) {condition})
+      :effect (and (not (waits ?g ?p)) (aboard ?g ?r) {boarding}))
+    (:action leave :parameters (?r - robot ?g - guest ?p - place) :precondition (and (at ?r ?p) (aboard ?g ?r))
+      :effect (and (not (aboard ?g ?r)) (waits ?g ?p) {leaving})) {more})"
+    )
+}
+const RIVER: &str = "(define (problem p) (:domain d) (:objects r1 - robot g1 g2 - guest x y - place)
+    (:init (lane x y) (lane y x) (at r1 x) (waits g1 x) (waits g2 x)) (:goal (waits g1 y)))";
+
+#[test]
+fn flags_that_count_to_two_are_no_room_for_one() {
+    let boarding = "(used ?r) (when (used ?r) (full ?r))";
+    let leaving = "(not (full ?r)) (when (not (full ?r)) (not (used ?r))) (when (full ?r) (used ?r))";
+    assert_eq!(warnings(&ferry("(not (full ?r))", boarding, leaving, ""), RIVER), [""; 0]);
+}
+
+#[test]
+fn a_flag_that_most_actions_ignore_is_no_room() {
+    let with_luggage = "(:action board-laden :parameters (?r - robot ?g - guest ?p - place)
+      :precondition (and (at ?r ?p) (waits ?g ?p)) :effect (and (not (waits ?g ?p)) (aboard ?g ?r) (used ?r)))
+    (:action leave-laden :parameters (?r - robot ?g - guest ?p - place)
+      :precondition (and (at ?r ?p) (aboard ?g ?r)) :effect (and (not (aboard ?g ?r)) (waits ?g ?p) (not (used ?r))))";
+    let domain = ferry("", "", "", with_luggage).replace("(lane ?a ?b))", "(lane ?a ?b) (not (used ?r)))");
+    assert_eq!(warnings(&domain, RIVER), [""; 0]);
+}
+
+#[test]
+fn two_places_that_an_action_requires_together_are_meant() {
+    let gangway = "(:action step-out :parameters (?r - robot ?g - guest ?p - place)
+      :precondition (and (at ?r ?p) (aboard ?g ?r)) :effect (waits ?g ?p))
+    (:action let-go :parameters (?r - robot ?g - guest ?q - place)
+      :precondition (and (at ?r ?q) (aboard ?g ?r) (waits ?g ?q)) :effect (and (not (aboard ?g ?r)) (noted ?q)))";
+    let problem = RIVER.replace("(waits g1 y)", "(noted y)");
+    assert_found(&ferry("", "", "", gangway), &problem, &[("(waits ?g ?q)", "", "two-places")]);
+}
+
+#[test]
+fn a_guest_works_without_the_robot_that_the_action_names() {
+    let note =
+        "(:action note :parameters (?r - robot ?g - guest ?q - place) :precondition (and (waits ?g ?q))
+      :effect (noted ?q))";
+    let problem = RIVER.replace("(waits g1 y)", "(noted y)");
+    assert_found(&ferry("", "", "", note), &problem, &[("(waits ?g ?q)", "", "work-from-afar")]);
+}
+
 #[test]
 fn shipped_worlds_get_no_warning() {
     for shipped in [Shipped::Warehouse, Shipped::Hospital, Shipped::Assembly, Shipped::Traffic] {

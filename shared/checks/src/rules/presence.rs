@@ -35,6 +35,9 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
         if position.is_none() && !schema.kinds(actor).is_within(&located) {
             continue;
         }
+        if has_other_worker(site, positions, schema, actor) {
+            continue;
+        }
         let near = connected(site, schema, actor);
         let is_far = |term: &Term| !near.contains(term) && !is_bookkeeping(site, positions, schema, term);
         let far = Vec::from_iter(schema.params.iter().filter(|param| is_far(&variable(param))));
@@ -69,6 +72,20 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
             .given(position.and_then(|own| apart(site, positions, schema, own, &variable(param))));
         found.suspect(&harm, Check::WorkFromAfar, schema.at(&param.name), problem, remedy);
     }
+}
+
+/// Whether the action gives its robot no part, and requires the presence of someone whom it leaves unchanged, such as a
+/// passenger who has got off.
+fn has_other_worker(site: &Site<'_>, positions: &Positions<'_>, schema: &Schema<'_>, actor: &Term) -> bool {
+    let is_changed = |term: &Term| {
+        schema.changes.iter().any(|change| change.atom.args.contains(term))
+            || schema.updates.iter().any(|update| update.target.args.contains(term))
+    };
+    let is_at =
+        |worker: &Term, place: &Term| !is_changed(worker) && schema.kinds(place).is_within(&positions.places);
+    let is_presence = |atom: &Atom| matches!(&atom.args[..], [a, b] if is_at(a, b) || is_at(b, a));
+    !schema.tested(true).chain(schema.written(true)).any(|atom| atom.args.contains(actor))
+        && schema.required(true).any(|atom| !site.is_static(atom) && is_presence(atom))
 }
 
 /// Whether the action moves nothing, and only assigns the term to its robot for later work, or passes on the record of

@@ -104,14 +104,15 @@ impl Rule<'_> {
         let matters = |holder: &&&Name| {
             !is_place(holder) || linked.contains(**holder) && !are_walls && !blocked.contains(**holder)
         };
-        let unusable = Vec::from_iter(unavailable.iter().filter(matters));
+        // Where loads and containers share a type, the fact tells them apart.
+        let is_load = |holder: &Name| site.kinds.contains(&self.capacity.occupants, holder);
+        let unusable = Vec::from_iter(unavailable.iter().filter(matters).filter(|holder| !is_load(holder)));
         let Some((holder, at)) = unusable.iter().find_map(|holder| Some((holder, site.declaration(holder)?)))
         else {
             return;
         };
         let problem = format!(
-            "({predicate} {holder}) never holds: `:init` lacks it, and {holder} is not in use by `{}` either{}",
-            self.capacity.filled_by,
+            "({predicate} {holder}) never holds: `:init` lacks it, and {holder} is not in use either{}",
             and_more(unusable.len())
         );
         found.add(Check::NeverAvailable, at, problem, format!("add ({predicate} {holder}) to `:init`"));

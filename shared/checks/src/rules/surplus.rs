@@ -144,7 +144,11 @@ impl<'a> Step<'a> {
                 let harm = match self.group.owner {
                     // The second occupant comes with a later step.
                     Owner::Room { .. } => self.doubling().at(Moment::Later),
-                    _ => self.left_behind(atom).unwrap_or_else(|| self.doubling()),
+                    _ => match self.left_behind(atom) {
+                        Some(harm) => harm,
+                        None if self.is_required_beside(atom) => return,
+                        None => self.doubling(),
+                    },
                 };
                 let fault = format!("and does not {} {atom}", if holds { "delete" } else { "add" });
                 (not_taken, harm, problem(&fault), schema.add_to_effect("at start", &literal(atom, !holds)))
@@ -204,6 +208,21 @@ impl<'a> Step<'a> {
         let then = [is(self.added, true), is(lying, true), is(carrier.atom, false)];
         let is_pickup = (role(lying), role(self.added)) == (Some(Role::Lying), Some(Role::Carried));
         is_pickup.then(|| Harm::of(schema).at(Moment::Later).then(then))
+    }
+
+    /// Whether another action requires both the added and the kept fact of one load. They are then meant to hold together.
+    fn is_required_beside(&self, kept: &Atom) -> bool {
+        let requires_both = |other: &Schema<'_>| {
+            let placed =
+                Vec::from_iter(other.required(true).filter_map(|it| self.positions.placed(other, it)));
+            let objects = |like: &Atom| {
+                BTreeSet::from_iter(
+                    placed.iter().filter(|it| it.atom.predicate == like.predicate).map(|it| it.object),
+                )
+            };
+            !objects(kept).is_disjoint(&objects(self.added))
+        };
+        kept.predicate != self.added.predicate && self.site.schemas.iter().any(requires_both)
     }
 
     /// Whether the load stands for a stock: it is filled into another load, or the goal wants one delivered twice.
