@@ -472,6 +472,36 @@ fn a_guest_works_without_the_robot_that_the_action_names() {
 }
 
 #[test]
+fn data_goes_by_radio_but_a_load_does_not() {
+    let radio = "(:action look :parameters (?r - robot ?p - place) :precondition (at ?r ?p) :effect (seen ?r ?p))
+    (:action tell :parameters (?r - robot ?g - guest ?x - place) :precondition (seen ?r ?x) :effect (got ?g ?x))";
+    let domain = ferry("", "", "", radio).replace("(noted ?p - place)", "(seen ?r ?p) (got ?g ?x)");
+    let problem = RIVER.replace("(waits g1 y)", "(and (got g1 y) (seen r1 y))");
+    let (data, load) = ("place) :precondition (seen ?r ?x)", "guest) :precondition (aboard ?x ?r)");
+    assert_found(&domain, &problem, &[(data, load, "work-from-afar")]);
+}
+
+#[test]
+fn a_robot_that_is_launched_needs_no_place_at_the_start() {
+    let launch = "(:action launch :parameters (?r - robot ?p - place) :precondition (not (used ?r))
+      :effect (and (used ?r) (at ?r ?p)))";
+    let problem = RIVER.replace("r1 - robot", "r1 r2 - robot").replace("(at r1 x)", "(at r1 x) (used r1)");
+    assert_eq!(warnings(&ferry("", "", "", launch), &problem), [""; 0]);
+}
+
+#[test]
+fn a_depot_keeps_its_room_with_loads_in_it() {
+    let alight = "(:action alight :parameters (?r - robot ?g - guest ?p - place)
+      :precondition (and (at ?r ?p) (aboard ?g ?r) (jetty ?p) (free ?p))
+      :effect (and (not (aboard ?g ?r)) (waits ?g ?p) (not (free ?p))))";
+    let domain = ferry("", "(free ?p)", "", alight)
+        .replace("(noted ?p - place)", "(jetty ?p - place) (depot ?p - place) (free ?p - place)")
+        .replace("(at ?r ?p) (aboard ?g ?r))", "(at ?r ?p) (aboard ?g ?r) (depot ?p))");
+    let problem = RIVER.replace("(at r1 x)", "(at r1 x) (depot x) (jetty y) (free x) (free y)");
+    assert!(warnings(&domain, &problem).iter().all(|it| !it.contains("problem.pddl")));
+}
+
+#[test]
 fn shipped_worlds_get_no_warning() {
     for shipped in [Shipped::Warehouse, Shipped::Hospital, Shipped::Assembly, Shipped::Traffic] {
         for (robots, seed) in [(4, 0), (7, 1), (40, 2)] {

@@ -50,6 +50,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
                 .any(|placed| placed.object == term && !schema.tested(true).any(|it| it == placed.atom));
             !is_taken
                 && !site.is_sensing(schema)
+                && !is_recipient(site, positions, schema, term)
                 && schema.kinds(term).is_within(&located)
                 && schema.changes.iter().any(|it| it.atom.args.contains(term))
         };
@@ -86,6 +87,22 @@ fn has_other_worker(site: &Site<'_>, positions: &Positions<'_>, schema: &Schema<
     let is_presence = |atom: &Atom| matches!(&atom.args[..], [a, b] if is_at(a, b) || is_at(b, a));
     !schema.tested(true).chain(schema.written(true)).any(|atom| atom.args.contains(actor))
         && schema.required(true).any(|atom| !site.is_static(atom) && is_presence(atom))
+}
+
+/// Whether the term only gets something that the robot has acquired and can put down nowhere, as data by radio.
+fn is_recipient(site: &Site<'_>, positions: &Positions<'_>, schema: &Schema<'_>, term: &Term) -> bool {
+    let Some(actor) = &schema.actor else { return false };
+    let is_acquired = |thing: &Term| {
+        let mut own = schema.required(true).filter(|it| it.args.contains(actor) && it.args.contains(thing));
+        own.any(|it| site.facts_of(&it.predicate).is_empty())
+    };
+    let is_put_down = |thing: &Term| {
+        let mut lying = positions.all.iter().filter(|it| it.role == Role::Lying);
+        lying.any(|it| schema.kinds(thing).overlaps(&it.objects) && site.is_written(it.predicate, true))
+    };
+    let is_data = |thing: &Term| thing != actor && is_acquired(thing) && !is_put_down(thing);
+    let mut changes = schema.changes.iter().filter(|change| change.atom.args.contains(term));
+    changes.all(|change| change.holds && change.atom.args.iter().any(is_data))
 }
 
 /// Whether the action moves nothing, and only assigns the term to its robot for later work, or passes on the record of

@@ -44,7 +44,13 @@ struct Rule<'a> {
 impl Rule<'_> {
     fn check_filled_at_start(&self, found: &mut Warnings<'_>) {
         let Capacity { predicate, available, .. } = *self.capacity;
-        let filled = BTreeMap::from_iter(self.capacity.filled(self.site));
+        let mut filled = BTreeMap::from_iter(self.capacity.filled(self.site));
+        // A place without a limit, such as a depot, is entered by an action that ignores the fact.
+        for (schema, fact) in self.capacity.entering(self.site, self.positions) {
+            if !schema.tested(available).chain(schema.written(!available)).any(|it| *it == fact) {
+                filled.retain(|holder, _| !self.site.kinds.contains(schema.kinds(&fact.args[0]), holder));
+            }
+        }
         // Where a move takes the fact only at narrow places, the wide ones keep it with robots in them.
         let mut changes = self.site.schemas.iter().flat_map(|schema| &schema.changes);
         let is_taken_at_times =

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, GroundAtom, Term};
+use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
 use lamma_pddl::internal::terms;
 use lamma_structure::{Invariant, invariants};
 use lamma_world::internal::Check;
@@ -114,11 +114,21 @@ fn check_at_least_one(
     let in_goal = BTreeSet::from_iter(terms(&site.world.task.goal));
     let matters =
         |object: &Name| position.role == Role::Robot || in_goal.contains(&Term::Constant(object.clone()));
-    let may_appear = invariants.is_empty() && position.role != Role::Robot;
+    let may_appear = invariants.is_empty() && (position.role != Role::Robot || is_deployed(site, position));
     unplaced.retain(|object| !placed.contains(object) && matters(object) && !may_appear);
     if let Some((object, at)) = unplaced.iter().find_map(|object| Some((object, site.declaration(object)?))) {
         let args = if position.key == 0 { format!("{object} PLACE") } else { format!("PLACE {object}") };
         let problem = format!("{object} starts in no place{}", and_more(unplaced.len()));
         found.add(Check::NoPlace, at, problem, format!("add ({} {args}) to `:init`", position.predicate));
     }
+}
+
+/// Whether an action gives a robot a place without a former one.
+fn is_deployed(site: &Site<'_>, position: &Position<'_>) -> bool {
+    site.schemas.iter().any(|schema| {
+        let is_own = |atom: &Atom| {
+            atom.predicate == *position.predicate && Some(&atom.args[position.key]) == schema.actor.as_ref()
+        };
+        schema.written(true).any(is_own) && !schema.tested(true).chain(schema.written(false)).any(is_own)
+    })
 }
