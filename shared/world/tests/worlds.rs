@@ -327,3 +327,16 @@ fn damaged_maps_give_a_world_or_a_message() {
         }
     }
 }
+
+#[test]
+fn a_guessed_type_includes_the_partner_of_a_joint_action() {
+    let folder = tempfile::tempdir().unwrap();
+    let domain = "(define (domain d) (:types left right - arm) (:predicates (up ?a - arm))
+        (:action raise :parameters (?a - arm) :effect (up ?a))
+        (:action lift :parameters (?l - left ?r - right) :effect (and (up ?l) (up ?r)))
+        (:action lower :parameters (?l - left ?r - right) :effect (and (not (up ?l)) (not (up ?r)))))";
+    let problem = "(define (problem p) (:domain d) (:objects l - left r - right) (:init))";
+    std::fs::write(folder.path().join("domain.pddl"), domain).unwrap();
+    std::fs::write(folder.path().join("problem.pddl"), problem).unwrap();
+    assert_eq!(format!("{:?}", World::load(folder.path()).unwrap().agent_types), "[arm]");
+}
