@@ -1,5 +1,7 @@
 //! Corrects the names of the scene's objects: "firdge", "cabnet".
 
+use std::cell::LazyCell;
+
 use super::nouns::{is_lookalike, names_in, nouns};
 use super::room::Room;
 use super::text::words;
@@ -12,7 +14,7 @@ const LONG: usize = 6;
 pub fn corrected(text: &str, room: &Room<'_>) -> (String, Vec<String>) {
     let Ok(encoder) = crate::weights::encoder() else { return (text.to_owned(), Vec::new()) };
     let (mut new, mut notes, mut done) = (String::new(), Vec::new(), 0);
-    let (nouns, names) = (nouns(text), names_in(room));
+    let (nouns, names) = (nouns(text), LazyCell::new(|| names_in(room)));
     for (from, to) in words(text) {
         let word = text[from..to].to_lowercase();
         let is_known = |word: &str| encoder.vocabulary.tokens(word).len() == 1 || is_lookalike(word);
