@@ -63,7 +63,8 @@ pub(crate) struct Market<'a> {
     pub request: &'a Request,
     pub model: &'a Model,
     pub exchange: &'a Exchange,
-    pub focus: Focus,
+    /// Computed on demand, since it reads the whole map, and the dispatcher's enquiries do without it.
+    pub focus: LazyLock<Focus, Box<dyn FnOnce() -> Focus + Send + 'a>>,
     /// The classes of interchangeable robots. Computed on demand, since only the sequential auction needs them.
     pub classes: LazyLock<Classes, Box<dyn FnOnce() -> Classes + Send + 'a>>,
     /// For each lot.
@@ -91,7 +92,7 @@ impl<'a> Market<'a> {
     pub fn new(task: DecomposedTask<'a>, exchange: &'a Exchange) -> Self {
         let (request, model) = (task.request, task.model);
         Market {
-            focus: Focus::new(model),
+            focus: LazyLock::new(Box::new(move || Focus::new(model))),
             classes: LazyLock::new(Box::new(move || Classes::new(model))),
             bid_records: vec![BidRecord::default(); task.lots.len()],
             draft: Draft::at(&model.start),
