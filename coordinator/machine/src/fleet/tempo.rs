@@ -43,6 +43,8 @@ struct Running {
     queued: f64,
     /// Since when the operator's hold has stopped this step.
     held_since: Option<Tick>,
+    /// It has been late together with most others.
+    shares_delay: bool,
 }
 
 impl Running {
@@ -86,6 +88,7 @@ pub struct Tempo {
 impl Tempo {
     /// Takes the attempts of a new frame.
     pub fn follow(&mut self, status: &Status, now: Tick) {
+        self.note_common_delay(now);
         let open = BTreeMap::from_iter(status.attempts.iter().map(|it| ((it.agent, it.id.as_str()), it)));
         let mut ended = Vec::new();
         self.running.retain(|&agent, running| {
@@ -114,6 +117,7 @@ impl Tempo {
                 allowed_us: 0.0,
                 queued: 0.0,
                 held_since: None,
+                shares_delay: false,
             };
             let running = self.running.entry(attempt.agent).or_insert_with(new);
             running.set_held(status.is_holding(attempt.agent), now);
@@ -185,18 +189,39 @@ impl Tempo {
             .map_or(1.0, |least| least.log2().round().exp2())
     }
 
-    /// The steps that are overdue, each with how long it has run.
-    fn late(&self, now: Tick) -> impl Iterator<Item = (&Running, f64)> {
+    /// The steps that take too long, each with how long it has run.
+    fn delayed(&self, now: Tick) -> Vec<(&Running, f64)> {
         let all = self.running.values().filter(|running| running.held_since.is_none());
         let all = all.map(move |running| (running, running.elapsed_us(now)));
-        let late = all.filter(|(Running { attempt, .. }, elapsed)| {
+        let delayed = all.filter(|(Running { attempt, .. }, elapsed)| {
             *elapsed > GRACE_US
                 && *elapsed
                     > GRACE_US + OVERDUE * self.pace(attempt.agent) * self.rate(attempt) * units(attempt)
         });
-        let late = Vec::from_iter(late);
-        let is_common = late.len() >= LATE_TOGETHER && 2 * late.len() > self.running.len();
-        late.into_iter().filter(move |(_, elapsed)| !is_common || *elapsed > COMMON_DELAY_US)
+        delayed.collect()
+    }
+
+    fn is_common(&self, delayed: usize) -> bool {
+        delayed >= LATE_TOGETHER && 2 * delayed > self.running.len()
+    }
+
+    /// After a common delay the ends arrive one by one, and the last would otherwise seem to be late by themselves.
+    fn note_common_delay(&mut self, now: Tick) {
+        let delayed = Vec::from_iter(self.delayed(now).iter().map(|(running, _)| running.attempt.agent));
+        if self.is_common(delayed.len()) {
+            for agent in delayed {
+                self.running.entry(agent).and_modify(|running| running.shares_delay = true);
+            }
+        }
+    }
+
+    /// The steps that are overdue, each with how long it has run.
+    fn late(&self, now: Tick) -> impl Iterator<Item = (&Running, f64)> {
+        let delayed = self.delayed(now);
+        let is_common = self.is_common(delayed.len());
+        delayed.into_iter().filter(move |(running, elapsed)| {
+            !(is_common || running.shares_delay) || *elapsed > COMMON_DELAY_US
+        })
     }
 
     pub fn overdue(&self, now: Tick) -> impl Iterator<Item = &Attempt> {
@@ -230,4 +255,39 @@ fn median(mut values: Vec<f64>) -> Option<f64> {
 /// An instantaneous action counts as one unit.
 fn units(attempt: &Attempt) -> f64 {
     if attempt.duration > 0.0 { attempt.duration } else { 1.0 }
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_protocol::message::Act;
+    use lamma_protocol::status::Session;
+    use lamma_protocol::{Epoch, StepIndex};
+
+    use super::*;
+
+    fn running(robots: u16) -> Status {
+        let mut status = Status::default();
+        status.attempts.extend((0..robots).map(|robot| Attempt {
+            id: robot.to_string(),
+            agent: AgentId(robot),
+            session: Session(0),
+            epoch: Epoch(1),
+            step: StepIndex(0),
+            // The first has an action of its own, whose usual time the others' ends do not raise.
+            act: Act::new(if robot == 0 { "load" } else { "drive" }, ["r"]),
+            duration: 1.0,
+            doubt: None,
+            stop: false,
+        }));
+        status
+    }
+
+    #[test]
+    fn the_last_step_of_a_common_delay_is_not_overdue_by_itself() {
+        let (mut tempo, second) = (Tempo::default(), |count: u64| Tick(0).after_ms(1_000 * count));
+        for (robots, at) in [(64, 0), (0, 1), (64, 1), (1, 10)] {
+            tempo.follow(&running(robots), second(at));
+        }
+        assert_eq!([10, 40].map(|at| tempo.overdue(second(at)).count()), [0, 1]);
+    }
 }
