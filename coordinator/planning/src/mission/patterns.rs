@@ -15,7 +15,7 @@ pub(super) type Pattern<'a> = Vec<(&'a Name, &'a str)>;
 
 /// Conditions that hold together unless a step matches one of the patterns.
 ///
-/// A planner grounds each disjunction for every instance. Therefore patterns with one argument in common, such as totes
+/// A planner tests each disjunction for every instance. Therefore patterns with one argument in common, such as totes
 /// that must not get to one bay, share a disjunction.
 pub(super) fn excluding(patterns: Vec<Pattern<'_>>) -> Vec<Condition> {
     if patterns.len() <= FEW {

@@ -3,7 +3,7 @@
 use super::relation::{Relation, UNBOUND};
 use super::relevance::{Values, matters};
 use super::{GroundError, GroundLimits};
-use crate::lifted::{Body, LiftedAtom, Role, Symbols, Term};
+use crate::lifted::{Body, Formula, LiftedAtom, Role, Symbols, Term};
 
 /// The clock is read once in so many steps.
 const STEPS_BETWEEN_CHECKS: u64 = 1 << 14;
@@ -239,11 +239,25 @@ impl<'a> Join<'a> {
 
     /// Whether the (in)equalities and the absent static atoms allow the binding so far.
     fn consistent(&self) -> bool {
-        let equal_allows = self.body.equal.iter().all(|&(left, right, same)| {
-            let (left, right) = (self.value(left), self.value(right));
-            left == UNBOUND || right == UNBOUND || (left == right) == same
-        });
-        equal_allows && self.body.absent.iter().all(|atom| self.absent_allows(atom))
+        let equal_allows =
+            self.body.equal.iter().all(|&(left, right, same)| self.equality_allows(left, right, same));
+        equal_allows
+            && self.body.equality_clauses.iter().all(|clause| self.clause_allows(clause))
+            && self.body.absent.iter().all(|atom| self.absent_allows(atom))
+    }
+
+    fn equality_allows(&self, left: Term, right: Term, same: bool) -> bool {
+        let (left, right) = (self.value(left), self.value(right));
+        left == UNBOUND || right == UNBOUND || (left == right) == same
+    }
+
+    fn clause_allows(&self, clause: &Formula) -> bool {
+        match *clause {
+            Formula::And(ref parts) => parts.iter().all(|part| self.clause_allows(part)),
+            Formula::Or(ref parts) => parts.iter().any(|part| self.clause_allows(part)),
+            Formula::Equal { left, right, positive } => self.equality_allows(left, right, positive),
+            _ => unreachable!("an equality clause only compares terms"),
+        }
     }
 
     fn absent_allows(&self, atom: &LiftedAtom) -> bool {

@@ -91,6 +91,8 @@ pub(crate) struct Body {
     pub absent: Vec<LiftedAtom>,
     /// Which terms are (`true`) or are not (`false`) the same object.
     pub equal: Vec<(Term, Term, bool)>,
+    /// Disjunctions that only compare terms. As derived predicates they would be grounded for all combinations of objects.
+    pub equality_clauses: Vec<Formula>,
     /// Universally quantified conditions.
     pub foralls: Vec<Formula>,
     /// Comparisons of numbers.

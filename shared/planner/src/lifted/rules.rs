@@ -166,6 +166,9 @@ impl Lifter {
             while let Some(part) = agenda.pop() {
                 match part {
                     Formula::And(inner) => agenda.extend(inner.into_iter().rev()),
+                    Formula::Or(ref choices) if !choices.is_empty() && only_compares_terms(&part) => {
+                        body.equality_clauses.push(part)
+                    }
                     Formula::Or(_) | Formula::Exists(..) => complex.push(part),
                     simple => self.conjoin(simple, scope, &mut body),
                 }
@@ -212,9 +215,34 @@ impl Lifter {
     }
 }
 
+fn only_compares_terms(formula: &Formula) -> bool {
+    match formula {
+        Formula::And(parts) | Formula::Or(parts) => parts.iter().all(only_compares_terms),
+        other => matches!(other, Formula::Equal { .. }),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use lamma_pddl::{Source, parse_domain, parse_problem};
+
+    #[test]
+    fn closed_lanes_cost_no_instances() {
+        let each = |count: usize, text: &dyn Fn(usize) -> String| String::from_iter((0..count).map(text));
+        let domain = format!(
+            "(define (domain d) (:constants {}) (:predicates (at ?p) (lane ?a ?b))
+              (:action go :parameters (?a ?b) :precondition (and (at ?a) (lane ?a ?b) {})
+                :effect (and (not (at ?a)) (at ?b))))",
+            each(101, &|n| format!("p{n} ")),
+            each(5, &|n| format!("(not (and (= ?a p{}) (= ?b p{n})))", n + 1)),
+        );
+        let lanes = each(100, &|n| format!("(lane p{n} p{0}) (lane p{0} p{n})", n + 1));
+        let problem = format!("(define (problem p) (:domain d) (:init (at p0) {lanes}) (:goal (at p100)))");
+        let domain = parse_domain(&Source::new("domain", domain)).expect("a domain").value;
+        let problem = parse_problem(&Source::new("problem", problem)).expect("a problem").value;
+        let limits = crate::GroundLimits { instances: 1_000, ..Default::default() };
+        assert_eq!(crate::ground(&domain, &problem, &limits).expect("a task").operators.len(), 195);
+    }
 
     #[test]
     fn an_effect_begins_with_the_parameters_it_depends_on() {
