@@ -233,7 +233,7 @@ BENCHMARKS = {
         lower=("with a warning",),
     ),
     "public-worlds": Benchmark(
-        "50 worlds from public repositories, unchanged",
+        "70 worlds from public repositories, unchanged",
         "tests/benchmarks/mistakes/public_worlds.py {data}/public-worlds",
         higher=("of them ran",),
     ),

@@ -2,8 +2,8 @@
 
 public_worlds.csv has each world's repository, commit and files, its robots, and a verdict on whether it is sound. Robots and
 verdicts are model-labelled, from reading the files. The files are not part of the project: put each pair into
-FOLDER/SET/OWNER+NAME as domain.pddl and problem.pddl. Whether a warning is true is left to the reader. The set
-`held-out` has been used for mends since its first score; `later` was chosen after those.
+FOLDER/SET/OWNER+NAME as domain.pddl and problem.pddl. Whether a warning is true is left to the reader. Every set
+has been used for mends since its first score.
 """
 
 import argparse
@@ -15,7 +15,7 @@ from pathlib import Path
 import program
 from markdown import Table
 
-SETS = ["develop", "held-out", "later"]
+SETS = ["develop", "held-out", "later", "last"]
 
 
 def attempt(lamma: program.Lamma, source: Path, robots: set[str], options: list[str]) -> tuple[str, list[str]]:
