@@ -50,6 +50,13 @@ fn sites_on_which_a_robot_hangs_at_an_awkward_moment_are_served() {
     }
 }
 
+/// A hung robot closes many moves at a junction. The orders across it must be refuted within the bound on effort.
+#[test]
+#[ignore = "long"]
+fn orders_across_a_closed_junction_need_no_search() {
+    assert_eq!(Schedules::default().run_site(971), Ok(()));
+}
+
 /// A new epoch opens as a robot leaves a place that a rule is about, and another is about to enter one.
 #[test]
 #[ignore = "long"]
