@@ -7,7 +7,7 @@ and a quarter turn is a step. The executor has the true state.
 The rate is deliveries in 100 ticks up to the last one, so it includes the start. CPU time is that of all the team's
 processes from the first order on; a step is one that a robot has executed. An order is two requests, `add` and
 `submit`. Memory is the largest sum of the processes' proportional set sizes, sampled once a second. No robot fails, so
-each lost one is falsely lost. The exit code is 1 after an illegal step, a lost robot or a missing delivery.
+each loss and each doubt is false. The exit code is 1 after one of these, an illegal step or a missing delivery.
 """
 
 import argparse
@@ -36,7 +36,7 @@ MAPS = {"warehouse": "fleets/warehouse-10-20-10-2-2.map", "sortation": "maps/mov
 LONGEST_TICK = 12
 HEAD = [
     *("map", "robots", "turns", "orders", "delivered", "ticks", "rate", "CPU s a tick", "CPU ms a step"),
-    *("slowest order, s", "slowest request, s", "memory, MiB", "lost", "faults"),
+    *("slowest order, s", "slowest request, s", "memory, MiB", "lost", "doubts", "faults"),
 ]
 
 
@@ -128,11 +128,14 @@ class Stopwatch:
 class Stream:
     """Keeps two orders open for each robot, and counts."""
 
-    def __init__(self, team: Team, floor: Floor, seed: int) -> None:
+    def __init__(self, team: Team, floor: Floor, seed: int, cancel_every: int) -> None:
         self.team, self.floor, self.processes = team, floor, Processes()
         self.rng = random.Random(seed)
         self.places = sorted({origin for origin, _ in floor.lanes})
+        self.cancel_every = cancel_every
         self.targets: dict[str, str] = {}
+        # The mission of each tote that is neither delivered nor cancelled.
+        self.open: dict[str, str] = {}
         # Each tote with the tick of its delivery.
         self.delivered: list[tuple[int, str]] = []
         self.ticks = self.steps = self.removed = 0
@@ -146,7 +149,14 @@ class Stream:
             with self.requests.timing():
                 self.team.add(tote, "tote", f"(tote-at {tote} {self.floor.totes[tote]})")
             with self.requests.timing():
-                self.team.submit(goal=f"(tote-at {tote} {self.targets[tote]})")
+                self.open[tote] = self.team.submit(goal=f"(tote-at {tote} {self.targets[tote]})").id
+
+    def cancel(self) -> None:
+        """Replaces the oldest order whose tote is being carried, so that steps have to be taken back."""
+        if tote := next((it for it in self.open if self.floor.totes[it] in self.floor.at), None):
+            with self.requests.timing():
+                self.team.cancel(self.open.pop(tote))
+            self.order()
 
     def tick(self) -> list[Step]:
         """Waits until the team has stopped computing, and ends the running steps."""
@@ -161,9 +171,11 @@ class Stream:
         self.ticks += bool(steps)
         self.steps += len(steps)
         for tote, place in (step["args"] for step in steps if step["action"] == "unload"):
-            if self.targets[tote] == place:
+            if self.targets[tote] == place and self.open.pop(tote, None):
                 self.delivered.append((self.ticks, tote))
                 self.order()
+        if steps and self.cancel_every and self.ticks % self.cancel_every == 0:
+            self.cancel()
         # Two ticks after a delivery the team has ended its mission, so the tote can go.
         while self.removed < len(self.delivered) and self.delivered[self.removed][0] < self.ticks - 2:
             with contextlib.suppress(LammaError), self.requests.timing():
@@ -203,12 +215,11 @@ class Stream:
                 self.processes.kill()
 
 
-def lost_robots(run_dir: Path) -> set[str]:
-    lost = set()
+def recorded(run_dir: Path, kind: str) -> Iterator[str]:
+    """The robot of each entry of this kind."""
     for record in run_dir.glob("record*.jsonl"):
         with record.open() as lines:
-            lost |= {json.loads(text)["robot"] for text in lines if '"kind":"lost"' in text}
-    return lost
+            yield from (json.loads(text)["robot"] for text in lines if f'"kind":"{kind}"' in text)
 
 
 def measure(lamma: program.Lamma, row: Row, grid: Path, args: argparse.Namespace) -> bool:
@@ -221,13 +232,13 @@ def measure(lamma: program.Lamma, row: Row, grid: Path, args: argparse.Namespace
         with contextlib.closing(Floor(Path("world/problem.pddl").read_text())) as floor:
             options = ["--workers=2", "--join-limit=300"]
             team = Team.up("world", run_dir="run", executor=f"unix:{SOCKET}", options=options)
-            stream = Stream(team, floor, args.seed)
+            stream = Stream(team, floor, args.seed, args.cancel_every)
             try:
                 with stream.processes.watching_memory():
                     stream.serve(row, args.cpu, args.limit)
             finally:
                 stream.stop()
-        lost = lost_robots(Path("run"))
+        lost, doubts = set(recorded(Path("run"), "lost")), list(recorded(Path("run"), "in_doubt"))
     delivered, ticks = len(stream.delivered), max(stream.ticks, 1)
     cells = [
         *(grid.stem, row.robots, "yes" if row.has_turns else "no", row.orders, delivered, stream.ticks),
@@ -238,10 +249,11 @@ def measure(lamma: program.Lamma, row: Row, grid: Path, args: argparse.Namespace
         f"{stream.requests.longest_s:.2f}",
         round(stream.processes.peak_mib),
         len(lost),
+        len(doubts),
         " ".join("; ".join(floor.faults[:3]).split()) or "-",
     ]
     print(line([str(cell) for cell in cells]), flush=True)
-    return delivered >= row.orders and not floor.faults and not lost
+    return delivered >= row.orders and not floor.faults and not lost and not doubts
 
 
 def arguments() -> tuple[argparse.Namespace, list[Row]]:
@@ -251,6 +263,7 @@ def arguments() -> tuple[argparse.Namespace, list[Row]]:
     parser.add_argument("robots", nargs="?", type=int, help="for a single row")
     parser.add_argument("orders", nargs="?", type=int, help="deliveries after which it ends [default: 4 a robot]")
     parser.add_argument("--turns", action="store_true", help="in a single row, robots have to turn")
+    parser.add_argument("--cancel-every", type=int, default=0, metavar="TICKS", help="cancel an order so often")
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("--cpu", type=float, default=900, help="the team's CPU seconds after which a row ends")
     parser.add_argument("--limit", type=float, default=1800, help="the same on the wall clock")
