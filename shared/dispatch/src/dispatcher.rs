@@ -280,7 +280,7 @@ impl Dispatcher {
                 continue;
             }
             let is_moving =
-                floor.has_early_work() || self.all_robots().any(|robot| floor.progress(robot).pending() > 0);
+                floor.has_early_work() || self.all_robots().any(|id| self.has_steps_ahead(floor, id));
             if is_moving || self.jobs.is_empty() || self.all_robots().any(|robot| !floor.takes_steps(robot)) {
                 return;
             }
@@ -299,6 +299,12 @@ impl Dispatcher {
                 return;
             }
         }
+    }
+
+    /// Whether a robot has pending steps, or a route that waits for the end of a step from an earlier epoch.
+    fn has_steps_ahead(&self, floor: &dyn Floor, id: RobotId) -> bool {
+        floor.progress(id).pending() > 0
+            || floor.busy_for(id) > 0.0 && !self.robots[id.0].route.steps.is_empty()
     }
 
     /// Whether the last call of [`Dispatcher::advance`] has left work to the next one, which should then come soon.

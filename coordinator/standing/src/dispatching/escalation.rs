@@ -82,6 +82,9 @@ impl Dispatching {
             Approach::Bids => cx.unavailable.in_force().any(Outage::is_fault),
             _ => mission.escalation.is_due_to_fault,
         };
+        if approach == Approach::Bids {
+            missions.note(key, |mission| mission.history.retry.note_failed_bids(cx.generation));
+        }
         match approach {
             Approach::Bids if (has_others || shares_machines) && !is_chore => {
                 missions.set_approach(key, Approach::PlannedWork);

@@ -8,7 +8,8 @@
 //! no plan ─┬▶ the language model allocates again
 //!          ├▶ something is unavailable: a check ─┬▶ it is the cause: obstructed, or blocked by a closure
 //!          │                                     ▼
-//!          └────────────────────────────────▶ blocked if that is proved or may change, and else failed
+//!          └────────────────────────────────▶ back to bids, if these have not failed as things are now;
+//!                                             blocked if that is proved or may change, and else failed
 //! ```
 
 use std::collections::BTreeSet;
@@ -66,6 +67,9 @@ pub(crate) fn settle(
     key: Key,
     verdict: Verdict,
 ) {
+    if verdict.kind == OutcomeKind::GaveUp && return_to_bids(cx, missions, plan, key) {
+        return;
+    }
     if verdict.kind == OutcomeKind::Infeasible || verdict.was_restricted || cx.is_restricted() {
         block(cx, missions, plan, key, verdict);
     } else {
@@ -73,9 +77,36 @@ pub(crate) fn settle(
     }
 }
 
+/// Gives a mission back to the dispatcher, unless its bids have failed in the present circumstances. What sent it to the
+/// planners, such as a failing step or a resting robot, may be over.
+pub(crate) fn return_to_bids(
+    cx: &Context,
+    missions: &mut Missions,
+    plan: Option<&RollingPlan>,
+    key: Key,
+) -> bool {
+    let may_return = |it: &Mission| {
+        let was_dispatched = it.history.has_had_jobs && it.escalation.approach != Approach::Round;
+        was_dispatched && !it.is_chore() && it.history.retry.may_return_to_bids(cx.generation)
+    };
+    if plan.is_none_or(RollingPlan::has_obligations) || !missions.is(key, may_return) {
+        return false;
+    }
+    missions.note(key, |mission| mission.history.retry.note_return_to_bids(cx.generation));
+    forget_escalation(missions, key);
+    missions.apply(key, Event::Released);
+    true
+}
+
 /// The verdict in the present circumstances.
 pub(crate) fn verdict(cx: &Context, kind: OutcomeKind, why: String) -> Verdict {
-    Verdict { kind, why, generation: cx.generation, was_restricted: false }
+    Verdict {
+        kind,
+        why,
+        generation: cx.generation,
+        steps_ended: cx.progress.steps_ended,
+        was_restricted: false,
+    }
 }
 
 pub(crate) fn give_up(
@@ -97,8 +128,10 @@ pub(crate) fn give_up(
 /// Why a mission is taken to need something that is unavailable.
 #[derive(Clone, Copy)]
 pub(crate) enum Evidence {
-    Proof,
-    SearchGaveUp,
+    /// A proof, or the mission's own steps wait for it.
+    Certain,
+    /// With the team's count of ended steps when the search began.
+    SearchGaveUp(u64),
 }
 
 /// A mission has no plan without these things, which are unavailable.
@@ -124,8 +157,8 @@ pub(crate) fn hindered(
         block(cx, missions, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::GaveUp, words) });
     } else if is_failing && missions.is(key, |mission| mission.history.failures >= MOST_TRIES) {
         let why = match evidence {
-            Evidence::Proof => format!("{words}, and there is no way without it"),
-            Evidence::SearchGaveUp => format!("{words}, and no way without it was found"),
+            Evidence::Certain => format!("{words}, and there is no way without it"),
+            Evidence::SearchGaveUp(_) => format!("{words}, and no way without it was found"),
         };
         fail(&cx.core, &cx.vocabulary, missions, key, OutcomeKind::GaveUp, why);
     } else {
@@ -150,7 +183,7 @@ fn forget_escalation(missions: &mut Missions, key: Key) {
 
 /// Has a mission wait until one of these things is available again.
 pub(crate) fn obstruct(cx: &Context, missions: &mut Missions, key: Key, culprits: Vec<Outage>) {
-    await_repair(cx, missions, key, culprits, Evidence::Proof);
+    await_repair(cx, missions, key, culprits, Evidence::Certain);
 }
 
 fn await_repair(cx: &Context, missions: &mut Missions, key: Key, culprits: Vec<Outage>, evidence: Evidence) {
@@ -161,12 +194,12 @@ fn await_repair(cx: &Context, missions: &mut Missions, key: Key, culprits: Vec<O
     // The wait may be long, and other missions may need what is reserved.
     missions.note(key, |mission| mission.escalation.reserved.clear());
     let why = match evidence {
-        Evidence::Proof => {
+        Evidence::Certain => {
             missions.note(key, |mission| mission.history.retry.cancel());
             Reason::Unavailable(words)
         }
-        Evidence::SearchGaveUp => {
-            missions.note(key, |mission| mission.history.retry.schedule(cx.now(), cx.progress.steps_ended));
+        Evidence::SearchGaveUp(steps_ended) => {
+            missions.note(key, |mission| mission.history.retry.schedule(cx.now(), steps_ended));
             Reason::NoPlanMeanwhile(words)
         }
     };

@@ -74,6 +74,8 @@ pub(crate) struct Verdict {
     pub why: String,
     /// The generation of the circumstances when the search began.
     pub generation: u64,
+    /// How many of the team's steps had ended by then.
+    pub steps_ended: u64,
     /// A robot was out or a rule in force meanwhile.
     pub was_restricted: bool,
 }

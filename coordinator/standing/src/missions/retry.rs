@@ -1,5 +1,5 @@
-//! When a mission is tried again whose search has given up during a fault. That proves nothing: other robots may only
-//! have been in the way.
+//! When a mission is tried again whose search has given up. That proves nothing: other robots may only have been in the
+//! way, and the dispatcher gets through crowds in which a planner gives up.
 
 use lamma_protocol::Tick;
 
@@ -7,12 +7,17 @@ use lamma_protocol::Tick;
 const PROMPT_TRIES: u32 = 3;
 /// Otherwise it waits this long for each search that has given up.
 const PAUSE_MS: u64 = 60_000;
+/// So often it goes back to bids. In a world that keeps changing, a hopeless mission would otherwise never end.
+const MOST_RETURNS: u32 = 3;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Retry {
     searches: u32,
-    /// The time and the team's count of ended steps when the last search gave up.
+    /// When the last search gave up during a fault, and the team's count of ended steps when it began.
     pending: Option<(Tick, u64)>,
+    /// The generation of the circumstances in which its bids have last had their turn.
+    bid_in: Option<u64>,
+    returns: u32,
 }
 
 impl Retry {
@@ -23,6 +28,19 @@ impl Retry {
 
     pub fn cancel(&mut self) {
         self.pending = None;
+    }
+
+    pub fn note_failed_bids(&mut self, generation: u64) {
+        self.bid_in = Some(generation);
+    }
+
+    pub fn may_return_to_bids(&self, generation: u64) -> bool {
+        self.bid_in != Some(generation) && self.returns < MOST_RETURNS
+    }
+
+    pub fn note_return_to_bids(&mut self, generation: u64) {
+        self.bid_in = Some(generation);
+        self.returns += 1;
     }
 
     /// Without a step in between, the search would only end as before.
@@ -46,6 +64,17 @@ mod tests {
         assert!(retry.is_due(Tick(0), 6, true) && retry.is_due(later, 6, false));
         retry.cancel();
         assert!(!retry.is_due(later, 6, true));
+    }
+
+    #[test]
+    fn bids_get_another_turn_only_in_new_circumstances_and_only_a_few_times() {
+        let mut retry = Retry::default();
+        retry.note_failed_bids(0);
+        for generation in 1..=u64::from(MOST_RETURNS) {
+            assert!(!retry.may_return_to_bids(generation - 1) && retry.may_return_to_bids(generation));
+            retry.note_return_to_bids(generation);
+        }
+        assert!(!retry.may_return_to_bids(99));
     }
 
     #[test]

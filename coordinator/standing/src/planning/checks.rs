@@ -23,7 +23,7 @@ use super::hindrances::lasting_hindrance;
 use crate::context::Context;
 use crate::dispatching::Dispatching;
 use crate::jobs::{CHECK, Check, StandingJob};
-use crate::lifecycle::verdicts::{Evidence, block, hindered, request_plan, settle, verdict};
+use crate::lifecycle::verdicts::{Evidence, block, hindered, request_plan, return_to_bids, settle, verdict};
 use crate::missions::{Event, Key, Mission, Missions, Phase, Verdict};
 use crate::outbox::Outbox;
 use crate::robots::Robots;
@@ -137,7 +137,7 @@ impl Checks {
             }
             (Finding::Hindered(positions), _) => {
                 let culprits = positions.into_iter().map(|position| suspects[position].clone()).collect();
-                hindered(cx, missions, plan, key, culprits, generation, Evidence::Proof);
+                hindered(cx, missions, plan, key, culprits, generation, Evidence::Certain);
             }
             (Finding::Undecided, Phase::Checking(Some(verdict))) => {
                 // The search has failed while these things were unavailable, and may succeed once they are back.
@@ -146,7 +146,11 @@ impl Checks {
                     Vec::from_iter(suspects.into_iter().filter(|it| matches!(it, Outage::Closed(_))));
                 if !faults.is_empty() {
                     let is_proved = verdict.kind == OutcomeKind::Infeasible;
-                    let evidence = if is_proved { Evidence::Proof } else { Evidence::SearchGaveUp };
+                    let evidence = if is_proved {
+                        Evidence::Certain
+                    } else {
+                        Evidence::SearchGaveUp(verdict.steps_ended)
+                    };
                     hindered(cx, missions, plan, key, faults, generation, evidence);
                 } else if closed.is_empty() {
                     settle(cx, missions, plan, key, verdict);
@@ -158,7 +162,9 @@ impl Checks {
             // The last search gave up. The next runs beside the other missions, since a round would hold them up just
             // as long.
             (Finding::Undecided, Phase::Blocked { is_proved: false, .. }) if !cx.core.has_own_method() => {
-                request_plan(&cx.core, missions, key);
+                if !return_to_bids(cx, missions, plan, key) {
+                    request_plan(&cx.core, missions, key);
+                }
             }
             (Finding::Undecided, _) => {
                 missions.apply(key, Event::Released);

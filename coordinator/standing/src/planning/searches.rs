@@ -34,6 +34,7 @@ use crate::vocabulary::Vocabulary;
 #[derive(Debug)]
 pub(super) struct Search {
     generation: u64,
+    steps_ended: u64,
     state: WorldState,
     available: Vec<usize>,
     /// The faults that the search has to plan around.
@@ -93,6 +94,7 @@ impl Planning {
         request.has_closures = cx.unavailable.suspects().next().is_some();
         let search = Search {
             generation: cx.generation,
+            steps_ended: cx.progress.steps_ended,
             state: request.state.clone(),
             available: cx.core.roster().available(),
             faults,
@@ -148,6 +150,7 @@ impl Planning {
                     kind,
                     why,
                     generation: search.generation,
+                    steps_ended: search.steps_ended,
                     was_restricted: search.is_restricted,
                 };
                 no_plan(cx, missions, dispatching.plan(), key, verdict);

@@ -507,8 +507,11 @@ impl Rounds {
         let (suspects, others) = self.take_suspects(missions);
         match Vec::from_iter(suspects.iter().copied())[..] {
             [key] if others.is_empty() => {
-                let verdict =
-                    Verdict { kind, why, generation: self.generation, was_restricted: self.was_restricted };
+                let verdict = Verdict {
+                    generation: self.generation,
+                    was_restricted: self.was_restricted,
+                    ..verdict(cx, kind, why)
+                };
                 verdicts::no_plan(cx, missions, None, key, verdict);
             }
             [key] => try_later(cx, missions, key, others, &why),
