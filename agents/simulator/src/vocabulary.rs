@@ -110,6 +110,10 @@ impl FactTable {
         }
     }
 
+    pub fn bit_of(&self, fact: &GroundAtom) -> Option<u32> {
+        self.bits.get(fact).copied()
+    }
+
     /// How often the table was compacted.
     pub fn numbering(&self) -> u64 {
         self.numbering

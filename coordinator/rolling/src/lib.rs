@@ -10,6 +10,7 @@
 
 mod closures;
 mod floor;
+mod independence;
 mod interludes;
 mod obstacles;
 mod order;
@@ -29,6 +30,7 @@ mod whole_plan;
 mod work_log;
 
 pub use floor::Availability;
+pub use independence::has_quantifier;
 pub use lamma_dispatch::{Duty, Urgency};
 pub use outage::{FailingStep, Outage};
 pub use projection::{Committed, Kind, Semantics, Unended};

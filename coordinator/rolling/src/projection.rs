@@ -26,6 +26,7 @@ use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::{Clock, Statics, World};
 
+use super::independence::are_independent;
 use super::order::{Order, latest};
 use super::rules::{Obligations, Restraints, Rules};
 use super::time_bounds::{Room, TimeBounds};
@@ -217,6 +218,28 @@ impl Projection {
         self.pending.retain(|step| step.index.index() >= self.done[step.agent.index()]);
         self.rules.follow(&self.done);
         self.time_bounds.follow(&self.done);
+    }
+
+    /// Takes over observed facts that concern no rule and no pending or `open` step, and gives those that were news. Otherwise
+    /// nothing changes, and the steps have to be replayed.
+    pub fn apply_differences(
+        &mut self,
+        semantics: Semantics<'_>,
+        facts: Vec<Literal>,
+        open: &[&Act],
+    ) -> Option<Vec<GroundAtom>> {
+        let steps = Vec::from_iter(self.pending.iter().map(|it| &it.step.act).chain(open.iter().copied()));
+        let atoms = facts.iter().map(|fact| &fact.atom);
+        if self.rules.has_monitors() || !are_independent(&semantics.team.domain, atoms, &steps) {
+            return None;
+        }
+        let mut changed = Vec::new();
+        for Literal { atom, holds } in facts {
+            let is_news =
+                if holds { self.state.facts.insert(atom.clone()) } else { self.state.facts.remove(&atom) };
+            changed.extend(is_news.then_some(atom));
+        }
+        Some(changed)
     }
 
     /// Applies the steps that have not `begun` to an observed state, and goes on from there. Gives the state as it was

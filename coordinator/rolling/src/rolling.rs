@@ -16,11 +16,12 @@ use lamma_dispatch::{
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::internal::Monitors;
-use lamma_planner::{GroundAct, WorldState};
+use lamma_planner::{GroundAct, Literal, WorldState};
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::operations::{Errand, Offer, Stage, Survey};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_planning::team::Team;
+use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::Place;
 
@@ -998,13 +999,29 @@ impl RollingPlan {
     ) -> Option<BTreeSet<Name>> {
         let before = self.projection.replay(semantics, state, restraints, begun)?;
         let changed = differences(&before, &self.projection.state);
+        Some(self.follow_observation(semantics, changed))
+    }
+
+    /// The same at the cost of these facts, if nothing else has changed. `None` if they may concern a rule, or a committed or
+    /// `open` step.
+    pub fn observe_differences(
+        &mut self,
+        semantics: Semantics<'_>,
+        facts: Vec<Literal>,
+        open: &[&Act],
+    ) -> Option<BTreeSet<Name>> {
+        let changed = self.projection.apply_differences(semantics, facts, open)?;
+        Some(self.follow_observation(semantics, changed))
+    }
+
+    fn follow_observation(&mut self, semantics: Semantics<'_>, changed: Vec<GroundAtom>) -> BTreeSet<Name> {
         if !changed.is_empty() {
             self.note_disturbance();
         }
         if changed.iter().flat_map(|atom| &atom.args).any(|object| semantics.team.member(object).is_some()) {
             self.relocate(semantics);
         }
-        Some(self.take_note(semantics, changed))
+        self.take_note(semantics, changed)
     }
 
     /// Gives the objects of changed facts, other than places and members, and withdraws the missions whose jobs name them.

@@ -94,6 +94,10 @@ pub struct Status {
     /// The robots whose running steps are to hold where they are.
     #[doc(hidden)]
     pub held: BTreeSet<AgentId>,
+    /// For each of the last disturbances, the newest last: the bits of the facts that it has changed. The list goes back no
+    /// further than to one that has changed something else.
+    #[doc(hidden)]
+    pub differences: Vec<Vec<u32>>,
 }
 
 /// Identifies one start of a robot's process. Only the session that asked for a step may start it.

@@ -196,6 +196,7 @@ impl Arbiter {
         self.hide_new_objects(&[name].into());
         self.watch_anew();
         self.objects_changed(&change, edit);
+        self.note_difference(&change);
         Ok(())
     }
 
@@ -266,11 +267,16 @@ impl Arbiter {
         for fact in &deleted {
             self.state.facts.remove(fact);
         }
+        let numbers = self.state.values.len();
         self.state.values.retain(|term, _| !term.args.contains(&name));
         self.numbers.forget(&name);
         self.hide_new_objects(&BTreeSet::new());
         self.watch_anew();
-        self.objects_changed(&Change { deleted, ..Change::default() }, edit);
+        let change = Change { deleted, ..Change::default() };
+        self.objects_changed(&change, edit);
+        if self.state.values.len() == numbers {
+            self.note_difference(&change);
+        }
         // A large table loses the facts of objects that are gone once they are many.
         if self.publisher.table.object_edits().is_empty() {
             self.facts.compact();
@@ -288,8 +294,9 @@ impl Arbiter {
         if let Some(why) = self.constraint_naming(name) {
             return Some(why);
         }
-        let mut steps = self.open.iter().map(|open| ground_act(&open.begun.request.act));
-        steps.find(|act| act.args.contains(name)).map(|act| format!("the step {act} is open"))
+        let mut steps = self.open.iter().map(|open| &open.begun.request.act);
+        let naming = steps.find(|act| act.args.iter().any(|arg| *name == arg.as_str()));
+        naming.map(|act| format!("the step {} is open", ground_act(act)))
     }
 
     /// The objects, to be changed and [adopted](Arbiter::adopt) at once. A copy of the added robots stays,

@@ -132,6 +132,7 @@ impl Arbiter {
             return Ok(());
         }
         self.disturbed(source);
+        self.note_difference(&change);
         if self.completes_observations {
             self.stop_contradicted(source, &change);
         }

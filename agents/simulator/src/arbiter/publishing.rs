@@ -66,6 +66,13 @@ impl Arbiter {
         self.outputs.extend(self.publisher.repeat_acks(self.now, &self.executors));
     }
 
+    /// The last disturbance has done nothing but this. With hidden state, frames show the belief, which changes otherwise.
+    pub(super) fn note_difference(&mut self, change: &Change) {
+        if !self.hides() {
+            self.publisher.differences.note(self.steps.disturbances, change, &self.facts);
+        }
+    }
+
     pub(super) fn say_owed_frame(&mut self) {
         if self.publisher.frames.due().is_some_and(|due| due <= self.now) {
             self.say_frame();
@@ -101,6 +108,7 @@ impl Arbiter {
         status.rejected = self.steps.rejected.clone();
         status.observed = self.steps.observed.clone();
         status.disturbances = self.steps.disturbances;
+        status.differences = self.publisher.differences.up_to(self.steps.disturbances, &self.facts);
         status.discoveries = self.steps.discoveries;
         status.not_found = record::texts(self.belief.not_found());
         status.refused = self.steps.refused.iter().map(|(agent, it)| (*agent, it.clone().into())).collect();

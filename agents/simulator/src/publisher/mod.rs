@@ -1,6 +1,7 @@
 //! What the arbiter has published, and when it publishes next: frames, the fact table, and its answers to robots.
 //! Nothing here can change the world.
 
+mod differences;
 mod frames;
 mod table;
 
@@ -11,6 +12,7 @@ use lamma_protocol::internal::{Ack, ObjectChanges, Output, Payload, Verdict};
 use lamma_protocol::{AgentId, FrameHeader, SaidToEach, Status, Tick};
 
 use crate::vocabulary::FactTable;
+use differences::Differences;
 use frames::Frames;
 pub(crate) use frames::Load;
 use table::Table;
@@ -18,6 +20,7 @@ use table::Table;
 pub(crate) struct Publisher {
     pub frames: Frames,
     pub table: Table,
+    pub differences: Differences,
     /// The last answer to each robot.
     pub acks: SaidToEach<Ack>,
     /// The least time between two rounds of repeated acks, in milliseconds, and when the next may begin.
@@ -30,6 +33,7 @@ impl Publisher {
         Publisher {
             frames: Frames::default(),
             table: Table::new(frames_carry_facts),
+            differences: Differences::default(),
             acks: SaidToEach::nothing(agents),
             ack_repeat_ms: 0,
             acks_repeat_at: Tick(0),

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::internal::marked;
 use lamma_pddl::{Name, parse_ground_atom};
-use lamma_planner::WorldState;
+use lamma_planner::{Literal, WorldState};
 
 #[derive(Debug, Default)]
 pub(super) struct FactTable {
@@ -64,6 +64,12 @@ impl FactTable {
     /// A counter that rises whenever a fact of this predicate becomes true or false.
     pub fn changes_of(&self, predicate: &Name) -> u64 {
         self.changes.get(predicate).copied().unwrap_or(0)
+    }
+
+    /// The fact with this bit, and whether it holds.
+    pub fn literal(&self, bit: u32) -> Option<Literal> {
+        let (_, entry) = self.entries.get(bit as usize).filter(|(_, entry)| !entry.is_marker)?;
+        Some(Literal { atom: entry.fact.clone()?, holds: entry.holds })
     }
 
     pub fn unknown(&self) -> &BTreeSet<GroundAtom> {

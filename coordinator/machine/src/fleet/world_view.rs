@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
-use lamma_planner::WorldState;
+use lamma_planner::{Literal, WorldState};
 use lamma_planning::team::Team;
 use lamma_protocol::internal::{Awaited, ObjectChanges, Refusal, Step, UNRANKED};
 use lamma_protocol::status::Attempt;
@@ -143,6 +143,14 @@ impl WorldView {
     /// A counter that rises whenever a fact of this predicate becomes true or false.
     pub fn changes_of(&self, predicate: &Name) -> u64 {
         self.table.changes_of(predicate)
+    }
+
+    /// The present values of the facts that the disturbances after this one have changed. `None` unless the frame tells that
+    /// they have changed nothing else.
+    pub fn differences_since(&self, disturbances: u64) -> Option<Vec<Literal>> {
+        let all = self.is_readable().then_some(&self.status.differences)?;
+        let count = usize::try_from(self.status.disturbances.checked_sub(disturbances)?).ok()?;
+        all[all.len().checked_sub(count)?..].iter().flatten().map(|bit| self.table.literal(*bit)).collect()
     }
 
     /// Time, numbers and open attempts of the newest frame.

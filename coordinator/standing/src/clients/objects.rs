@@ -3,8 +3,8 @@
 
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::Name;
-use lamma_pddl::ast::Condition;
 use lamma_protocol::AgentId;
+use lamma_rolling::has_quantifier;
 
 use super::robots::hint;
 use crate::api::Rejection;
@@ -46,16 +46,6 @@ pub(super) fn ground_goals_again(cx: &Context, missions: &mut Missions, is_first
         }
     }
     commands
-}
-
-fn has_quantifier(condition: &Condition) -> bool {
-    match condition {
-        Condition::Exists(..) | Condition::Forall(..) => true,
-        Condition::And(parts) | Condition::Or(parts) => parts.iter().any(has_quantifier),
-        Condition::Not(inner) => has_quantifier(inner),
-        Condition::Imply(left, right) => has_quantifier(left) || has_quantifier(right),
-        _ => false,
-    }
 }
 
 /// Forgets a removed robot, so that the next robot in its slot inherits nothing.
@@ -101,8 +91,7 @@ pub(super) fn may_remove(cx: &Context, missions: &Missions, text: &str) -> Resul
     if let Some(step) = open.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
         return refuse(format!("the step {step} is open"));
     }
-    let facts =
-        &cx.core.view().last_known_facts().iter().filter(|fact| fact.args.contains(&name)).cloned().collect();
+    let facts = cx.core.view().last_known_facts();
     if let Some(robot) = cx.vocabulary.occupant(team, facts, &name) {
         return refuse(format!(
             "{robot} is there; send it elsewhere, or say where it is with `lamma observe`"

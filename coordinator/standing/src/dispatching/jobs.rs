@@ -31,6 +31,8 @@ use crate::outbox::Outbox;
 
 /// The most missions in one enquiry. The first robots set out while the others are bid for.
 const MOST_MISSIONS: usize = 64;
+/// A large team takes one mission for so many robots instead, since each enquiry analyses all of them.
+const ROBOTS_PER_MISSION: usize = 4;
 /// An enquiry reads the whole world. So while jobs wait for robots anyway, new missions without a deadline or a raised
 /// priority are collected: until there is one for every `WAITING_PER_NEW` waiting jobs, or for the time of
 /// `COLLECTING_STEPS` usual steps. The wait is short in any case, since the new missions may be for robots that are
@@ -129,7 +131,8 @@ impl Dispatching {
             Approach::PlannedWork => mission.prepared().is_some(),
             Approach::Scheduled | Approach::WholePlan | Approach::Round => false,
         };
-        let mut wanted = Vec::from_iter(self.without_jobs(missions).filter(needs_jobs).take(MOST_MISSIONS));
+        let most = MOST_MISSIONS.max(core.team().members.len() / ROBOTS_PER_MISSION);
+        let mut wanted = Vec::from_iter(self.without_jobs(missions).filter(needs_jobs).take(most));
         wanted.extend(missions.submitted().filter(is_retried).take(MOST_MISSIONS));
         if wanted.is_empty() && survey.is_some() {
             return;

@@ -49,7 +49,7 @@ const STEPS_PER_EPOCH: usize = 128;
 /// The most steps of a robot in an epoch while a whole plan runs. It is higher, since that plan would have to be made
 /// again in a new epoch.
 const STEPS_BESIDE_WHOLE_PLAN: usize = 1024;
-/// Dispatching reads the whole state after each observation. So with executors it collects the inputs of so many
+/// Dispatching may read the whole state after an observation. So with executors it collects the inputs of so many
 /// microseconds for each fact, but of no more than this share of a step.
 const INTERVAL_PER_FACT_US: u64 = 15;
 const INTERVAL_PER_STEP: f64 = 1.0 / 3.0;
@@ -284,12 +284,16 @@ impl Dispatching {
         if self.seen.disturbances == Some(view.status().disturbances) {
             return true;
         }
-        let Some((state, semantics)) = core.state_after_open_steps().zip(core.semantics()) else {
-            return true;
-        };
-        let has_begun = core.is_open_in(view.epoch());
-        let restraints = self.invariants.restraints(core, &state);
-        let Some(changed) = plan.observe(semantics, state, restraints, has_begun) else {
+        let Some(semantics) = core.semantics().filter(|_| view.is_readable()) else { return true };
+        let open = Vec::from_iter(view.status().attempts.iter().map(|attempt| &attempt.act));
+        let differences = self.seen.disturbances.and_then(|seen| view.differences_since(seen));
+        let changed = differences.and_then(|facts| plan.observe_differences(semantics, facts, &open));
+        let changed = changed.or_else(|| {
+            let state = core.state_after_open_steps()?;
+            let restraints = self.invariants.restraints(core, &state);
+            plan.observe(semantics, state, restraints, core.is_open_in(view.epoch()))
+        });
+        let Some(changed) = changed else {
             return !epochs.request(core, Cause::Observation);
         };
         self.enquiries.note_changes(changed);

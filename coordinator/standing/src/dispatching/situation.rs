@@ -97,9 +97,10 @@ fn availability(cx: &Context, missions: &Missions, plan: &RollingPlan) -> Vec<Av
     let is_restricted = |mission: &&Mission| !mission.bans().is_empty() || !mission.revoked.is_empty();
     let restricted = Vec::from_iter(missions.submitted().filter(is_restricted));
     let loads = if restricted.is_empty() { Vec::new() } else { cx.loads(&plan.state().facts) };
-    for load in loads {
-        let own = &mut all[load.carrier.index()];
-        for mission in restricted.iter().filter(|mission| mission.names(&load.object)) {
+    for mission in restricted {
+        let objects = BTreeSet::from_iter(mission.objects());
+        for load in loads.iter().filter(|load| objects.contains(&load.object)) {
+            let own = &mut all[load.carrier.index()];
             own.load_bans.extend_from_slice(mission.bans());
             own.revoked.extend(mission.revoked_facts());
         }

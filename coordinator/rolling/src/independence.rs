@@ -1,0 +1,70 @@
+//! Tells from their arguments alone that some steps neither read nor write a fact. Most observations, such as that of a
+//! new load, then need no step to be judged again.
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Condition, Domain, Effect, GroundAtom};
+use lamma_protocol::message::Act;
+
+/// False also where the arguments cannot tell.
+pub(super) fn are_independent<'a>(
+    domain: &Domain,
+    mut facts: impl Iterator<Item = &'a GroundAtom>,
+    steps: &[&Act],
+) -> bool {
+    let is_unused = |object: &Name| {
+        domain.constants.iter().all(|constant| constant.name != *object)
+            && steps.iter().flat_map(|step| &step.args).all(|arg| *object != arg.as_str())
+    };
+    domain.axioms.is_empty()
+        && domain.actions.iter().all(|it| !has_quantifier(&it.precondition) && is_unconditional(&it.effect))
+        && facts.all(|fact| fact.args.iter().any(is_unused))
+}
+
+/// Whether a condition may read facts about objects that it does not name.
+pub fn has_quantifier(condition: &Condition) -> bool {
+    match condition {
+        Condition::Exists(..) | Condition::Forall(..) => true,
+        Condition::And(parts) | Condition::Or(parts) => parts.iter().any(has_quantifier),
+        Condition::Not(inner) => has_quantifier(inner),
+        Condition::Imply(left, right) => has_quantifier(left) || has_quantifier(right),
+        _ => false,
+    }
+}
+
+/// With a conditional effect, a step that has ended since the observation may have done something else than planned.
+fn is_unconditional(effect: &Effect) -> bool {
+    effect.conjuncts().into_iter().all(|part| !matches!(part, Effect::Forall(..) | Effect::When(..)))
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::{Source, parse_domain, parse_ground_atom};
+
+    use super::*;
+
+    fn is_independent(body: &str, fact: &str) -> bool {
+        let text = format!(
+            "(define (domain d) (:requirements :adl) (:constants hall) (:predicates (at ?x ?p) (alarm))
+               (:action go :parameters (?r ?p) {body}))"
+        );
+        let domain = parse_domain(&Source::new("domain.pddl", text)).unwrap().value;
+        let fact = parse_ground_atom(fact).unwrap();
+        are_independent(&domain, [&fact].into_iter(), &[&Act::new("go", ["R1", "a"])])
+    }
+
+    #[test]
+    fn a_fact_is_independent_only_with_an_object_that_no_step_can_reach() {
+        let plain = ":effect (at ?r ?p)";
+        assert!(is_independent(plain, "(at box a)"));
+        for fact in ["(at r1 a)", "(at r1 hall)", "(alarm)"] {
+            assert!(!is_independent(plain, fact), "{fact}");
+        }
+        for body in [
+            ":precondition (not (exists (?x) (at ?x ?p))) :effect (at ?r ?p)",
+            ":effect (and (at ?r ?p) (forall (?x) (not (at ?x ?p))))",
+            ":effect (when (at ?r ?p) (alarm))",
+        ] {
+            assert!(!is_independent(body, "(at box a)"), "{body}");
+        }
+    }
+}
