@@ -57,6 +57,20 @@ fn orders_across_a_closed_junction_need_no_search() {
     assert_eq!(Schedules::default().run_site(971), Ok(()));
 }
 
+/// A robot recharges since an earlier epoch, and a rule has the others wait for it.
+#[test]
+#[ignore = "long"]
+fn waiting_for_a_step_of_an_earlier_epoch_is_no_standstill() {
+    assert_eq!(Schedules::default().run_site(356), Ok(()));
+}
+
+/// Faults send a mission to the planners, which give up in the crowded corridor.
+#[test]
+#[ignore = "long"]
+fn a_mission_on_which_the_planners_give_up_goes_back_to_bids() {
+    assert_eq!(Schedules::default().run_site(417), Ok(()));
+}
+
 /// A new epoch opens as a robot leaves a place that a rule is about, and another is about to enter one.
 #[test]
 #[ignore = "long"]

@@ -237,6 +237,18 @@ mod tests {
     }
 
     #[test]
+    fn differences_are_known_only_as_far_back_as_the_frame_tells() {
+        let mut view = WorldView::default();
+        view.learn(vec!["(at a)".into(), "(at b)".into()], 0, ObjectChanges::default());
+        see(&mut view, 2, &[]);
+        (view.status.disturbances, view.status.differences) = (5, vec![vec![0], vec![1]]);
+        let at = |place: &str, holds: bool| Literal { atom: GroundAtom::new("at", [place]), holds };
+        assert_eq!(view.differences_since(4), Some(vec![at("b", true)]));
+        assert_eq!(view.differences_since(3), Some(vec![at("a", false), at("b", true)]));
+        assert_eq!([view.differences_since(2), view.differences_since(6)], [None, None]);
+    }
+
+    #[test]
     fn a_frame_that_brings_its_new_facts_is_readable_unless_a_table_was_missed() {
         let table = |names: &str| Vec::from_iter(names.chars().map(|name| format!("(at {name})")));
         let mut view = WorldView::default();
