@@ -28,6 +28,7 @@ HOUR_S = 3600
 # How long an interrupted command may take to end its team.
 GRACE_S = 30
 MEASURED = "measured"
+TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).resolve()
 SENTENCES = ROOT / "coordinator/lm/tests/data"
 SETS = ["tenants", "newcomers", "lodgers", "researchers", "talkers", "strangers+guests+visitors"]
 
@@ -38,7 +39,10 @@ def parts(lamma: str) -> dict[str, list[Command]]:
     def benchmark(name: str, *arguments: str) -> Command:
         return [sys.executable, ROOT / "tests/benchmarks/run.py", name, f"--lamma={lamma}", "--", *arguments]
 
-    scorer = ["cargo", "run", "--quiet", "--release", f"--manifest-path={ROOT}/Cargo.toml", "--package=lamma-lm"]
+    # With the package `lamma` selected too, the libraries of its release build are used as they are.
+    packages = ["--package=lamma", "--package=lamma-lm"]
+    build = ["cargo", "build", "--quiet", "--release", f"--manifest-path={ROOT}/Cargo.toml", f"--target-dir={TARGET}"]
+    scores: list[Command] = [[TARGET / "release/examples/score_household", f"inputs/{name}.txt"] for name in SETS]
     return {
         "fleets": [benchmark("fleets", "mtsp", "cvrp", "pdptw", "jobshop", "fjsp")],
         "twists": [benchmark("twists", "--seeds=1")],
@@ -48,7 +52,7 @@ def parts(lamma: str) -> dict[str, list[Command]]:
         "suite-1": [[lamma, "fault", "suite", "1", "--out=suite-1"]],
         "suite-3": [[lamma, "fault", "suite", "3", "--out=suite-3"]],
         "transports": [[lamma, "study", "inputs/transports.toml", "--out=transports"]],
-        "instructions": [[*scorer, "--example=score_household", f"inputs/{name}.txt"] for name in SETS],
+        "instructions": [[*build, *packages, "--example=score_household"], *scores],
     }
 
 

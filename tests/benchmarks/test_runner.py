@@ -57,11 +57,11 @@ class Pages(unittest.TestCase):
 
     def test_the_readme_links_every_stored_result(self):
         readme = stored.RESULTS.with_name("README.md").read_text()
-        for file in stored.RESULTS.iterdir():
-            self.assertTrue(f"](results/{file.name})" in readme, file.name)
+        for file in stored.RESULTS.rglob("*.md"):
+            self.assertTrue(f"](results/{file.relative_to(stored.RESULTS)})" in readme, file.name)
 
     def test_stored_results_have_the_columns_that_are_compared(self):
-        for file in stored.RESULTS.iterdir():
+        for file in stored.RESULTS.glob("*.md"):
             benchmark = BENCHMARKS[file.stem]
             heads = {name for table in stored.load(file.stem).tables for name in table.head}
             self.assertLessEqual({*benchmark.lower, *benchmark.higher, *benchmark.times}, heads)
