@@ -2,7 +2,7 @@
 //! new load, then need no step to be judged again.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, Domain, Effect, GroundAtom};
+use lamma_pddl::ast::{Domain, Effect, GroundAtom};
 use lamma_protocol::message::Act;
 
 /// False also where the arguments cannot tell.
@@ -16,19 +16,8 @@ pub(super) fn are_independent<'a>(
             && steps.iter().flat_map(|step| &step.args).all(|arg| *object != arg.as_str())
     };
     domain.axioms.is_empty()
-        && domain.actions.iter().all(|it| !has_quantifier(&it.precondition) && is_unconditional(&it.effect))
+        && domain.actions.iter().all(|it| !it.precondition.has_quantifier() && is_unconditional(&it.effect))
         && facts.all(|fact| fact.args.iter().any(is_unused))
-}
-
-/// Whether a condition may read facts about objects that it does not name.
-pub fn has_quantifier(condition: &Condition) -> bool {
-    match condition {
-        Condition::Exists(..) | Condition::Forall(..) => true,
-        Condition::And(parts) | Condition::Or(parts) => parts.iter().any(has_quantifier),
-        Condition::Not(inner) => has_quantifier(inner),
-        Condition::Imply(left, right) => has_quantifier(left) || has_quantifier(right),
-        _ => false,
-    }
 }
 
 /// With a conditional effect, a step that has ended since the observation may have done something else than planned.

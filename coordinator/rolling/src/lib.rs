@@ -30,7 +30,6 @@ mod whole_plan;
 mod work_log;
 
 pub use floor::Availability;
-pub use independence::has_quantifier;
 pub use lamma_dispatch::{Duty, Urgency};
 pub use outage::{FailingStep, Outage};
 pub use projection::{Committed, Kind, Semantics, Unended};

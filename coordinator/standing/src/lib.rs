@@ -71,7 +71,7 @@ pub use metrics::{Metrics, Shares, Times};
 pub use missions::{MAX_FINISHED, MAX_OPEN};
 use missions::{Mission, Missions};
 use outbox::Outbox;
-use pacing::{Pacing, turn_interval_us};
+use pacing::Turns;
 use planning::{Planning, Rounds};
 
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
@@ -147,7 +147,7 @@ pub struct Standing {
     renewals: Renewals,
     stays: Stays,
     journal: Journal,
-    pacing: Pacing,
+    turns: Turns,
     /// Why no mission can be stored, so that none recurs.
     storage_fault: Option<String>,
     /// By how much the driver's clock is behind the journal, since the time of day was set back.
@@ -179,7 +179,7 @@ impl Standing {
             renewals: Renewals::default(),
             stays: Stays::default(),
             journal,
-            pacing: Pacing::default(),
+            turns: Turns::default(),
             storage_fault: None,
             clock_lag_us: latest.since_us(now),
         })
@@ -378,7 +378,7 @@ impl Machine for Standing {
         }
         self.clients.follow_arbiter(&mut self.cx, &mut self.missions, &mut self.outbox, &self.dispatching);
         let size = self.cx.core.team().members.len() + self.missions.count();
-        let is_due = self.pacing.admits(self.cx.now(), turn_interval_us(size));
+        let is_due = self.turns.admits(self.cx.now(), size, self.clients.awaits_arbiter());
         if is_due {
             self.take_turn();
         } else {
@@ -394,8 +394,8 @@ impl Machine for Standing {
 
     fn poll_timeout(&self) -> Option<Tick> {
         let of_turn = [self.cx.epochs.due_at(), self.dispatching.dispatches_at(&self.cx.core)];
-        let of_turn = of_turn.into_iter().flatten().min().map(|at| self.pacing.not_before(at));
-        let all = [self.cx.core.next_timeout(), self.pacing.owed_at(), of_turn];
+        let of_turn = of_turn.into_iter().flatten().min().map(|at| self.turns.pacing.not_before(at));
+        let all = [self.cx.core.next_timeout(), self.turns.pacing.owed_at(), of_turn];
         all.into_iter().flatten().min().map(|at| Tick(at.0.saturating_sub(self.clock_lag_us)))
     }
 }

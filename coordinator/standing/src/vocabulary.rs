@@ -2,7 +2,7 @@
 //!
 //! A standing team derives this once from its domain, and uses it to find loads and positions among the facts.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain, GroundAtom, Term};
@@ -96,10 +96,11 @@ impl Vocabulary {
     }
 
     pub fn loads(&self, team: &Team, facts: &BTreeSet<GroundAtom>) -> Vec<Load> {
+        let robots = BTreeMap::from_iter(team.members.iter().map(|it| &it.name).zip((0..).map(AgentId)));
         let mut loads = Vec::new();
         for fact in facts_of(facts, &self.structure.carrying) {
-            for carrier in fact.args.iter().filter_map(|arg| team.member(arg)).map(|it| AgentId(it as u16)) {
-                let objects = fact.args.iter().filter(|arg| team.member(arg).is_none());
+            for &carrier in fact.args.iter().filter_map(|arg| robots.get(arg)) {
+                let objects = fact.args.iter().filter(|arg| !robots.contains_key(arg));
                 loads.extend(objects.map(|object| Load {
                     carrier,
                     object: object.clone(),

@@ -276,7 +276,12 @@ impl Dispatcher {
                 }
                 self.plan(floor, &mut allowance);
             }
-            if self.commit(floor, horizon) {
+            let needs_another_round = self.commit(floor, horizon, &mut allowance.steps);
+            if allowance.steps == 0 {
+                self.interrupted = Some(Rounds { all: round, idle });
+                return;
+            }
+            if needs_another_round {
                 continue;
             }
             let is_moving =

@@ -20,10 +20,13 @@ pub(crate) const TRIAL: usize = 1_024;
 pub(crate) struct Allowance {
     pub matching: usize,
     pub routing: usize,
+    /// How many steps may be committed. The floor judges each, and after a new epoch every robot needs several.
+    pub steps: usize,
 }
 
 impl Allowance {
-    pub const PER_CALL: Allowance = Allowance { matching: 50_000 * STATE, routing: 100_000 * STATE };
+    pub const PER_CALL: Allowance =
+        Allowance { matching: 30_000 * STATE, routing: 55_000 * STATE, steps: 1_536 };
 
     pub fn is_used_up(self) -> bool {
         self.matching == 0 || self.routing == 0

@@ -80,13 +80,14 @@ impl Name {
 }
 
 impl PartialEq for Name {
+    #[inline]
     fn eq(&self, other: &Self) -> bool {
         if self.prefix != other.prefix || self.text.len() != other.text.len() {
             return false;
         }
         self.text.len() <= PREFIX_BYTES
             || Arc::ptr_eq(&self.text, &other.text)
-            || self.text.eq_ignore_ascii_case(&other.text)
+            || compare_without_case(self.text.as_bytes(), other.text.as_bytes()).is_eq()
     }
 }
 impl Eq for Name {}
@@ -102,6 +103,7 @@ impl Hash for Name {
 }
 
 impl Ord for Name {
+    #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
         if self.prefix != other.prefix {
             return self.prefix.cmp(&other.prefix);
@@ -110,22 +112,29 @@ impl Ord for Name {
         if a.len().min(b.len()) <= PREFIX_BYTES || Arc::ptr_eq(&self.text, &other.text) {
             return a.len().cmp(&b.len());
         }
-        // Names are mostly spelt the same way: up to where they differ as they stand, case does not matter.
-        let eights = a.as_chunks::<8>().0.iter().zip(b.as_chunks::<8>().0);
-        let same = 8 * eights.take_while(|(x, y)| x == y).count();
-        for (x, y) in a[same..].iter().zip(&b[same..]).filter(|(x, y)| x != y) {
-            let order = x.to_ascii_lowercase().cmp(&y.to_ascii_lowercase());
-            if order.is_ne() {
-                return order;
-            }
-        }
-        a.len().cmp(&b.len())
+        compare_without_case(a, b)
     }
 }
 impl PartialOrd for Name {
+    #[inline]
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
+}
+
+/// The rare part of a comparison, which is kept out of its many callers.
+#[inline(never)]
+fn compare_without_case(a: &[u8], b: &[u8]) -> Ordering {
+    // Names are mostly spelt the same way: up to where they differ as they stand, case does not matter.
+    let eights = a.as_chunks::<8>().0.iter().zip(b.as_chunks::<8>().0);
+    let same = 8 * eights.take_while(|(x, y)| x == y).count();
+    for (x, y) in a[same..].iter().zip(&b[same..]).filter(|(x, y)| x != y) {
+        let order = x.to_ascii_lowercase().cmp(&y.to_ascii_lowercase());
+        if order.is_ne() {
+            return order;
+        }
+    }
+    a.len().cmp(&b.len())
 }
 
 impl PartialEq<str> for Name {

@@ -27,6 +27,18 @@ impl Condition {
         }
     }
 
+    /// Whether its meaning depends on which objects exist.
+    #[doc(hidden)]
+    pub fn has_quantifier(&self) -> bool {
+        match self {
+            Condition::Exists(..) | Condition::Forall(..) => true,
+            Condition::And(parts) | Condition::Or(parts) => parts.iter().any(Condition::has_quantifier),
+            Condition::Not(inner) => inner.has_quantifier(),
+            Condition::Imply(left, right) => left.has_quantifier() || right.has_quantifier(),
+            _ => false,
+        }
+    }
+
     /// All atoms, equalities and comparisons.
     pub fn leaves(&self) -> Vec<&Condition> {
         match self {

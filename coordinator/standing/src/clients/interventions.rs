@@ -52,6 +52,10 @@ pub(super) fn list_rules(core: &ServiceView, missions: &Missions) -> Answer {
 }
 
 impl Interventions {
+    pub fn are_waiting(&self) -> bool {
+        !self.waiting.is_empty()
+    }
+
     pub fn forward(&mut self, core: &mut Service, epochs: &mut Epochs, asker: Asker, input: OperatorInput) {
         let kind = match input {
             OperatorInput::AddRule { .. } => Kind::AddRule,

@@ -4,7 +4,7 @@
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::Name;
 use lamma_protocol::AgentId;
-use lamma_rolling::has_quantifier;
+use lamma_protocol::message::Act;
 
 use super::robots::hint;
 use crate::api::Rejection;
@@ -38,7 +38,7 @@ pub(super) fn ground_goals_again(cx: &Context, missions: &mut Missions, is_first
     let mut commands = Commands::default();
     // An object that a mission names is not removed, unless the world's files were edited while the team was down.
     let may_differ = |it: &Mission| {
-        is_first_look || it.is_chore() || it.subgoals().any(|subgoal| has_quantifier(&subgoal.goal))
+        is_first_look || it.is_chore() || it.subgoals().any(|subgoal| subgoal.goal.has_quantifier())
     };
     for key in missions.keys(|mission| !mission.is_withdrawing() && may_differ(mission)) {
         if let Err(why) = note_subjects(&cx.core, &cx.vocabulary, missions, key) {
@@ -80,15 +80,17 @@ pub(super) fn may_remove(cx: &Context, missions: &Missions, text: &str) -> Resul
     if let Some(mission) = team.member(&name).and_then(|member| missions.keeping(AgentId(member as u16))) {
         return refuse(format!("it stays for the mission {}; wait for that, or cancel it", mission.id()));
     }
+    let uses_it = |step: &Act| step.args.iter().any(|arg| arg.eq_ignore_ascii_case(text));
     let mut steps = (0..team.members.len() as u16)
         .map(AgentId)
+        .filter(|agent| cx.progress.rest(*agent).iter().any(|step| uses_it(&step.act)))
         .flat_map(|agent| cx.progress.steps_ahead(missions, agent));
-    if let Some(step) = steps.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
+    if let Some(step) = steps.find(|step| uses_it(step)) {
         return refuse(format!("the step {step} is planned; wait for it, after `lamma leave` for a robot"));
     }
     // An open step might end before the arbiter has the request, and leave a load that this check has not seen.
     let mut open = cx.core.view().status().attempts.iter().map(|attempt| &attempt.act);
-    if let Some(step) = open.find(|step| step.args.iter().any(|arg| name == arg.as_str())) {
+    if let Some(step) = open.find(|step| uses_it(step)) {
         return refuse(format!("the step {step} is open"));
     }
     let facts = cx.core.view().last_known_facts();

@@ -49,6 +49,11 @@ impl Clients {
         }
     }
 
+    /// Whether a request cannot be answered before the arbiter has spoken.
+    pub fn awaits_arbiter(&self) -> bool {
+        !self.deferred.is_empty() || self.interventions.are_waiting()
+    }
+
     /// `None` if the answer comes later.
     fn serve(
         &mut self,

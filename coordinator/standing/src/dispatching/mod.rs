@@ -158,6 +158,11 @@ impl Dispatching {
         self.seen.missions = None;
         self.restart_plan(&cx.core, missions);
         self.call_again(&mut cx.core, outbox);
+        if cx.core.team().members.len() >= LARGE_TEAM {
+            // That was work enough for one turn. But no robot has a next step, so the usual interval is too long.
+            self.resumes_at = None;
+            self.pacing.wait_until(cx.now().after_us(BREAK_US));
+        }
     }
 
     /// Has the plan go on from the present state, without the steps that have not begun.

@@ -18,8 +18,8 @@ use crate::route::{Action, Step};
 const WHILE_DRIVING: Time = 3.0;
 
 impl Dispatcher {
-    /// Commits the steps that are due. Says whether the routes have to be looked at again.
-    pub(crate) fn commit(&mut self, floor: &mut dyn Floor, horizon: usize) -> bool {
+    /// Commits the steps that are due, as many as are `left`. Says whether the routes have to be looked at again.
+    pub(crate) fn commit(&mut self, floor: &mut dyn Floor, horizon: usize, left: &mut usize) -> bool {
         let now = self.traffic.now;
         let window = horizon as Time * self.roadmap.step;
         // The robots and resources with a step that is held back. Their later steps have to wait for it.
@@ -30,6 +30,9 @@ impl Dispatcher {
         for (id, step) in
             Vec::from_iter(steps.iter().map(|&(id, at)| (id, self.robots[id.0].route.steps[at])))
         {
+            if *left == 0 {
+                break;
+            }
             let mut taken = step.link().into_iter().flat_map(|link| self.roadmap.taken(link));
             let is_due = !is_held[id.0]
                 && !taken.any(|resource| is_awaited[resource])
@@ -50,6 +53,7 @@ impl Dispatcher {
                     has_worked |= step.visit().is_some();
                     // After some work its agenda may be another.
                     is_held[id.0] = step.visit().is_some();
+                    *left -= 1;
                 }
                 Err(Refusal::NotYet) => {
                     is_held[id.0] = true;
