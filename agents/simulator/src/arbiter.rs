@@ -141,6 +141,8 @@ pub struct Arbiter {
     objects: ObjectChanges,
     observable: Observable,
     domain: Domain,
+    /// From the first removal on: the predicates whose facts may name an added object.
+    predicates_of_added: Option<BTreeSet<Name>>,
     /// The actions behind which a step may be granted ahead.
     moves: BTreeSet<Name>,
     variables: OnceLock<Variables>,
@@ -243,6 +245,7 @@ impl Arbiter {
             watched: Watched::new(options.constraints, &config.domain, &config.objects),
             moves: moves.map(|action| action.name.clone()).collect(),
             domain: config.domain,
+            predicates_of_added: None,
             variables: variables.map(OnceLock::from).unwrap_or_default(),
             completes_observations: true,
             numbers: Numbers::of(&state),

@@ -141,6 +141,18 @@ class EditedWorld(OnFloor):
         self.assertNotEqual(refused.returncode, 0)
         self.assertIn("r1", refused.stderr)
 
+    def test_an_added_place_takes_its_lanes_along_whenever_it_is_removed(self):
+        self.corridor(["west", "east"], "west")
+        self.start()
+        facts = {"depot": ["(station depot)"], "yard": ["(free yard)", "(lane east yard)"]}
+        for place, own in facts.items():
+            self.team.add(place, "place", *own)
+            self.team.remove(place)
+        self.team.down()
+        entries = map(json.loads, (self.team.run_dir / "record.jsonl").read_text().splitlines())
+        deleted = [it["deleted"] for it in entries if it["kind"] == "observed" and it.get("deleted")]
+        self.assertEqual(deleted, list(facts.values()))
+
     def test_no_plan_takes_a_robot_off_the_map(self):
         xs = {"a": 0, "b": 4, "c": 8, "d": 8.5, "e": 12, "f": 16}
         import_graph({it: (x, 0) for it, x in xs.items()} | {"g": (4, 4), "h": (12, 4)}, "a-b b-c c-d d-e e-f b-g e-h", 3)

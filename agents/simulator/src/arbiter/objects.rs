@@ -252,6 +252,7 @@ impl Arbiter {
         }
         let own = declared.objects.iter().filter(|object| object.name == name);
         let own = Vec::from_iter(own.map(|object| object.name.to_string()));
+        let deleted = self.facts_naming(&name, !own.is_empty());
         self.change_interpreters(std::slice::from_ref(&name), &[])?;
         let mut changes = self.take_objects();
         let added = changes.added.iter().find(|object| name == object.name.as_str());
@@ -262,8 +263,6 @@ impl Arbiter {
         changes.removed.extend(own);
         self.steps.readiness.retain(|agent, _| self.agents[agent.index()].name != name);
         self.adopt(changes);
-        let deleted =
-            Vec::from_iter(self.state.facts.iter().filter(|fact| fact.args.contains(&name)).cloned());
         for fact in &deleted {
             self.state.facts.remove(fact);
         }
@@ -282,6 +281,25 @@ impl Arbiter {
             self.facts.compact();
         }
         Ok(())
+    }
+
+    /// The map is most of a large world. For an added object it is searched only if one may be a part of it.
+    fn facts_naming(&mut self, name: &Name, is_declared: bool) -> Vec<GroundAtom> {
+        let names_it = |fact: &&GroundAtom| fact.args.contains(name);
+        if is_declared {
+            return self.state.facts.iter().filter(names_it).cloned().collect();
+        }
+        let predicates = self.predicates_of_added.get_or_insert_with(|| {
+            let added = BTreeSet::from_iter(self.objects.added.iter().map(|object| Name::new(&object.name)));
+            let facts =
+                self.state.facts.iter().filter(|fact| fact.args.iter().any(|arg| added.contains(arg)));
+            facts.map(|fact| &fact.predicate).chain(&self.start.changing).cloned().collect()
+        });
+        let candidates = predicates.iter().flat_map(|predicate| {
+            let first = GroundAtom { predicate: predicate.clone(), args: Vec::new() };
+            self.state.facts.range(first..).take_while(move |fact| fact.predicate == *predicate)
+        });
+        candidates.filter(names_it).cloned().collect()
     }
 
     fn need_of(&self, declared: &Declared, name: &Name) -> Option<String> {

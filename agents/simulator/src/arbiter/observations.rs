@@ -275,6 +275,9 @@ impl Arbiter {
             self.open.keep_on_abort(atom);
         }
         let change = observation.apply(&mut self.state);
+        if let Some(predicates) = &mut self.predicates_of_added {
+            predicates.extend(change.added.iter().map(|fact| fact.predicate.clone()));
+        }
         self.follow_as(self.time(), self.time(), &change, is_told);
         change
     }
