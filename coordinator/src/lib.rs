@@ -189,6 +189,7 @@ pub mod written {
 pub mod internal {
     pub use lamma_bidding::internal::mark_cut_short;
 
+    pub use lamma_machine::fleet::receipts::Receipts;
     pub use lamma_machine::language::interpreted::Interpreted;
     pub use lamma_machine::language::known::known_facts;
     pub use lamma_planning::auction::alone::plan;

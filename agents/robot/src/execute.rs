@@ -107,7 +107,8 @@ impl Execution {
         }
         let position = self.done.index().checked_sub(self.first)?;
         let step = self.steps.get(position)?;
-        let closed = |step: &Step| step.gates.iter().find(|gate| !frame.open(**gate)).copied();
+        // Robots are woken in the roster's order, so the last gate tends to open last, and one wake-up does.
+        let closed = |step: &Step| step.gates.iter().rfind(|gate| !frame.open(**gate)).copied();
         if self.asked != Some(self.done) {
             self.closed = closed(step);
             if self.closed.is_some() {

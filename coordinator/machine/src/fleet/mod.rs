@@ -7,6 +7,7 @@ mod fact_table;
 pub(crate) mod members;
 pub mod patience;
 pub(crate) mod policy;
+pub mod receipts;
 pub(crate) mod roster;
 pub mod tempo;
 pub(crate) mod world_view;

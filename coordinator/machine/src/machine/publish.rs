@@ -13,6 +13,7 @@ use lamma_protocol::message::{Event, EventKind, Grant, Outcome};
 use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, JobId, SaidToEach, Tick};
 
+use crate::fleet::receipts::Receipts;
 use crate::language::question::Question;
 use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
@@ -37,6 +38,7 @@ pub(crate) struct Outbox {
     pub repeat_at: Tick,
     /// When directives may next be repeated.
     directives_repeat_at: Tick,
+    receipts: Receipts,
     /// For a standing team's scheduler: how the last plan ended, and the last refused step.
     pub ended: Option<(OutcomeKind, Option<String>)>,
     pub refused: Option<(Epoch, AgentId, Refusal)>,
@@ -53,6 +55,7 @@ impl Outbox {
             untold: true,
             repeat_at: Tick(0),
             directives_repeat_at: Tick(0),
+            receipts: Receipts::default(),
             ended: None,
             refused: None,
             next_job: 0,
@@ -201,8 +204,12 @@ impl Coordinator {
         let attempts =
             self.fleet.view.status().attempts.iter().filter(|_| matches!(self.phase, Phase::Dispatching(_)));
         let working = BTreeSet::from_iter(attempts.map(|attempt| attempt.agent));
-        let is_needed = |(agent, said): &(AgentId, &Directive)| {
-            !working.contains(agent) || !matches!(said.order, Order::Execute(_) | Order::Continue { .. })
+        let is_needed = |(agent, said): &(AgentId, &Directive)| match &said.order {
+            Order::Execute(steps) | Order::Continue { steps, .. } => {
+                let done = self.fleet.view.progress(*agent);
+                !working.contains(agent) && self.outbox.receipts.needs_repetition(*agent, steps.len(), done)
+            }
+            _ => true,
         };
         let due = self.outbox.directives.due_by_ref(self.now).filter(is_needed);
         self.outbox.outputs.extend(due.map(|(agent, d)| Payload::Directive(agent, d.clone()).publish()));

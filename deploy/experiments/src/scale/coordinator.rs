@@ -4,6 +4,7 @@
 
 use std::collections::VecDeque;
 
+use lamma_coordinator::internal::Receipts;
 use lamma_protocol::message::{
     Act, Command, Directive, Event, EventKind, Gate, Grant, Message, Order, Outcome, Package, PlanResult,
     Report, Step,
@@ -57,6 +58,9 @@ pub struct RallyCoordinator {
     joined: Vec<bool>,
     plans: Vec<Option<Vec<Act>>>,
     directives: SaidToEach<Directive>,
+    receipts: Receipts,
+    /// By robot: the steps that it has done.
+    progress: Vec<StepIndex>,
     world_seen: bool,
     now: Tick,
     limit: Tick,
@@ -75,6 +79,8 @@ impl RallyCoordinator {
             joined: vec![false; agents],
             plans: vec![None; agents],
             directives: SaidToEach::nothing(agents),
+            receipts: Receipts::default(),
+            progress: vec![StepIndex(0); agents],
             world_seen: false,
             now: Tick(0),
             limit: Tick(0).after_ms(limit_ms),
@@ -192,6 +198,7 @@ impl RallyCoordinator {
             }
             Phase::Granting if frame.epoch() == EPOCH => self.begin_planning(),
             Phase::Acting { since, plan_us } => {
+                self.progress = self.agents().map(|agent| frame.progress(agent)).collect();
                 let steps = |a: AgentId| self.plans[a.index()].as_ref().map_or(0, Vec::len);
                 let actions: usize = self.agents().map(steps).sum();
                 if frame.epoch() == EPOCH && frame.applied() >= actions as u64 {
@@ -266,9 +273,14 @@ impl RallyCoordinator {
         }
         if self.now >= self.directives_repeat_at {
             self.directives_repeat_at = self.now.after_ms(lossless_repeat_ms(self.rally.agents).unwrap_or(0));
-            let due = self.directives.due(self.now);
+            let due = self.directives.due_by_ref(self.now).filter(|(agent, said)| match &said.order {
+                Order::Execute(steps) => {
+                    self.receipts.needs_repetition(*agent, steps.len(), self.progress[agent.index()])
+                }
+                _ => true,
+            });
             self.outputs.extend(
-                due.map(|(agent, d)| Output::Publish(Topic::Directive(agent), Message::Directive(d))),
+                due.map(|(agent, d)| Output::Publish(Topic::Directive(agent), Message::Directive(d.clone()))),
             );
         }
         self.say_outcome();

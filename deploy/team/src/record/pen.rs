@@ -14,6 +14,7 @@ use serde::Serialize;
 
 use super::clock;
 use super::modules::folder::remove_calls;
+use crate::manifest::is_standing;
 use crate::run::spec::RunSpec;
 use crate::run::storage::note_failed_write;
 
@@ -33,8 +34,10 @@ struct Written<'e> {
 /// not mix, and what a process has written stays when it is killed. Clones write to the same file.
 #[derive(Clone, Debug)]
 pub struct Pen {
-    /// Opened for each write, so that the file can be rotated.
+    /// Opened for each write, so that the file can be rotated, and its loss is noticed.
     path: Arc<Path>,
+    /// Where the file is never rotated: for the event loops, which write at each step.
+    kept_open: Option<Arc<File>>,
     /// What this host's clock showed when the record began.
     origin_us: u64,
     failed: Arc<AtomicBool>,
@@ -71,8 +74,10 @@ impl Pen {
             Err(e) if e.kind() == io::ErrorKind::AlreadyExists => beginning(path)?.clock,
             Err(e) => return Err(e),
         };
-        OpenOptions::new().append(true).open(path)?;
+        let file = OpenOptions::new().append(true).open(path)?;
+        let is_rotated = path.parent().is_some_and(is_standing);
         let pen = Pen {
+            kept_open: (!is_rotated).then(|| Arc::new(file)),
             path: std::path::absolute(path)?.into(),
             origin_us: clock::origin_us(&zero, &now),
             failed: Arc::default(),
@@ -94,7 +99,7 @@ impl Pen {
     pub fn write(&self, by: &str, entry: &Entry) {
         let mut text = Vec::new();
         self.line(&mut text, self.now(), by, entry);
-        self.append(&text);
+        self.append(None, &text);
     }
 
     fn line(&self, text: &mut Vec<u8>, t: u64, by: &str, entry: &Entry) {
@@ -109,15 +114,18 @@ impl Pen {
         text.push(b'\n');
     }
 
-    fn append(&self, lines: &[u8]) {
-        let append = |mut file: File| {
+    fn append(&self, open: Option<&File>, lines: &[u8]) {
+        let append = |mut file: &File| {
             // The write that failed may have left half a line.
             if self.failed.load(Ordering::Relaxed) {
                 file.write_all(b"\n")?;
             }
             file.write_all(lines)
         };
-        let written = OpenOptions::new().append(true).open(&self.path).and_then(append);
+        let written = match open {
+            Some(file) => append(file),
+            None => OpenOptions::new().append(true).open(&self.path).and_then(|file| append(&file)),
+        };
         // One warning is enough: a full disk must not end a run.
         if !self.failed.swap(written.is_err(), Ordering::Relaxed)
             && let Err(error) = written
@@ -153,7 +161,7 @@ impl Pen {
                 };
                 self.line(&mut text, (time + at.0).saturating_sub(tick), by, entry);
             }
-            self.append(&text);
+            self.append(self.kept_open.as_deref(), &text);
         })
     }
 }
@@ -195,5 +203,22 @@ fn beginning(path: &Path) -> io::Result<Begin> {
     match serde_json::from_str(&first) {
         Ok(Line { entry: Entry::Begin(begin), .. }) => Ok(begin),
         _ => Err(io::Error::new(io::ErrorKind::InvalidData, "the first line is not a `begin` event")),
+    }
+}
+
+#[test]
+fn only_a_standing_teams_event_loops_follow_a_new_file() {
+    for is_rotated in [false, true] {
+        let folder = tempfile::tempdir().unwrap();
+        let (record, earlier) = (folder.path().join(FILE), folder.path().join("earlier"));
+        if is_rotated {
+            File::create(folder.path().join(crate::manifest::STANDING)).unwrap();
+        }
+        let mut sink = Pen::open(folder.path(), "run").unwrap().sink(Instant::now(), Vec::new());
+        std::fs::rename(&record, &earlier).unwrap();
+        File::create(&record).unwrap();
+        sink(&[(Tick(0), Node::Simulator, Box::new(Entry::Note { text: "afterwards".into() }))]);
+        let text = std::fs::read_to_string(if is_rotated { record } else { earlier }).unwrap();
+        assert!(text.contains("afterwards"), "{text}");
     }
 }
