@@ -33,7 +33,7 @@ pub struct Row {
     pub ru: Option<f64>,
     /// Efficiency, over successes.
     pub eff: Option<f64>,
-    /// Makespan / proved lower bound, over successes.
+    /// Makespan / proved lower bound, over the successes that have one.
     ratio: Option<f64>,
     /// Share of the successes whose makespan is the proved lower bound.
     proved: Option<f64>,
@@ -148,6 +148,7 @@ pub(super) fn run_table(method: &str, seed: u64, tasks: &[&Finished]) -> RunTabl
     for task in tasks {
         let RunResult { outcome, metrics, plan, .. } = &task.result;
         let is_completed = *outcome == OutcomeKind::Success;
+        let ratio = over_bound(plan.makespan, plan.makespan_lower_bound).filter(|_| is_completed);
         let fields = [
             ("task", task.json["id"].clone()),
             ("category", task.json["category"].clone()),
@@ -160,8 +161,8 @@ pub(super) fn run_table(method: &str, seed: u64, tasks: &[&Finished]) -> RunTabl
             ("exe", json!((plan.length > 0).then_some(metrics.exe))),
             ("ru", json!(metrics.ru)),
             ("eff", json!(metrics.eff)),
-            ("makespan_ratio", json!(ratio(task))),
-            ("proved", json!(ratio(task).map(|ratio| u8::from(ratio <= 1.0)))),
+            ("makespan_ratio", json!(ratio)),
+            ("proved", json!(is_completed.then(|| u8::from(ratio.is_some_and(|ratio| ratio <= 1.0))))),
             ("makespan_by_reference", json!(over_reference(task))),
             deviations::field(&task.deviations()),
             ("unrequested", json!(unrequested(task))),
@@ -175,12 +176,9 @@ fn unrequested(finished: &Finished) -> Option<usize> {
     finished.json["understood"]["unrequested"].as_array().map(Vec::len)
 }
 
-/// Makespan / proved lower bound of a success; 1 where there was nothing to do.
-fn ratio(finished: &Finished) -> Option<f64> {
-    let plan = &finished.result.plan;
-    let success = finished.result.outcome == OutcomeKind::Success;
-    success
-        .then(|| if plan.makespan > 0.0 { plan.makespan / plan.makespan_lower_bound.max(1.0) } else { 1.0 })
+/// Makespan / proved lower bound; 1 where there was nothing to do, and `None` where no bound was proved.
+fn over_bound(makespan: f64, bound: f64) -> Option<f64> {
+    if makespan > 0.0 { (bound > 0.0).then(|| makespan / bound.max(1.0)) } else { Some(1.0) }
 }
 
 /// Makespan / the reference's, which is the inverse of Eff.
@@ -287,5 +285,13 @@ mod tests {
         let line = references_line(&suite, false);
         assert!(line.contains("for 2 of 3 tasks the file's (for 1 of them proved"), "{line}");
         assert!(references_line(&suite, true).contains("--travel"));
+    }
+
+    #[test]
+    fn a_plan_without_a_proved_bound_has_no_ratio_to_it() {
+        assert_eq!(
+            [over_bound(6.0, 4.0), over_bound(6.0, 0.0), over_bound(0.0, 0.0)],
+            [Some(1.5), None, Some(1.0)]
+        );
     }
 }

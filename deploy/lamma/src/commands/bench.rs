@@ -126,7 +126,9 @@ fn line(args: &BenchArgs, entry: &Entry, result: &RunResult) -> String {
     let outcome = outcome.as_str().unwrap_or("?");
     let reason = plain(result.reason.as_deref().unwrap_or(""));
     let makespan = match result.outcome {
-        OutcomeKind::Success if args.common.hide => format!("makespan {}", result.plan.makespan),
+        OutcomeKind::Success if args.common.hide || result.plan.makespan_lower_bound == 0.0 => {
+            format!("makespan {}", result.plan.makespan)
+        }
         OutcomeKind::Success => {
             format!("makespan {} (at least {})", result.plan.makespan, result.plan.makespan_lower_bound)
         }
