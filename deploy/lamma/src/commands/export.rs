@@ -55,9 +55,9 @@ fn hint(to: ExportTo) -> &'static str {
     match to {
         ExportTo::Perfetto => "open it at https://ui.perfetto.dev (it stays in your browser)",
         ExportTo::Mcap => "open it with Foxglove, Lichtblick or PlotJuggler",
-        ExportTo::Dot => "draw it: dot -Tsvg plan.dot -o plan.svg",
+        ExportTo::Dot => "draw it: dot -Tsvg FILE -o plan.svg",
         ExportTo::Ai2thor => "append it to LaMMA-P's AI2-THOR connector and run that",
         ExportTo::Bt => "open it with Groot2, or load it with BehaviorTree.CPP 4.6 or later",
-        ExportTo::Mapddl => "run it: lamma run --pddl domain.pddl problem.pddl",
+        ExportTo::Mapddl => "run it in that folder: lamma run --pddl domain.pddl problem.pddl",
     }
 }
