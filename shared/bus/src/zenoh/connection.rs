@@ -5,8 +5,9 @@ use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use lamma_protocol::{Node, Topic, codec};
+use lamma_protocol::{AgentId, Node, Topic, codec};
 use zenoh::bytes::ZBytes;
+use zenoh::key_expr::KeyExpr;
 use zenoh::liveliness::LivelinessToken;
 use zenoh::pubsub::{Publisher, Subscriber};
 use zenoh::qos::CongestionControl;
@@ -49,6 +50,7 @@ pub(super) struct Connection {
     // These end when they are dropped.
     subscribers: BTreeMap<String, Subscriber<()>>,
     _tokens: Vec<LivelinessToken>,
+    _robots_keys: Vec<KeyExpr<'static>>,
 }
 
 impl Connection {
@@ -63,6 +65,7 @@ impl Connection {
         let session =
             zenoh::open(config::client(join, Room::AtOnce)?).wait().map_err(|e| fail(e.to_string()))?;
         let keys = Keys::new(&join.run);
+        let robots_keys = declare_robots_keys(&session, &keys, node, join.agents)?;
         let mut subscribers = BTreeMap::new();
         for key in keys.read_by(node) {
             let take = deliver(keys.clone(), Arc::clone(mailbox));
@@ -107,6 +110,7 @@ impl Connection {
             sent_in_parts: BTreeMap::new(),
             subscribers,
             _tokens: tokens,
+            _robots_keys: robots_keys,
         })
     }
 
@@ -189,6 +193,20 @@ impl Drop for Connection {
             }
         }
     }
+}
+
+/// Declares the keys that a node reads through a wildcard. A session caches the route only of a declared key, and compares
+/// any other with the keys of all robots, for each sample that arrives.
+fn declare_robots_keys(
+    session: &Session,
+    keys: &Keys,
+    node: Node,
+    agents: u16,
+) -> Result<Vec<KeyExpr<'static>>, OpenError> {
+    let topics = (0..agents).map(AgentId).flat_map(|agent| [Topic::Report(agent), Topic::Request(agent)]);
+    let declare =
+        |key: String| session.declare_keyexpr(key.clone()).wait().map_err(|e| refused(node, key, &e));
+    topics.filter(|topic| topic.read_by(node)).map(|topic| declare(keys.topic(topic))).collect()
 }
 
 fn refused(node: Node, key: String, reason: &zenoh::Error) -> OpenError {
