@@ -51,6 +51,7 @@ def parts(lamma: str) -> dict[str, list[Command]]:
         "service": [benchmark("service")],
         "suite-1": [[lamma, "fault", "suite", "1", "--out=suite-1"]],
         "suite-3": [[lamma, "fault", "suite", "3", "--out=suite-3"]],
+        "floor": [benchmark("floor")],
         "transports": [[lamma, "study", "inputs/transports.toml", "--out=transports"]],
         "instructions": [[*build, *packages, "--example=score_household"], *scores],
     }
@@ -58,9 +59,9 @@ def parts(lamma: str) -> dict[str, list[Command]]:
 
 def write_inputs(folder: Path) -> None:
     folder.mkdir(parents=True)
-    # Barriers are measured only in the runs without faults, which are a quarter of the study.
+    # Barriers are measured only in the runs without faults, which are a quarter of the study. It can grow by the rest.
     study = (ROOT / "deploy/studies/transports.toml").read_text()
-    (folder / "transports.toml").write_text(re.sub(r"(?m)^faults = \[[^]]*]\n", "", study))
+    (folder / "transports.toml").write_text(re.sub(r"(?m)^faults = \[[^]]*]", 'faults = ["none"]', study))
     for name in SETS:
         texts = [(SENTENCES / f"{file}.txt").read_text() for file in name.split("+")]
         (folder / f"{name}.txt").write_text("".join(texts))

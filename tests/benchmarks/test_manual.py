@@ -18,7 +18,7 @@ def test_it_has_each_benchmark_and_suite_of_the_page():
 def test_the_study_differs_from_the_shipped_one_only_in_its_faults(tmp_path):
     manual.write_inputs(tmp_path / "inputs")
     shipped = tomllib.loads((ROOT / "deploy/studies/transports.toml").read_text())
-    del shipped["factors"]["faults"]
+    shipped["factors"]["faults"] = ["none"]
     assert tomllib.loads((tmp_path / "inputs/transports.toml").read_text()) == shipped
 
 
