@@ -49,6 +49,8 @@ struct Line {
     /// With the error of an answer that was cut off: its text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     cut_off: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    probability: Option<f64>,
 }
 
 /// The format that is written. Cassettes name theirs from 5 on.
@@ -59,6 +61,7 @@ const FORMAT: u32 = 7;
 struct Recorded {
     result: Result<Reply, TransportError>,
     cut_off: Option<String>,
+    probability: Option<f64>,
 }
 
 /// FNV-1a with 128 bits over `prompt::VERSION` and the canonical body (serde_json orders keys). The keys of
@@ -201,7 +204,8 @@ impl<T: Transport> Transport for Record<T> {
         let (prompts, format) = (self.prompts.clone(), Some(FORMAT));
         let cut_off = self.inner.cut_off().map(String::from);
         let lamma = Some(env!("CARGO_PKG_VERSION").to_owned());
-        let line = Line { key, again, prompts, format, lamma, request: body.clone(), reply, error, cut_off };
+        let (request, probability) = (body.clone(), self.inner.probability());
+        let line = Line { key, again, prompts, format, lamma, request, reply, error, cut_off, probability };
         let failed = |error: String| TransportError::Cassette(format!("{}: {error}", self.path.display()));
         let mut text = serde_json::to_string(&line).map_err(|error| failed(error.to_string()))?;
         text.push('\n');
@@ -213,6 +217,10 @@ impl<T: Transport> Transport for Record<T> {
 
     fn cut_off(&self) -> Option<&str> {
         self.inner.cut_off()
+    }
+
+    fn probability(&self) -> Option<f64> {
+        self.inner.probability()
     }
 }
 
@@ -234,6 +242,7 @@ pub struct Replay {
     pub(crate) reasoning_effort: Option<String>,
     prompts: Option<String>,
     cut_off: Option<String>,
+    probability: Option<f64>,
 }
 
 impl Replay {
@@ -280,7 +289,7 @@ impl Replay {
             model = line.request["model"].as_str().map(str::to_owned).or(model);
             reasoning_effort =
                 line.request["reasoning_effort"].as_str().map(str::to_owned).or(reasoning_effort);
-            let recorded = Recorded { result, cut_off: line.cut_off };
+            let recorded = Recorded { result, cut_off: line.cut_off, probability: line.probability };
             let by_objections = shortened.map(|request| objected.entry(key(&request)).or_default());
             for answers in by_objections.into_iter().chain([lines.entry(line.key).or_default()]) {
                 answers.truncate(line.again.unwrap_or(0) as usize);
@@ -299,6 +308,7 @@ impl Replay {
             reasoning_effort,
             prompts,
             cut_off: None,
+            probability: None,
         })
     }
 
@@ -338,6 +348,7 @@ impl Transport for Replay {
         let answers = self.lines.get(&key).or(by_objections).or_else(earlier);
         let answer = answers.and_then(|answers| answers.get(again).or(answers.last())).cloned();
         self.cut_off = answer.as_ref().and_then(|answer| answer.cut_off.clone());
+        self.probability = answer.as_ref().and_then(|answer| answer.probability);
         answer.map(|answer| answer.result).unwrap_or_else(|| {
             Err(TransportError::Cassette(format!(
                 "{}: none of its {} answers is to this prompt ({key}): the instruction, the scene, the team, the \
@@ -352,5 +363,9 @@ impl Transport for Replay {
 
     fn cut_off(&self) -> Option<&str> {
         self.cut_off.as_deref()
+    }
+
+    fn probability(&self) -> Option<f64> {
+        self.probability
     }
 }

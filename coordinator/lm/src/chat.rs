@@ -21,6 +21,7 @@ use crate::modules::parts::Part;
 use crate::modules::prompts::{Prompts, Question};
 use crate::modules::scene;
 use crate::offline::parsed::Constraints;
+use crate::probability::FORCED;
 use crate::server_errors::{is_overloaded, is_too_long, names_bounds, names_reasoning, names_the_form};
 use crate::setting::Setting;
 use crate::smart_llm::{self, Stage};
@@ -109,6 +110,8 @@ pub struct ChatModel<T> {
     ledger: Ledger,
     /// A warning that a prompt about the present instruction seems to have been cut.
     cut: Option<String>,
+    /// Whether the schema has forced a token on an answer to the present question. A repair would only copy that token.
+    pub(crate) was_forced: Arc<AtomicBool>,
     /// The reasoning effort, as the server names it, such as `low`.
     pub(crate) reasoning_effort: Option<String>,
     /// Whether `longest` may still be raised to [`LONGEST_WITH_THOUGHTS`].
@@ -138,6 +141,9 @@ const SHORTEST: u32 = 256;
 
 /// Stands for all upper bounds of a schema among the parameters that a server has refused.
 const BOUNDS: &str = "maxItems";
+
+/// The parameter that asks for the probabilities of an answer's tokens.
+const LOGPROBS: &str = "logprobs";
 
 /// Tokens that a chat template puts around a message, at most.
 const FRAME: u64 = 8;
@@ -184,6 +190,7 @@ impl<T: Transport> ChatModel<T> {
             budget: None,
             ledger: Ledger::default(),
             cut: None,
+            was_forced: Arc::default(),
             reasoning_effort: None,
             may_lengthen: false,
             stand_in: None,
@@ -319,6 +326,13 @@ impl<T: Transport> ChatModel<T> {
         {
             body["reasoning_effort"] = json!(effort);
         }
+        if schema.0 == "goals"
+            && self.form == Form::Schema
+            && self.asks_since(Format::Current)
+            && !self.refused.contains(&LOGPROBS)
+        {
+            (body[LOGPROBS], body["top_logprobs"]) = (json!(true), json!(1));
+        }
         match self.form {
             Form::Schema => {
                 let strict = self.asks_since(Format::V4);
@@ -333,6 +347,14 @@ impl<T: Transport> ChatModel<T> {
 
     /// Asks for less after a refusal, and remembers it; false when there is nothing less to ask for.
     fn give_way(&mut self, status: u16, body: &str) -> bool {
+        // Services refuse this with various statuses, 403 among them.
+        if body.to_lowercase().contains(LOGPROBS)
+            && self.asks_since(Format::Current)
+            && !self.refused.contains(&LOGPROBS)
+        {
+            self.refused.push(LOGPROBS);
+            return true;
+        }
         if !matches!(status, 400 | 415 | 422 | 500 | 501) || is_too_long(body) {
             return false;
         }
@@ -368,8 +390,13 @@ impl<T: Transport> ChatModel<T> {
         read: &dyn Fn(&str) -> Result<A, Vec<String>>,
     ) -> Result<Said<A>, LmError> {
         let (start, mut usage) = (Instant::now(), Usage { questions: 1, ..Usage::default() });
-        let first =
-            if self.asks_since(Format::V6) { examples::fitted(first, &schema.1) } else { first.to_vec() };
+        // A world's examples are made for its schema.
+        let is_fitting = schema.0 == "goals" && self.asks_since(Format::Current);
+        let first = if self.asks_since(Format::V6) && !is_fitting {
+            examples::fitted(first, &schema.1)
+        } else {
+            first.to_vec()
+        };
         let said = self.tries(&first, schema, deadline, cancel, read, &mut usage);
         usage.answered = u64::from(said.is_ok());
         match &said {
@@ -393,6 +420,8 @@ impl<T: Transport> ChatModel<T> {
         merge: &dyn Fn(&str, &str) -> Option<String>,
     ) -> Result<Said<Checked<A>>, LmError> {
         let (best, repairs) = (RefCell::new(None::<(String, Checked<A>)>), Cell::new(self.repairs));
+        self.was_forced = Arc::default();
+        let was_forced = self.was_forced.clone();
         let keeps_best = !self.replays_before(Format::Current);
         let read = |text: &str| {
             let is_last = repairs.replace(repairs.get().saturating_sub(1)) == 0;
@@ -405,7 +434,7 @@ impl<T: Transport> ChatModel<T> {
                     chosen = earlier;
                 }
             }
-            if chosen.1.flaws() == 0 || is_last {
+            if chosen.1.flaws() == 0 || is_last || was_forced.load(Ordering::Relaxed) {
                 return Ok(chosen.1);
             }
             let objections = chosen.1.objections();
@@ -507,6 +536,8 @@ impl<T: Transport> ChatModel<T> {
         match self.ask(messages, schema, granted, deadline.at, cancel) {
             Ok(reply) => {
                 *usage += used(messages, &reply);
+                let is_forced = self.transport.probability().is_some_and(|it| it < FORCED);
+                self.was_forced.fetch_or(is_forced, Ordering::Relaxed);
                 Ok(Said::Answer(reply))
             }
             Err(TransportError::Refused(words)) => {

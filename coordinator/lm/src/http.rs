@@ -17,6 +17,8 @@ use crate::{endpoint, order, retry_after, server_errors};
 
 /// The longest response body that is read, in bytes.
 const LONGEST_BODY: u64 = 1024 * 1024;
+/// The probability of each token, thoughts included, takes some hundred bytes.
+const LONGEST_WITH_LOGPROBS: u64 = 16 * LONGEST_BODY;
 /// How often a waiting request looks for cancellation.
 const POLL: Duration = Duration::from_millis(20);
 /// The pause between tries while a server is still loading its model.
@@ -39,6 +41,7 @@ pub struct Http {
     pause: (Duration, Duration),
     agent: ureq::Agent,
     cut_off: Option<String>,
+    probability: Option<f64>,
 }
 
 /// One try's failure: what it was, whether another may help, and how long the server asks to wait.
@@ -65,6 +68,7 @@ impl Http {
             pause: PAUSE,
             agent: config.into(),
             cut_off: None,
+            probability: None,
         }
     }
 
@@ -75,7 +79,12 @@ impl Http {
     }
 
     /// One try in a thread of its own, so that cancellation and deadline end the wait at once.
-    fn once(&self, body: &str, deadline: Instant, cancel: &AtomicBool) -> Result<Reply, Failure> {
+    fn once(
+        &self,
+        body: &str,
+        deadline: Instant,
+        cancel: &AtomicBool,
+    ) -> Result<(Reply, Option<f64>), Failure> {
         let left = deadline.saturating_duration_since(Instant::now());
         if left.is_zero() {
             return Err(last(TransportError::Deadline));
@@ -145,10 +154,13 @@ impl Transport for Http {
     ) -> Result<Reply, TransportError> {
         let body = order::text(body);
         let mut tries = 0;
-        self.cut_off = None;
+        (self.cut_off, self.probability) = (None, None);
         loop {
             let failure = match self.once(&body, deadline, cancel) {
-                Ok(reply) => return Ok(reply),
+                Ok((reply, probability)) => {
+                    self.probability = probability;
+                    return Ok(reply);
+                }
                 Err(failure) => failure,
             };
             let counts = !failure.loading && failure.wait.is_none_or(|wait| wait < MEANT_WAIT);
@@ -175,6 +187,10 @@ impl Transport for Http {
     fn cut_off(&self) -> Option<&str> {
         self.cut_off.as_deref()
     }
+
+    fn probability(&self) -> Option<f64> {
+        self.probability
+    }
 }
 
 /// The error of a try after which no time is left for another.
@@ -196,7 +212,7 @@ fn exchange(
     key: Option<&str>,
     body: &str,
     left: Duration,
-) -> Result<Reply, Failure> {
+) -> Result<(Reply, Option<f64>), Failure> {
     let mut request = agent.post(url).header("content-type", "application/json");
     if let Some(key) = key {
         for (name, value) in endpoint::credentials(url, key) {
@@ -208,7 +224,8 @@ fn exchange(
     let status = response.status().as_u16();
     let header = |name: &str| response.headers().get(name).and_then(|value| value.to_str().ok());
     let wait = retry_after::wait(header("retry-after-ms"), header("retry-after"), header("date"));
-    let read = response.body_mut().with_config().limit(LONGEST_BODY).read_to_vec();
+    let longest = if body.contains("\"logprobs\":true") { LONGEST_WITH_LOGPROBS } else { LONGEST_BODY };
+    let read = response.body_mut().with_config().limit(longest).read_to_vec();
     if !(200..300).contains(&status) {
         let text = endpoint::without_key(read.as_deref().unwrap_or_default(), key);
         if status == 400
@@ -230,7 +247,7 @@ fn exchange(
     let text = endpoint::without_key(&read.map_err(|error| connection(&error))?, key);
     let response: Value = serde_json::from_str(&text)
         .map_err(|error| Failure { wait, ..passing(no_completion(&error.to_string())) })?;
-    reply(&response).map_err(|error| match error {
+    reply(&response).map(|reply| (reply, crate::probability::least(&response))).map_err(|error| match error {
         TransportError::Refused(_) => last(error),
         TransportError::Cut(_) => Failure { cut_off: cut_off(&response), ..last(error) },
         TransportError::Status { status, .. } if !may_pass(status) => last(error),

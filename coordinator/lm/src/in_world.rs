@@ -1,10 +1,11 @@
 //! Has a chat model read an instruction in any PDDL world, with the grammar as the second reader.
 
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use crate::chat::{Deadline, Said, Transport};
 use crate::modules::format::Format;
 use crate::modules::legacy::v6::world as v6;
+use crate::probability::UNSURE;
 use crate::rejection::Rejection;
 use crate::stand_in::StandIn;
 use crate::world::WorldRequest;
@@ -21,11 +22,11 @@ impl<T: Transport> ChatModel<T> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Said<Ranked>, LmError> {
-        let prompt = Prompt::new(request, self.wording.allocate, self.is_scored());
+        let is_legacy = self.replays_before(Format::Current);
+        let prompt = Prompt { is_legacy, ..Prompt::new(request, self.wording.allocate, self.is_scored()) };
         let grammar = SecondReader::new(request);
         let mut objections = std::mem::take(&mut self.objections);
         objections.retain(|why| !self.replays_before(Format::V5) || Rejection::of(why) == Rejection::Goals);
-        let is_legacy = self.replays_before(Format::Current);
         let (first, schema) = if is_legacy {
             (v6::messages(&prompt, &objections), v6::schema(&prompt))
         } else {
@@ -42,8 +43,14 @@ impl<T: Transport> ChatModel<T> {
                 _ => checked,
             })
         };
-        let merge =
-            |earlier: &str, later: &str| merged(earlier, later, request.instruction, &prompt.named.objects);
+        let merge = |earlier: &str, later: &str| {
+            merged(
+                prompt.expanded(earlier).ok()?,
+                prompt.expanded(later).ok()?,
+                request.instruction,
+                &prompt.named.objects,
+            )
+        };
         let deadline = Deadline::within(request.deadline);
         Ok(match self.insist_on_complete(&first, &("goals", schema), deadline, cancel, &read, &merge)? {
             Said::Answer(checked) => Said::Answer(self.settled(checked, &grammar, request.assume)),
@@ -69,6 +76,10 @@ impl<T: Transport> ChatModel<T> {
         let rival = grammar.and_then(|grammar| grammar.rival(&meaning));
         if rival.is_some() {
             checked.doubts.push(DISPUTED.to_owned());
+        } else if self.was_forced.load(Ordering::Relaxed)
+            && grammar.is_none_or(|grammar| grammar.sure().is_none())
+        {
+            checked.doubts.push(UNSURE.to_owned());
         }
         if grammar.is_some_and(|grammar| grammar.restore_prohibitions(&mut meaning)) {
             self.stand_in = Some(StandIn::Restriction);

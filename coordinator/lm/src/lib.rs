@@ -42,6 +42,7 @@ mod objections;
 pub mod offline;
 mod order;
 mod overheard;
+mod probability;
 mod probe;
 pub mod prompt;
 mod quotations;

@@ -34,6 +34,13 @@ pub fn clauses(text: &str) -> Vec<Range<usize>> {
     found
 }
 
+/// Whether a clause begins by saying that it comes after those before it. A small model quotes that, and still gives no order.
+pub fn is_sequel(clause: &str) -> bool {
+    let clause = clause.trim().to_lowercase();
+    let rest = clause.trim_start_matches("and ").trim_start_matches("only ");
+    ["then ", "then,", "after that", "afterwards", "finally"].iter().any(|start| rest.starts_with(start))
+}
+
 /// The schema of a quotation: any run of clauses, with or without a leading "and".
 pub fn schema(text: &str) -> Value {
     let clauses = clauses(text);

@@ -61,4 +61,10 @@ pub trait Transport: Send {
     fn cut_off(&self) -> Option<&str> {
         None
     }
+
+    /// The probability of the least likely token among the last answer's goals, if the server has told it.
+    #[doc(hidden)]
+    fn probability(&self) -> Option<f64> {
+        None
+    }
 }

@@ -23,6 +23,7 @@ use crate::offline::room::{Room, spaced};
 use crate::offline::sequence::{Stage, join};
 use crate::offline::states::{FURTHER_STATES, STATES, States, states_of};
 use crate::offline::{amounts, instruments};
+use crate::quotations::is_sequel;
 use crate::world::completeness::negations;
 use crate::world::dialogue::answers::split;
 
@@ -145,7 +146,8 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
         all.prohibitions.extend(prohibitions);
         all.avoided.extend(avoided);
         all.instruments.extend(instruments);
-        stages.push(Stage { reading, then: part.then, after: part.after.clone() });
+        let is_sequel = format == Format::Current && part.after.is_empty() && is_sequel(&part.text);
+        stages.push(Stage { reading, then: part.then || is_sequel, after: part.after.clone() });
     }
     if !errors.is_empty() {
         return Err(errors);

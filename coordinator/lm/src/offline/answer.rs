@@ -8,7 +8,7 @@ use super::nouns::nouns;
 use super::reading::{Count, Reading, THRESHOLD, Wish};
 use super::room::{Room, spaced};
 use super::subtasks::{in_short, subtasks};
-use super::text::shortened;
+use super::text::{listed, shortened};
 use crate::assumption::Assumption;
 use crate::{Answer, Clarification, Decomposition, Request, Subtask};
 
@@ -85,6 +85,7 @@ fn decomposed(
         subtask.robots.retain(there);
     }
     assumptions.extend(open_choice(&reading, &subtasks, room));
+    assumptions.extend(unseen(&request.instruction).filter(|_| !subtasks.is_empty()));
     if reading.hint && !subtasks.is_empty() {
         assumptions.push(Assumption::Hint.encode(format!("took it as {}", in_short(&subtasks))));
     }
@@ -93,6 +94,19 @@ fn decomposed(
     }
     let confidence = if subtasks.is_empty() { 0.0 } else { reading.confidence() };
     Decomposition { subtasks, assumptions, confidence, bans: reading.bans }
+}
+
+/// The note on the colours by which an instruction describes objects.
+fn unseen(said: &str) -> Option<String> {
+    const COLOURS: &str =
+        "red orange yellow green blue purple pink brown black white grey gray silver gold golden beige";
+    let described = nouns(said).into_iter().filter_map(|noun| {
+        let colour = said[..noun.span.start].split_whitespace().next_back()?;
+        listed(COLOURS, &colour.to_lowercase()).then(|| format!("\"{colour} {}\"", &said[noun.span]))
+    });
+    let described = Vec::from_iter(described);
+    (!described.is_empty())
+        .then(|| format!("the scene has no colours, so any will do for {}", described.join(", ")))
 }
 
 /// The note on the objects that sub-tasks name, where the instruction would accept others of their type.

@@ -69,19 +69,25 @@ impl Stage {
         }
     }
 
+    /// What it is told of the scene. That follows the examples, so that a server can cache those for all scenes.
+    fn objects(self, request: &Request) -> String {
+        let room = Room::new(&request.objects);
+        let portable = room.kinds().filter(|kind| room.affords(kind, "pickupable"));
+        let masses = portable.map(|kind| format!("{kind} {}", room.all(kind)[0].mass_kg));
+        match self {
+            Stage::Decomposition => format!("Objects: {}\n", Vec::from_iter(room.kinds()).join(", ")),
+            Stage::Coalitions => format!("Masses in kg: {}\n", Vec::from_iter(masses).join(", ")),
+            Stage::Program => String::new(),
+        }
+    }
+
     /// The prompt, after the answers to the stages before.
     pub fn messages(self, request: &Request, [functions, reasoning]: &[String; 2]) -> Vec<Value> {
-        let room = Room::new(&request.objects);
-        let objects = room.kinds().map(|kind| match room.affords(kind, "pickupable") {
-            true => format!("{kind} ({} kg)", room.all(kind)[0].mass_kg),
-            false => kind.to_owned(),
-        });
         let system = format!(
             "{} Answer with JSON: {{\"lines\": [LINE]}}\nSkills, each with an object: {}. PutObject also takes the \
-             receptacle, and FillObject the liquid.\n{RULES}\nObjects: {}",
+             receptacle, and FillObject the liquid.\n{RULES}",
             self.task(),
             SKILLS.join(", "),
-            Vec::from_iter(objects).join(", ")
         );
         let mut messages = vec![json!({"role": "system", "content": system})];
         for example in EXAMPLES.split("===") {
@@ -95,7 +101,7 @@ impl Stage {
             messages.push(json!({"role": "assistant", "content": answer.to_string()}));
         }
         let said = self.question([&request.instruction, functions, &robots(request), reasoning]);
-        messages.push(json!({"role": "user", "content": said}));
+        messages.push(json!({"role": "user", "content": self.objects(request) + &said}));
         messages
     }
 }

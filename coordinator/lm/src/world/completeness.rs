@@ -123,7 +123,8 @@ fn overlap(one: &Range<usize>, other: &Range<usize>) -> bool {
     one.start < other.end && other.start < one.end
 }
 
-fn not_stated(words: &str) -> String {
+/// The omission of some words.
+pub fn not_stated(words: &str) -> String {
     format!("nothing in the answer stands for \"{words}\"")
 }
 
@@ -143,6 +144,11 @@ impl Account {
         let names = BTreeSet::from_iter(names);
         self.used.extend(names.iter().cloned());
         self.parts.push((role, names, source.to_owned()));
+    }
+
+    /// Takes in words that need no part of the answer.
+    pub fn quote(&mut self, words: Vec<String>) {
+        self.quoted.extend(words);
     }
 
     /// The names of each part in a role.

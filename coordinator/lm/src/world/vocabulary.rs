@@ -177,12 +177,29 @@ impl Vocabulary {
     }
 
     /// Whether an object can be the value of a parameter.
-    pub(super) fn fits(&self, object: &Name, parameter: &TypedName) -> bool {
+    pub(crate) fn fits(&self, object: &Name, parameter: &TypedName) -> bool {
         self.objects.fits(object, parameter)
     }
 
     pub(crate) fn values(&self, parameter: &TypedName) -> impl Iterator<Item = &Name> {
         self.objects.values(parameter)
+    }
+
+    /// A time in the world's own unit. It is given in a unit of so many `seconds`, or else in the world's.
+    pub(super) fn in_units(&self, value: f64, seconds: Option<f64>) -> Result<f64, &'static str> {
+        let has_durations = self.domain.actions.iter().any(|action| action.duration.is_some());
+        match (seconds, self.time_unit.or(self.commented_unit.filter(|_| has_durations))) {
+            (Some(seconds), Some(unit)) => Ok(value * seconds / unit.as_secs_f64()),
+            (Some(1.0), None) if has_durations => Ok(value),
+            // The durations may be minutes themselves.
+            (Some(_), None) if has_durations => Err(
+                "the unit of the durations is not known: say \"time units\", or set `time_unit` in world.toml",
+            ),
+            (Some(_), None) => {
+                Err("this world counts time in steps: say steps, or set `time_unit` in world.toml")
+            }
+            (None, _) => Ok(value),
+        }
     }
 
     pub(super) fn can(&self, robot: &Name, action: &Name) -> bool {

@@ -14,9 +14,11 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
-use super::coverage::complete;
-use super::goals;
+use super::coverage::{complete, texts_in_force};
+use super::cues;
+use super::objects::joined;
 use super::prompt::Prompt;
+use super::unkept::unkept;
 use crate::answer::json_part;
 use crate::assumption::Assumption;
 use crate::schema::IMPOSSIBLE;
@@ -58,8 +60,8 @@ struct Step {
     robots: Vec<String>,
     within: Option<f64>,
     allocated: Vec<String>,
-    /// `then` and `never` are keys of earlier releases, whose cassettes have them.
     then: bool,
+    /// A key of earlier releases, whose cassettes have it.
     never: Vec<Fact>,
 }
 
@@ -151,7 +153,7 @@ impl<'de> Visitor<'de> for FactVisitor {
         if text.trim_start().starts_with('(') {
             return Ok(Fact { pddl: Some(text.to_owned()), ..Fact::default() });
         }
-        let (value, predicate, args) = goals::parse(text);
+        let (value, predicate, args) = parse_literal(text);
         Ok(Fact { predicate, args: Some(Arguments::Listed(args)), value: Some(value), ..Fact::default() })
     }
 
@@ -218,12 +220,24 @@ impl Fact {
     }
 }
 
+/// The value, the predicate and the arguments of a literal without parentheses.
+fn parse_literal(text: &str) -> (bool, String, Vec<String>) {
+    let mut words = text.split_whitespace().peekable();
+    let value = words.next_if_eq(&"not").is_none();
+    let (predicate, mut args) = (words.next().unwrap_or_default().to_owned(), Vec::new());
+    while let Some(word) = words.next() {
+        let kind = words.next_if(|_| ["all", "any"].contains(&word));
+        args.push(joined([word].into_iter().chain(kind)));
+    }
+    (value, predicate, args)
+}
+
 fn is_variable(arg: &str) -> bool {
     arg.starts_with("all ") || arg.starts_with("any ")
 }
 
 /// The words of a PDDL text, among which are its objects.
-fn names_in(pddl: &str) -> impl Iterator<Item = Name> {
+pub(super) fn names_in(pddl: &str) -> impl Iterator<Item = Name> {
     pddl.split(['(', ')', ' ', '\n']).filter(|word| !word.is_empty()).map(Name::new)
 }
 
@@ -288,6 +302,10 @@ impl Prompt<'_> {
     /// The meaning of an answer, or what is wrong with it.
     pub fn read(&self, text: &str) -> Result<Checked<Ranked>, Vec<String>> {
         let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
+        let body = &match self.is_legacy {
+            true => body.to_owned(),
+            false => self.expanded(text).map_err(|error| vec![error])?.to_string(),
+        };
         let mut answer: Answer =
             serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
         answer.tidy();
@@ -332,7 +350,15 @@ impl Prompt<'_> {
                 let account = answer.account(&meaning);
                 let mut used = account.used.clone();
                 used.extend(answer.extent.iter().filter_map(|it| Some(Name::new(it.value?.to_string()))));
-                let doubts = self.doubts(&meaning, &used, &answer.unused);
+                let mut doubts = self.doubts(&meaning, &used, &answer.unused);
+                // The user's answers may take any part of the instruction back, and a condition may rule any out.
+                let text = self.request.instruction;
+                if texts_in_force(self.request) == [text]
+                    && !cues::has_condition(text)
+                    && answer.unclear.is_empty()
+                {
+                    doubts.extend(unkept(self, &meaning, &answer.unused));
+                }
                 let omissions = complete(self, &mut meaning, account, &answer.unused, &answer.unclear);
                 Checked { answer: Ranked::Understood(meaning), omissions, doubts }
             }
@@ -405,6 +431,14 @@ impl Prompt<'_> {
                 step.allocated.join(" and "),
                 if able.is_empty() { "another robot".to_owned() } else { able.join(" or ") }
             ));
+        }
+        // The coordinator would give the work to other robots.
+        let is_theirs = |it: Literal<'_>| {
+            robots.iter().any(|robot| is_feasible(vocabulary, self.request.facts, it, Some(robot)))
+        };
+        let is_named = !self.is_legacy && !robots.is_empty() && !self.state().holds(&goal);
+        if is_named && literals(&goal).into_iter().any(|it| is_anybodys(it) && !is_theirs(it)) {
+            draft.gaps.push(format!("\"{text}\" ({} cannot do that)", joined(&robots)));
         }
         let wanted =
             Wanted { text, robots: &robots, allocated: &allocated, after: &after, deadline: step.within };

@@ -4,16 +4,31 @@
 //! model. The `Account` lists what the answer does with each object. `unused` and `unclear` are the model's
 //! own lists of what it has passed over.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::Name;
 
+use super::arguments::Meant;
 use super::prompt::Prompt;
+use super::wording::objects;
+use crate::quotations;
+use crate::world::completeness::negations::{self, Negation};
 use crate::world::completeness::{Account, not_used};
 use crate::world::dialogue::answers::{is_at_once, split};
 use crate::world::dialogue::follow_up::only_names;
 use crate::world::dialogue::reader::understood;
 use crate::world::grammar::modifiers::{Modifier, modifiers};
 use crate::world::grammar::{deadlines, is_same};
+use crate::world::words::words;
 use crate::world::{Meaning, WorldRequest};
+
+/// A negation after one of these verbs states a fact, unless its clause has one of the other words.
+const STATING: &str = "is are was were s has have had does did can nobody";
+const RESTRICTING: &str =
+    "be need want allow permit suppose must should may use touch require necessary safe ready urgent";
+
+/// "No rush" and "I don't care which" restrict nothing.
+const INDIFFERENT: &str = "matter care rush hurry";
 
 /// Gives a meaning what its answer lists as `unused`, and returns what the answer leaves out, each as a sentence.
 pub fn complete(
@@ -30,6 +45,11 @@ pub fn complete(
     meaning.unused = account.list(unused, request.instruction, &object, &named);
     // The unclear clauses are reported as ignored already, so they count as accounted for.
     account.list(unclear, request.instruction, &object, &named);
+
+    if !prompt.is_legacy {
+        account.used.extend(describing(prompt, meaning));
+        account.quote(reasons(prompt, meaning));
+    }
 
     let (texts, mut found) = (texts_in_force(request), Vec::new());
     for (at, &text) in texts.iter().enumerate() {
@@ -52,6 +72,40 @@ pub fn complete(
         found.extend(account.missing_negations(text, &named));
     }
     found
+}
+
+/// The named objects by which the instruction selects those of its goals: the "bistro" of "the bistro's orders".
+fn describing(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<Name> {
+    let used = BTreeSet::from_iter(meaning.steps.iter().flat_map(|step| objects(&step.goal)));
+    // In a single clause, "from bay 10" is no goal that has been lost.
+    let is_single = !prompt.is_scored && quotations::clauses(prompt.request.instruction).len() == 1;
+    let arguments = prompt.goals.commands.iter().flat_map(|(_, slots)| slots).flatten();
+    let selecting = arguments.filter_map(|argument| {
+        let Meant::Selected { by, objects } = &argument.meant else { return None };
+        let mut unnamed = objects.iter().filter(|it| !prompt.named.objects.contains(*it)).peekable();
+        let selects = unnamed.peek().is_some() && unnamed.all(|it| used.contains(it));
+        let locates =
+            is_single && objects.iter().any(|it| used.contains(it) && prompt.named.objects.contains(it));
+        (selects || locates).then(|| by.clone())
+    });
+    selecting.collect()
+}
+
+/// The negations that only tell how things are: "the owl hasn't eaten". Beside several goals, one about an object may be an
+/// exception.
+fn reasons(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<String> {
+    let WorldRequest { vocabulary, facts, instruction, .. } = *prompt.request;
+    let is_reason = |negation: &Negation| {
+        let (before, own) =
+            (words(&instruction[..negation.bytes.start]), words(&instruction[negation.bytes.clone()]));
+        let states = before.last().into_iter().chain(own.first()).any(|it| it.is(STATING));
+        let restricts = own.iter().any(|it| it.is_form_of(RESTRICTING) || it.is_a("move"));
+        let is_about_goal = meaning.steps.len() == 1 && negation.about.is_disjoint(&vocabulary.robots);
+        negation.about.is_empty() && own.iter().any(|it| it.is(INDIFFERENT))
+            || states && !restricts && is_about_goal
+    };
+    let all = negations::find(instruction, &|text| vocabulary.objects_named(facts, text));
+    all.into_iter().filter(is_reason).map(|it| instruction[it.bytes].to_owned()).collect()
 }
 
 /// The text without its counts of repetitions: "keg 2 three times" names no third keg.

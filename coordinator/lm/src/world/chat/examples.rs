@@ -1,129 +1,162 @@
-//! Examples for a chat model, made from the world's own names. The first are the same for every instruction, so that a
-//! server can cache them. The last shows the instruction's verb or a deadline, if it has one.
+//! Examples for a chat model, made from the world's own names. They show each kind of work and of constraint, so that some
+//! fit any instruction, and a server can cache them all.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Term};
+use lamma_pddl::ast::Term;
 use serde_json::{Value, json};
 
-use super::goals;
-use super::objects::{joined, type_of};
+use super::commands::{Command, Kind};
+use super::objects::{shown, type_of};
+use super::prompt::Prompt;
 use crate::schema::IMPOSSIBLE;
-use crate::world::WorldRequest;
-use crate::world::dialogue::reader::understood;
-use crate::world::effects::{is_feasible, is_static, literals, locates_actor};
-use crate::world::grammar::deadlines;
+use crate::world::effects::is_feasible;
 use crate::world::words::stems;
 
-/// A plain command, with its goal and a robot that can reach that.
-struct Command {
-    text: String,
-    goal: Value,
-    robot: Option<Name>,
-    is_trip: bool,
+/// The examples have this many commands.
+const COMMANDS: usize = 11;
+
+/// So many choices of objects are tried for one command.
+const MOST_TRIES: usize = 8;
+
+/// The first that the world has no action for stands for impossible work.
+const ABSENT_VERBS: [&str; 3] = ["engrave", "sell", "hypnotise"];
+
+/// People's words for the verb "move", which the answer is not to repeat.
+const SYNONYMS: [&str; 4] = ["take", "bring", "haul", "deliver"];
+
+/// A command with objects, and a robot that can do it.
+struct Sample<'a> {
+    command: &'a Command,
+    objects: Vec<&'a str>,
+    robot: &'a str,
+    /// As a person would say it.
+    said: String,
 }
 
-impl Command {
-    fn new(text: String, literal: (&Atom, bool), request: &WorldRequest<'_>) -> Self {
-        let WorldRequest { vocabulary, facts, .. } = request;
-        let is_in_it = |robot: &&Name| literal.0.args.contains(&Term::Constant((*robot).clone()));
-        let own = vocabulary.robots.iter().find(is_in_it);
-        let able =
-            || vocabulary.robots.iter().find(|robot| is_feasible(vocabulary, facts, literal, Some(robot)));
-        let is_trip = own.is_some() && locates_actor(&vocabulary.domain, &literal.0.predicate);
-        Command { text, goal: goals::text(literal).into(), robot: own.or_else(able).cloned(), is_trip }
+fn spoken(name: &str) -> String {
+    let article = if name.contains(|c: char| c.is_ascii_digit()) { "" } else { "the " };
+    format!("{article}{}", name.replace(['-', '_'], " "))
+}
+
+impl<'a> Sample<'a> {
+    /// Each `turn` has other objects, since a small model repeats those that it sees often.
+    fn new(command: &'a Command, turn: usize, prompt: &'a Prompt<'_>) -> Option<Self> {
+        let vocabulary = &prompt.goals.vocabulary;
+        (turn..turn + MOST_TRIES).chain(0..turn).find_map(|turn| {
+            let object = |at: usize| {
+                Vec::from_iter(vocabulary.values(&command.slots[at].1)).into_iter().cycle().nth(turn + at)
+            };
+            let objects: Vec<&Name> = (0..command.slots.len()).map(object).collect::<Option<_>>()?;
+            let goal =
+                command.atom_of(&Vec::from_iter(objects.iter().map(|it| Term::Constant((*it).clone()))));
+            let own = objects.iter().copied().filter(|it| vocabulary.robots.contains(*it));
+            let robot = own.chain(&vocabulary.robots).find(|robot| {
+                is_feasible(vocabulary, prompt.request.facts, (&goal, command.value), Some(robot))
+            })?;
+            let objects = Vec::from_iter(objects.into_iter().map(|it| shown(vocabulary, it)));
+            let said = command.text(&Vec::from_iter(objects.iter().map(|it| spoken(it))));
+            let said = match command.kind {
+                Kind::Transport => said.replacen("move", SYNONYMS[turn % SYNONYMS.len()], 1),
+                _ => said,
+            };
+            Some(Sample { command, objects, robot: robot.as_str(), said })
+        })
+    }
+
+    /// The command with another phrase for its first object. `{}` stands for that object's type.
+    fn about(&self, phrase: &str) -> Option<String> {
+        let kind = Some(type_of(&self.command.slots.first()?.1)).filter(|kind| *kind != "object")?;
+        Some(self.command.text(&[&[phrase.replace("{}", kind).as_str()], &self.objects[1..]].concat()))
     }
 }
 
-/// The grammar's own examples, work before travel. Where it has none, a predicate is read out.
-fn commands(request: &WorldRequest<'_>) -> Vec<Command> {
-    let vocabulary = request.vocabulary;
-    let command = |text: String| {
-        let meaning = understood(request, &text)?;
-        let [literal] = literals(&meaning.steps.first()?.goal)[..] else { return None };
-        Some(Command::new(text, literal, request))
-    };
-    let mut found = Vec::from_iter(vocabulary.examples(request.facts).into_iter().filter_map(command));
-    found.sort_by_key(|command| command.is_trip);
-    if found.is_empty() {
-        let mut changing =
-            vocabulary.domain.predicates.iter().filter(|it| !is_static(&vocabulary.domain, &it.name));
-        found.extend(changing.find_map(|predicate| {
-            let args =
-                predicate.params.iter().map(|it| vocabulary.values(it).last().cloned().map(Term::Constant));
-            let atom = Atom { predicate: predicate.name.clone(), args: args.collect::<Option<_>>()? };
-            Some(Command::new(format!("make sure of {}", goals::text((&atom, true))), (&atom, true), request))
-        }));
-    }
-    found
-}
-
-/// The words that forbid a place, and the fact that they forbid.
-fn forbidden_place(request: &WorldRequest<'_>) -> Option<(String, Value)> {
-    let vocabulary = request.vocabulary;
-    let predicate =
-        vocabulary.domain.predicates.iter().find(|it| locates_actor(&vocabulary.domain, &it.name))?;
-    let who = predicate
-        .params
-        .iter()
-        .position(|it| vocabulary.robots.iter().any(|robot| vocabulary.fits(robot, it)))?;
-    let places = Vec::from_iter(vocabulary.values(predicate.params.get(usize::from(who == 0))?));
-    let place = places.get(places.len().saturating_sub(2))?;
-    let kind = type_of(&predicate.params[who]);
-    let mut args = vec![place.to_string()];
-    args.insert(who, format!("any {kind}"));
-    let fact = format!("{} {}", predicate.name, joined(args));
-    (kind != "object").then(|| (format!("stay away from {place}"), fact.into()))
-}
-
-/// Instructions with their answers.
-pub fn examples(request: &WorldRequest<'_>, allocates: bool) -> Vec<(String, Value)> {
-    let commands = commands(request);
-    let (Some(first), Some(last)) = (commands.first(), commands.last()) else { return Vec::new() };
-    let step = |text: &str, command: &Command| {
-        let mut step =
-            json!({"text": text, "goal": [command.goal], "after": [], "robots": [], "within": null});
-        if allocates {
-            step["allocated"] = command.robot.iter().map(Name::as_str).collect();
+impl Prompt<'_> {
+    /// The kinds of work take turns. Where they are more than the commands, those of the instruction come first.
+    fn samples(&self) -> Option<[Sample<'_>; COMMANDS]> {
+        let mut all = Vec::from_iter(self.goals.commands.iter().map(|(command, _)| command));
+        all.retain(|command| Sample::new(command, 0, self).is_some());
+        if all.iter().any(|command| command.kind <= Kind::Work) {
+            all.retain(|command| command.kind <= Kind::Work);
         }
-        step
-    };
-    let answer = |steps: &[Value], never: &[Value]| json!({"steps": steps, "never": never, "always": [], "extent": [], "unclear": [], "unused": []});
-    let mut found = Vec::new();
-
-    if let Some(robot) = first.robot.as_ref().filter(|_| commands.len() > 1) {
-        let text = format!("then have {robot} {}", first.text);
-        let mut later = step(&text, first);
-        (later["after"], later["robots"]) = (json!([1]), json!([robot.as_str()]));
-        found.push((format!("{}, {text}", last.text), answer(&[step(&last.text, last), later], &[])));
-    }
-
-    let absurd = "feed the unicorn";
-    let mut refusal = step(absurd, first);
-    refusal["goal"] = json!([IMPOSSIBLE]);
-    found.push((absurd.to_owned(), answer(&[refusal], &[])));
-
-    let other_work = || (commands.len() > 1).then(|| (format!("never {}", last.text), last.goal.clone()));
-    let work = [step(&first.text, first)];
-    found.push(match forbidden_place(request).or_else(other_work) {
-        Some((text, fact)) => {
-            let never = json!({"text": text, "robots": [], "facts": [fact], "actions": []});
-            (format!("{} and {text}", first.text), answer(&work, &[never]))
+        if all.len() > COMMANDS {
+            let said = stems(self.request.instruction);
+            all.sort_by_key(|command| !stems(&command.verb).iter().any(|stem| said.contains(stem)));
         }
-        None => (first.text.clone(), answer(&work, &[])),
-    });
-
-    let said = stems(request.instruction);
-    let has_verb =
-        |it: &&Command| !it.is_trip && stems(&it.text).first().is_some_and(|verb| said.contains(verb));
-    let alike = commands[1..].iter().find(has_verb);
-    if !deadlines(request).is_empty() {
-        let command = alike.unwrap_or(first);
-        let text = format!("{} within 75 steps", command.text);
-        let mut due = step(&text, command);
-        due["within"] = json!(75);
-        found.push((text, answer(&[due], &[])));
-    } else if let Some(command) = alike {
-        found.push((command.text.clone(), answer(&[step(&command.text, command)], &[])));
+        let turns = all.iter().cycle().take(COMMANDS).enumerate();
+        Vec::from_iter(turns.filter_map(|(turn, it)| Sample::new(it, turn, self))).try_into().ok()
     }
-    found
+
+    /// Instructions with the lists of their answers.
+    pub(super) fn examples(&self) -> Vec<(String, Value)> {
+        let Some([plain, second, hinted, first, later, due, awaited, waiting, guarded, counted, all]) =
+            &self.samples()
+        else {
+            return Vec::new();
+        };
+        let entry = |goal: Value, sample: &Sample<'_>| match self.allocates {
+            true => json!({"goal": goal, "allocated": [sample.robot]}),
+            false => goal,
+        };
+        let goal = |sample: &Sample<'_>| entry(sample.command.text(&sample.objects).into(), sample);
+        let commands = || self.goals.commands.iter().map(|(command, _)| command);
+        let trip = commands().find(|it| it.kind == Kind::Travel).and_then(|it| Sample::new(it, 2, self));
+        let avoided = trip.and_then(|it| it.objects.get(1).copied()).unwrap_or(guarded.robot);
+        let unit = if self.request.vocabulary.time_unit.is_some() { "minutes" } else { "steps" };
+        let mut found = vec![
+            (
+                format!("{}, then have {} {}.", first.said, later.robot, later.said),
+                json!([goal(first), "then", goal(later), format!("by {}", later.robot)]),
+            ),
+            (
+                format!("Please {}, but only after you {}.", waiting.said, awaited.said),
+                json!([goal(awaited), "then", goal(waiting)]),
+            ),
+            (
+                format!(
+                    "You have 20 {unit} to {}. Also {}, and stay away from {}.",
+                    due.said,
+                    guarded.said,
+                    spoken(avoided)
+                ),
+                json!([goal(due), format!("within 20 {unit}"), goal(guarded), format!("avoid {avoided}")]),
+            ),
+        ];
+        let verb = ABSENT_VERBS.into_iter().find(|verb| commands().all(|it| !it.verb.contains(verb)));
+        if let Some((verb, object)) = verb.zip(second.objects.first()) {
+            // Nearer to the instruction, it makes a small model refuse paraphrases.
+            found.insert(0, (format!("Now {verb} {}.", spoken(object)), json!([IMPOSSIBLE])));
+        }
+        if let [Some(two), Some(of), Some(each), Some(every)] = [
+            counted.about("two {}s"),
+            counted.about("every {}"),
+            all.about("all the {}s"),
+            all.about("every {}"),
+        ] {
+            let answer = json!([entry(json!({"count": 2, "of": [of]}), counted), entry(every.into(), all)]);
+            found.push((format!("{two} and {each}"), answer));
+        }
+        if let Some((quantity, ..)) = self.quantities().next() {
+            found.push((
+                format!("Get {} up to 7.", spoken(&quantity)),
+                json!([format!("set {quantity} to 7")]),
+            ));
+        }
+        found
+            .push((format!("The boss is upset, somebody forgot to {}.", hinted.said), json!([goal(hinted)])));
+        let delivery =
+            commands().find(|it| it.kind == Kind::Transport).and_then(|it| Sample::new(it, 4, self));
+        if let Some(delivery) = delivery
+            && let [thing, place] = delivery.objects[..]
+        {
+            found.push((
+                format!("I'm stuck here in {} without {}.", spoken(place), spoken(thing)),
+                json!([goal(&delivery)]),
+            ));
+        }
+        found.push((
+            format!("Could you {} and {}?", plain.said, second.said),
+            json!([goal(plain), goal(second)]),
+        ));
+        found
+    }
 }

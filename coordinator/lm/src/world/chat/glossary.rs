@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::prompt::describe;
+use super::domain::describe;
 use crate::answer::json_part;
 use crate::schema::{list, object, text};
 use crate::world::vocabulary::Vocabulary;

@@ -1,125 +1,129 @@
-//! The goals that are legal in a world, as the short texts of an answer: `tote-at tote3 bay2`, `not open all gate`.
+//! The goals that are legal for an instruction: the world's commands with their arguments, such as `move tote3 to bay2`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Signature, TypedName};
+use lamma_pddl::ast::{Condition, Term, TypedName};
+use lamma_pddl::internal::not;
 
-use super::objects::joined;
-use super::relevance;
-use crate::world::WorldRequest;
-use crate::world::effects::{Literal, is_static};
-use crate::world::vocabulary::Vocabulary;
-use crate::world::words::words;
+use super::arguments::{Argument, Arguments, Meant};
+use super::commands::{Command, commands};
+use crate::world::grammar::sorts;
+use crate::world::meaning::MOST_GOALS;
+use crate::world::{Vocabulary, WorldRequest};
 
-/// Each is offered with its negation. With the clauses, robots and actions, that stays below the 1,000 values that
-/// OpenAI allows in the enums of a schema.
-const MOST_ATOMS: usize = 400;
+/// With the modifiers, robots and actions, that stays below the 1,000 values that OpenAI allows in the enums of a schema.
+const MOST_OFFERED: usize = 700;
 
-pub fn text((atom, value): Literal<'_>) -> String {
-    format!("{}{} {}", if value { "" } else { "not " }, atom.predicate, joined(&atom.args))
-        .trim_end()
-        .to_owned()
+pub struct Goals {
+    /// With inferred types, if the world declares none.
+    pub vocabulary: Vocabulary,
+    /// Each with the arguments of its slots.
+    pub commands: Vec<(Command, Vec<Vec<Argument>>)>,
 }
 
-/// The value, the predicate and the arguments of a short goal.
-pub fn parse(text: &str) -> (bool, String, Vec<String>) {
-    let mut words = text.split_whitespace().peekable();
-    let value = words.next_if_eq(&"not").is_none();
-    let (predicate, mut args) = (words.next().unwrap_or_default().to_owned(), Vec::new());
-    while let Some(word) = words.next() {
-        let kind = words.next_if(|_| ["all", "any"].contains(&word));
-        args.push(joined([word].into_iter().chain(kind)));
-    }
-    (value, predicate, args)
-}
-
-/// The numbers in a text or a name.
-pub fn numbers(text: &str) -> BTreeSet<usize> {
-    text.split(|c: char| !c.is_ascii_digit()).filter_map(|digits| digits.parse().ok()).collect()
-}
-
-/// "all TYPE" and "any TYPE", for each type that fits a parameter.
-pub fn quantified(vocabulary: &Vocabulary, param: &TypedName) -> Vec<String> {
-    let is_within = |kind: &&TypedName| {
-        let variable = TypedName::new("x", kind.name.clone());
-        let mut values = vocabulary.values(&variable).peekable();
-        values.peek().is_some() && values.all(|object| vocabulary.fits(object, param))
-    };
-    let types = vocabulary.domain.types.iter().filter(is_within);
-    types.flat_map(|kind| [format!("all {}", kind.name), format!("any {}", kind.name)]).collect()
-}
-
-/// An argument, and how far it is from the instruction: 1 if that names it.
-type Ranked = (usize, String);
-
-/// Adds the atoms whose arguments' ranks multiply to at most `budget`. It stops when there are too many.
-fn add_atoms(start: &str, params: &[Vec<Ranked>], budget: usize, atoms: &mut Vec<String>) {
-    let Some((first, rest)) = params.split_first() else { return atoms.push(start.to_owned()) };
-    for (rank, argument) in first.iter().take_while(|(rank, _)| *rank <= budget) {
-        if atoms.len() <= MOST_ATOMS {
-            add_atoms(&format!("{start} {argument}"), rest, budget / rank, atoms);
+/// Adds the commands whose arguments' ranks multiply to at most `budget`. It stops when there are too many.
+fn add_texts(
+    command: &Command,
+    chosen: &[&str],
+    slots: &[Vec<Argument>],
+    budget: usize,
+    texts: &mut Vec<String>,
+) {
+    let Some(next) = slots.get(chosen.len()) else { return texts.push(command.text(chosen)) };
+    for argument in next.iter().take_while(|it| it.rank <= budget) {
+        if texts.len() <= MOST_OFFERED {
+            add_texts(command, &[chosen, &[&argument.text]].concat(), slots, budget / argument.rank, texts);
         }
     }
 }
 
-/// The well-typed goals: in a large world, those closest to the instruction. `None` if even those about the named
-/// objects are too many. Goals that no plan reaches are among them, so that the planner can say why.
-pub fn offered(request: &WorldRequest<'_>, named: &BTreeSet<Name>) -> Option<Vec<String>> {
-    let vocabulary = request.vocabulary;
-    let mut facts = Vec::from_iter(request.facts.iter().map(|fact| (fact, None)));
-    relevance::sort(&mut facts, request, named);
-    let mut closeness = BTreeMap::new();
-    for (at, object) in facts.iter().flat_map(|(fact, _)| &fact.args).enumerate() {
-        closeness.entry(object).or_insert(at);
-    }
-    // In another language, only its number shows which object is meant.
-    let mut said = numbers(request.instruction);
-    said.extend(words(request.instruction).iter().filter_map(|word| word.number()));
-    let has_number = |object: &Name| numbers(object.as_str()).last().is_some_and(|it| said.contains(it));
-    let arguments = |param: &TypedName| {
-        let (meant, mut others): (Vec<&Name>, Vec<_>) =
-            vocabulary.values(param).partition(|it| named.contains(*it));
-        others.sort_by_cached_key(|it| (!has_number(it), closeness.get(*it).copied().unwrap_or(usize::MAX)));
-        let mut ranked = Vec::from_iter(meant.into_iter().map(|object| (1, object.to_string())));
-        ranked.extend(quantified(vocabulary, param).into_iter().map(|words| (2, words)));
-        ranked.extend((2..).zip(others.into_iter().map(Name::to_string)));
-        ranked
-    };
-    let ranked = |it: &Signature| (it.name.to_string(), Vec::from_iter(it.params.iter().map(arguments)));
-    let changing = vocabulary.domain.predicates.iter().filter(|it| !is_static(&vocabulary.domain, &it.name));
-    let predicates = Vec::from_iter(changing.map(ranked));
-    let within = |budget: usize| {
-        let mut atoms = Vec::new();
-        predicates.iter().for_each(|(name, params)| add_atoms(name, params, budget, &mut atoms));
-        (atoms.len() <= MOST_ATOMS).then_some(atoms)
-    };
-    // Below 4, no goal would have two objects that are not named.
-    let budgets = std::iter::successors(Some(4usize), |budget| budget.checked_add(budget / 4));
-    let atoms = within(usize::MAX).or_else(|| budgets.map_while(within).last())?;
-    // "Not … any robot" would mean that some robot is not so, which nobody means.
-    let negated =
-        Vec::from_iter(atoms.iter().filter(|it| !it.contains(" any ")).map(|it| format!("not {it}")));
-    Some([atoms, negated].concat())
+/// The arguments that make up the rest of a command, from the slot `at` on.
+fn matching<'a>(
+    rest: &str,
+    command: &Command,
+    slots: &'a [Vec<Argument>],
+    at: usize,
+) -> Option<Vec<&'a Meant>> {
+    let Some((before, _)) = command.slots.get(at) else { return rest.is_empty().then(Vec::new) };
+    let rest = rest.strip_prefix(before)?;
+    slots[at].iter().find_map(|argument| {
+        let others = matching(rest.strip_prefix(&argument.text)?, command, slots, at + 1)?;
+        Some([vec![&argument.meant], others].concat())
+    })
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_quantifier_and_its_type_are_one_argument() {
-        assert_eq!(
-            parse("not at  all cart bay2"),
-            (false, "at".into(), vec!["all cart".into(), "bay2".into()])
-        );
+impl Goals {
+    pub fn new(request: &WorldRequest<'_>, named: &BTreeSet<Name>) -> Self {
+        let vocabulary = sorts::typed(request.vocabulary, request.facts).into_owned();
+        let request = WorldRequest { vocabulary: &vocabulary, ..*request };
+        let arguments = Arguments::new(&request, named);
+        let with_slots = |command: Command| {
+            let slots =
+                command.slots.iter().map(|(before, param)| arguments.of(param, *before != " ")).collect();
+            (command, slots)
+        };
+        let commands = commands(&vocabulary).into_iter().map(with_slots).collect();
+        Goals { vocabulary, commands }
     }
 
-    #[test]
-    fn a_named_object_is_paired_with_more_others_than_an_unnamed_one() {
-        let param = |stem: &str| Vec::from_iter((1..=3).map(|rank| (rank, format!("{stem}{rank}"))));
-        let mut atoms = Vec::new();
-        add_atoms("at", &[param("a"), param("b")], 3, &mut atoms);
-        assert_eq!(atoms, ["at a1 b1", "at a1 b2", "at a1 b3", "at a2 b1", "at a3 b1"]);
+    /// The well-typed goals: in a large world, those closest to the instruction. `None` if even those about the named
+    /// objects are too many. Goals that no plan reaches are among them, so that the planner can say why.
+    pub fn offered(&self) -> Option<Vec<String>> {
+        // Below 4, no goal would have two objects that are not named.
+        let budgets = std::iter::successors(Some(4usize), |budget| budget.checked_add(budget / 4));
+        self.within(usize::MAX).or_else(|| budgets.map_while(|budget| self.within(budget)).last())
+    }
+
+    /// The goals whose arguments' ranks multiply to at most `budget`, unless they are too many.
+    pub fn within(&self, budget: usize) -> Option<Vec<String>> {
+        let mut texts = Vec::new();
+        self.commands.iter().for_each(|(command, slots)| add_texts(command, &[], slots, budget, &mut texts));
+        (texts.len() <= MOST_OFFERED).then_some(texts)
+    }
+
+    /// The conditions that a text asks for, if it is a command.
+    pub fn read(&self, text: &str) -> Option<Vec<Condition>> {
+        self.commands.iter().find_map(|(command, slots)| {
+            Some(
+                self.conditions(
+                    command,
+                    &matching(text.trim().strip_prefix(&command.verb)?, command, slots, 0)?,
+                ),
+            )
+        })
+    }
+
+    fn conditions(&self, command: &Command, arguments: &[&Meant]) -> Vec<Condition> {
+        let (mut variables, mut cases) = (Vec::new(), vec![Vec::new()]);
+        for (at, meant) in arguments.iter().enumerate() {
+            let terms = match meant {
+                Meant::One(object) => vec![Term::Constant(object.clone())],
+                Meant::Every(objects) | Meant::Selected { objects, .. } => {
+                    objects.iter().cloned().map(Term::Constant).collect()
+                }
+                Meant::Any(kind) => {
+                    variables.push(TypedName::new(format!("x{at}"), kind.clone()));
+                    vec![Term::Variable(Name::new(format!("x{at}")))]
+                }
+            };
+            let longer = cases.iter().flat_map(|case: &Vec<Term>| {
+                terms.iter().map(|it| [&case[..], std::slice::from_ref(it)].concat())
+            });
+            // One too many, so that the mission is refused for its size.
+            cases = longer.take(MOST_GOALS + 1).collect();
+        }
+        let condition = |terms: &Vec<Term>| {
+            let atom = Condition::Atom(command.atom_of(terms));
+            let mut goal = if command.value { atom } else { not(atom) };
+            if !variables.is_empty() {
+                goal = Condition::Exists(variables.clone(), Box::new(goal));
+            }
+            if self.vocabulary.domain.types.is_empty() {
+                sorts::untyped(&mut goal);
+            }
+            goal
+        };
+        cases.iter().map(condition).collect()
     }
 }

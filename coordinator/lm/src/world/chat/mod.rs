@@ -2,11 +2,18 @@
 //! go back to the model for repair.
 
 pub mod answer;
+mod arguments;
+mod clauses;
+mod commands;
 mod coverage;
+mod cues;
+pub mod domain;
+mod entries;
 mod examples;
 pub mod glossary;
 pub mod goals;
 mod map;
+mod modifiers;
 mod objects;
 pub mod prompt;
 mod relevance;
@@ -14,5 +21,6 @@ pub mod repairs;
 mod requested;
 pub mod schema;
 pub mod second_reader;
-mod state;
+pub mod state;
+mod unkept;
 mod wording;

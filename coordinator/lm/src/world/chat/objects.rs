@@ -5,14 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::TypedName;
 
-use crate::world::WorldRequest;
 use crate::world::effects::is_static;
+use crate::world::{Vocabulary, WorldRequest};
 
 /// More objects whose names differ only in their numbers make a series.
 const SERIES: usize = 8;
 /// Of a series of more than so many, only the beginning and the end are listed.
 const LONG_SERIES: usize = 100;
 const BEGINNING: usize = 40;
+/// Fewer letters in a name may be an abbreviation.
+const SHORTEST_WORD: usize = 4;
 const MOST_OF_A_TYPE: usize = 1_000;
 
 /// Tells the objects that people know by name from those that are only numbered.
@@ -58,6 +60,23 @@ impl<'a> Distinction<'a> {
         };
         objects.iter().copied().filter(is_listed).take(MOST_OF_A_TYPE).collect()
     }
+}
+
+/// What commands call an object: its name, or its first alias if the name is a code such as `j104`.
+pub fn shown<'a>(vocabulary: &'a Vocabulary, name: &'a Name) -> &'a str {
+    let is_code = name.as_str().split(|c: char| !c.is_alphabetic()).all(|word| word.len() < SHORTEST_WORD);
+    let is_usable = |alias: &&String| {
+        is_code
+            && alias.chars().all(|c| c.is_alphanumeric() || " -_'".contains(c))
+            && !vocabulary.objects.types.contains_key(&Name::new(alias))
+            && vocabulary.aliases.values().filter(|all| all.contains(alias)).count() == 1
+    };
+    vocabulary
+        .aliases
+        .get(name)
+        .and_then(|all| all.first())
+        .filter(is_usable)
+        .map_or(name.as_str(), String::as_str)
 }
 
 pub fn joined<T: ToString>(items: impl IntoIterator<Item = T>) -> String {

@@ -1,182 +1,172 @@
-//! Builds the prompt with which a chat model reads an instruction in any PDDL world: the answer's format, the
-//! domain, the state, examples and the instruction. A *glossary* here is a draft of the `[names]` and
-//! `[phrases]` of `world.toml`. The prompt that asks for one also takes its description of the domain from
-//! here.
+//! Builds the prompt with which a chat model reads an instruction in any PDDL world: the answer's format, the world's
+//! commands and objects, the state, examples and the instruction.
 
 use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Atom, Signature, Term, TypedName};
+use lamma_pddl::ast::TypedName;
 use serde_json::{Value, json};
 
-use super::examples::examples;
-use super::objects::{Distinction, joined, type_of};
-use super::state::{ShownState, StateView};
-use crate::world::effects::{is_static, literals, movement};
+use super::goals::Goals;
+use super::objects::{Distinction, joined, shown, type_of};
+use super::state::{StateView, grouped};
+use super::{cues, domain};
+use crate::order;
+use crate::world::effects::is_static;
+use crate::world::grammar::modifiers::modifiers;
 use crate::world::grammar::{self, Named};
 use crate::world::meaning::WorldRequest;
-use crate::world::vocabulary::Vocabulary;
+use crate::world::words::stems;
 
-/// A schema, and the prompt for a glossary, list this many objects of each type.
-pub const OBJECTS_PER_TYPE: usize = 40;
 /// The most objects that the prompt lists as named by the instruction.
-const MOST_NAMED: usize = 60;
-/// Only this many actions are shown with their conditions and effects, which bounds the prompt's length.
-const MOST_ACTIONS: usize = 40;
+pub const MOST_NAMED: usize = 60;
 
-const TASK: &str = r#"Translate the instruction into a mission for a robot team: what shall be true, not which actions to take. Answer with JSON.
-"steps": one for each clause that asks for work, with its words, its goals, the numbers of the earlier steps that it comes "after", the "robots" that it names, and its deadline in units of time.
-A goal is "PREDICATE OBJECT OBJECT", may begin with "not", and may have "all TYPE" or "any TYPE" for an object. It is "impossible" if this world lacks the object or the work. Only where needed: {"count": N, "of": [GOAL]}, or {"pddl": CONDITION} such as (>= (f x) 90) or (imply TRUE-NOW GOAL).
-"never": what the instruction forbids, as facts, or as actions {"action": NAME, "args": [OBJECT]} without the actor; "*" is any.
-The rest is mostly empty. "always": what must stay true. "extent": {"text": WORDS, "kind": "again", "times" or "stay", "value": a count, seconds, or null for no end}, with the steps of one turn. "unclear": questions, reports and ambiguous clauses. "unused": named objects, negations and times that rightly lead to nothing."#;
-pub const ALLOCATE: &str = r#"Also give each step "allocated": the robots that are to do it. Choose robots that have the actions and meet their conditions, so that the team finishes soonest."#;
+const TASK: &str = r#"A person tells a robot team what is wanted, in any language and in any words, perhaps by naming a problem. Translate that into the commands below. Give only the commands that are asked for; the robots work out the rest. Say "impossible" if no command or object has that meaning. Answer with JSON."#;
+
+// A small model that is told of these entries writes them for plain requests too. So the schema describes them, which hosted
+// services show their models, and the prompt only if the instruction has words for them.
+pub const EXTENT: &str = r#"For words that repeat the mission or make its robots stay, give the commands once, and add {"text": WORDS, "kind": "again", "times" or "stay", "value": a count, seconds, or null for no end}."#;
+pub const CONDITIONS: &str = r#"A command may be {"pddl": CONDITION}, such as (imply TRUE-NOW GOAL). {"always": COMMAND} must stay so, and {"never": COMMAND} must not happen."#;
+
+const ALLOCATE: &str = r#"Give each command "allocated": the robots that are to do it. Choose robots that have the actions and meet their conditions, so that the team finishes soonest."#;
 
 /// The prompt for one instruction.
 pub struct Prompt<'a> {
     pub request: &'a WorldRequest<'a>,
     pub named: Named,
+    pub goals: Goals,
     /// Whether the model also chooses the robots for each sub-goal.
     pub allocates: bool,
     /// The model is scored alone, so the grammar's reading has no part in the checks.
     pub is_scored: bool,
+    /// The answer is from a cassette of an earlier release, and is checked as it was then.
+    pub is_legacy: bool,
 }
 
-fn parameters(params: &[TypedName]) -> String {
-    joined(params.iter().map(|param| format!("?{} - {}", param.name, type_of(param))))
-}
-
-fn called(vocabulary: &Vocabulary, name: &Name) -> String {
-    vocabulary.spellings(name).collect::<Vec<_>>().join("/")
-}
-
-fn with_body(action: &Action) -> String {
-    let duration = action.duration.as_ref().map(|time| format!(" takes {time}")).unwrap_or_default();
-    format!("{duration} if {} then {}", action.precondition, action.effect)
-}
-
-/// An action's conditions and effects as text. The prompt does not show the map, so for a move this gives
-/// only its ends and what it requires of the robot itself.
-fn without_map(action: &Action, vocabulary: &Vocabulary) -> String {
-    let (Some(actor), Some((_, from, to))) = (action.params.first(), movement(action)) else {
-        return with_body(action);
-    };
-    let is_ability = |(atom, _): &(&Atom, bool)| {
-        atom.args.contains(&Term::Variable(actor.name.clone()))
-            && is_static(&vocabulary.domain, &atom.predicate)
-    };
-    let abilities = literals(&action.precondition).into_iter().filter(is_ability);
-    let abilities =
-        abilities.map(|(atom, set)| if set { format!(" if {atom}") } else { format!(" unless {atom}") });
-    format!(" moves from {from} to {to}{}", String::from_iter(abilities))
-}
-
-/// The world without its state, for a glossary.
-pub fn describe(vocabulary: &Vocabulary) -> Vec<String> {
-    described(vocabulary, &|objects| objects.iter().copied().take(OBJECTS_PER_TYPE).collect(), &with_body)
-}
-
-/// `listed` chooses among the objects of a type, and `body` tells an action.
-fn described<'v>(
-    vocabulary: &'v Vocabulary,
-    listed: &dyn Fn(&[&'v Name]) -> Vec<&'v Name>,
-    body: &dyn Fn(&Action) -> String,
-) -> Vec<String> {
-    let domain = &vocabulary.domain;
-    let comment =
-        |name: &Name| vocabulary.comments.get(name).map(|text| format!(" ; {text}")).unwrap_or_default();
-    let mut by_type: BTreeMap<Name, Vec<&Name>> = BTreeMap::new();
-    for object in &vocabulary.objects.declared {
-        by_type.entry(Name::new(type_of(object))).or_default().push(&object.name);
-    }
-    let mut lines = vec!["Objects by type:".to_owned()];
-    for (kind, objects) in by_type {
-        let above = vocabulary.objects.types[objects[0]].iter().filter(|t| **t != kind && **t != "object");
-        let above: String = above.map(|t| format!(" - {t}")).collect();
-        let listed = listed(&objects);
-        let more = (objects.len() > listed.len()).then(|| format!(" … ({} in all)", objects.len()));
-        let listed = joined(listed.into_iter().map(|name| called(vocabulary, name)));
-        lines.push(format!(
-            "{}{above}: {listed}{}{}",
-            called(vocabulary, &kind),
-            more.unwrap_or_default(),
-            comment(&kind)
-        ));
-    }
-    let line = |signature: &Signature| {
-        let phrases = vocabulary.phrases.iter().filter(|(of, _)| of.name == signature.name);
-        let phrases: String = phrases.map(|(_, phrase)| format!(" \"{phrase}\"")).collect();
-        format!("({} {}){}{phrases}", signature.name, parameters(&signature.params), comment(&signature.name))
-    };
-    let (fixed, fluent): (Vec<_>, Vec<_>) =
-        domain.predicates.iter().partition(|p| is_static(domain, &p.name));
-    let functions = Vec::from_iter(&domain.functions);
-    for (title, all) in
-        [("Predicates:", fluent), ("Predicates that no action changes:", fixed), ("Functions:", functions)]
-    {
-        lines.extend((!all.is_empty()).then(|| title.to_owned()));
-        lines.extend(all.into_iter().map(line));
-    }
-    lines.push("Actions, with the actor first:".to_owned());
-    for (at, action) in domain.actions.iter().enumerate() {
-        let body = (at < MOST_ACTIONS).then(|| body(action));
-        let text = format!("({} {}){}", action.name, parameters(&action.params), body.unwrap_or_default());
-        lines.push(format!("{}{}", joined(text.split_whitespace()), comment(&action.name)));
-    }
-    lines.extend(vocabulary.time_unit.map(|unit| format!("A unit of time is {} s.", unit.as_secs_f64())));
-    lines
+pub(super) fn signature(name: &Name, params: &[TypedName]) -> String {
+    format!("({name} {})", joined(params.iter().map(type_of)))
 }
 
 impl<'a> Prompt<'a> {
     pub fn new(request: &'a WorldRequest<'a>, allocates: bool, is_scored: bool) -> Self {
-        Self { request, named: grammar::named(request), allocates, is_scored }
-    }
-
-    pub fn messages(&self, objections: &[String]) -> Vec<Value> {
-        let task = if self.allocates { format!("{TASK}\n{ALLOCATE}") } else { TASK.to_owned() };
-        self.messages_with(task, &examples(self.request, self.allocates), objections)
-    }
-
-    /// What changes least comes first, so that servers can cache it: the task, the world, the state, the instruction.
-    pub fn messages_with(
-        &self,
-        task: String,
-        examples: &[(String, Value)],
-        objections: &[String],
-    ) -> Vec<Value> {
-        let vocabulary = self.request.vocabulary;
-        let mut lines = vec![task, String::new()];
-        let distinction = Distinction::of(self.request);
-        lines.extend(described(vocabulary, &|objects| distinction.listed(objects), &|it| {
-            without_map(it, vocabulary)
-        }));
-        lines.extend(self.abilities());
-        let ShownState { constant, present } =
-            StateView { request: self.request, named: &self.named.objects }.shown(&distinction);
-        lines.extend(constant);
-        let mut messages = vec![json!({"role": "system", "content": lines.join("\n")})];
-        for (text, answer) in examples {
-            messages.push(json!({"role": "user", "content": format!("Instruction: {text}")}));
-            messages.push(json!({"role": "assistant", "content": crate::order::text(answer)}));
+        let named = grammar::named(request);
+        Self {
+            request,
+            goals: Goals::new(request, &named.objects),
+            named,
+            allocates,
+            is_scored,
+            is_legacy: false,
         }
-        let named = joined(self.named.objects.iter().take(MOST_NAMED).map(|name| called(vocabulary, name)));
-        let mut said = format!("{present}\nNamed: {named}\nInstruction: {}", self.request.instruction);
+    }
+
+    /// What changes least comes first, so that servers can cache it. But the examples follow the state: with that between them
+    /// and the instruction, a small model forgets their form.
+    pub fn messages(&self, objections: &[String]) -> Vec<Value> {
+        let mut lines = vec![TASK.to_owned()];
+        if self.allocates {
+            lines.push(ALLOCATE.to_owned());
+            lines.extend(domain::with_abilities(self.request));
+        }
+        lines.push(format!("\nCommands:\n{}\n", self.commands().join("\n")));
+        lines.extend(self.objects());
+        let WorldRequest { vocabulary, instruction, .. } = *self.request;
+        let state = StateView { request: self.request, named: &self.named.objects };
+        for term in vocabulary.domain.predicates.iter().chain(&vocabulary.domain.functions) {
+            lines.extend(
+                vocabulary.comments.get(&term.name).map(|comment| format!("{} ; {comment}", term.name)),
+            );
+        }
+        lines.push(String::new());
+        lines.extend(state.facts(&|entries| grouped(entries, vocabulary)));
+        let mut messages = vec![json!({"role": "system", "content": lines.join("\n")})];
+        for (text, steps) in self.examples() {
+            // With these spaces, a command begins a token.
+            let steps = Vec::from_iter(steps.as_array().into_iter().flatten().map(order::text)).join(", ");
+            messages.push(json!({"role": "user", "content": format!("Instruction: {text}")}));
+            messages.push(json!({"role": "assistant", "content": format!("{{\"steps\": [{steps}]}}")}));
+        }
+
+        let mut lines = if self.allocates || cues::speaks_of_distance(instruction) {
+            state.surroundings()
+        } else {
+            Vec::new()
+        };
+        if vocabulary.is_for_standing_team && !modifiers(instruction).is_empty() {
+            lines.push(EXTENT.to_owned());
+        }
+        if cues::has_condition(instruction) {
+            lines.push(format!("{CONDITIONS} {}", self.terms()));
+        }
+        let said = stems(instruction);
+        let named = self.named.objects.iter().map(|name| shown(vocabulary, name));
+        let renamed =
+            joined(named.filter(|it| !stems(it).iter().all(|stem| said.contains(stem))).take(MOST_NAMED));
+        lines.extend((!renamed.is_empty()).then(|| format!("Named: {renamed}")));
+        lines.push(format!("Instruction: {instruction}"));
+        let mut said = lines.join("\n");
         said.extend(objections.iter().map(|why| format!("\nYour last answer cannot be achieved: {why}")));
         messages.push(json!({"role": "user", "content": said}));
         messages
     }
 
-    /// Robots with the same actions share a line.
-    fn abilities(&self) -> Vec<String> {
+    /// What PDDL conditions may use.
+    pub(super) fn terms(&self) -> String {
+        let domain = &self.goals.vocabulary.domain;
+        let terms = domain.predicates.iter().chain(&domain.functions);
+        format!("PDDL terms: {}", joined(terms.map(|it| signature(&it.name, &it.params))))
+    }
+
+    fn commands(&self) -> Vec<String> {
         let vocabulary = self.request.vocabulary;
-        let mut robots: BTreeMap<String, Vec<&Name>> = BTreeMap::new();
-        for robot in &vocabulary.robots {
-            let actions = vocabulary.domain.actions.iter().filter(|action| {
-                vocabulary.can(robot, &action.name)
-                    && action.params.first().is_some_and(|actor| vocabulary.fits(robot, actor))
-            });
-            robots.entry(joined(actions.map(|action| &action.name))).or_default().push(robot);
+        let mut lines = Vec::new();
+        for (command, _) in &self.goals.commands {
+            let phrases = vocabulary
+                .phrases
+                .iter()
+                .filter(|(of, _)| command.value && of.name == command.atom.predicate);
+            let phrases: String = phrases.map(|(_, phrase)| format!(" ; for \"{phrase}\"")).collect();
+            lines.push(command.form() + &phrases + &domain::comment(vocabulary, &command.source));
         }
-        let lines = robots.into_iter().map(|(actions, robots)| format!("{}: {actions}", joined(robots)));
-        std::iter::once("Robots and their actions:".to_owned()).chain(lines).collect()
+        let domain = &self.goals.vocabulary.domain;
+        for function in
+            domain.functions.iter().filter(|it| !it.params.is_empty() && !is_static(domain, &it.name))
+        {
+            let types = joined(function.params.iter().map(type_of)).to_uppercase();
+            lines.push(format!("set {types} {} to NUMBER", function.name));
+        }
+        lines
+    }
+
+    /// A line for the objects of each type, which also has the types of the slots that they fit.
+    fn objects(&self) -> Vec<String> {
+        let vocabulary = &self.goals.vocabulary;
+        let slots =
+            Vec::from_iter(self.goals.commands.iter().flat_map(|(it, _)| &it.slots).map(|(_, param)| param));
+        let mut by_types: BTreeMap<Vec<&str>, Vec<&Name>> = BTreeMap::new();
+        for object in &vocabulary.objects.declared {
+            let fitting = slots.iter().copied().filter(|param| vocabulary.fits(&object.name, param));
+            let mut types = Vec::from_iter(fitting.chain([object]).map(type_of));
+            types.sort_unstable();
+            types.dedup();
+            by_types.entry(types).or_default().push(&object.name);
+        }
+        let with_others = |own: String, name: &Name| {
+            let others =
+                Vec::from_iter(vocabulary.spellings(name).filter(|it| !it.eq_ignore_ascii_case(&own)));
+            if others.is_empty() { own } else { format!("{own} ({})", others.join(", ")) }
+        };
+        let distinction = Distinction::of(self.request);
+        let line = |(types, objects): (Vec<&str>, Vec<&Name>)| {
+            let comments: String =
+                types.iter().map(|it| domain::comment(vocabulary, &Name::new(it))).collect();
+            let types = Vec::from_iter(types.iter().map(|it| with_others(it.to_uppercase(), &Name::new(it))));
+            let listed = distinction.listed(&objects).into_iter();
+            let mut listed =
+                Vec::from_iter(listed.map(|it| with_others(shown(vocabulary, it).to_owned(), it)));
+            listed.extend((objects.len() > listed.len()).then(|| format!("… ({} in all)", objects.len())));
+            format!("{}: {}{comments}", types.join(", "), listed.join(", "))
+        };
+        by_types.into_iter().map(line).collect()
     }
 }

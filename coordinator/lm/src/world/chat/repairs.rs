@@ -3,13 +3,9 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
-use crate::answer::json_part;
-use crate::world::words::words;
-
-/// With these in the instruction, steps of different answers cannot be put side by side.
-const ORDERS: &str = "then after afterwards before once first next finally until";
+use super::cues;
 
 /// Those of the `named` objects that a part of an answer has outside its quotations.
 fn objects(part: &Value, named: &BTreeSet<Name>) -> BTreeSet<Name> {
@@ -26,9 +22,7 @@ fn objects(part: &Value, named: &BTreeSet<Name>) -> BTreeSet<Name> {
 }
 
 /// The later answer with the earlier one's restrictions, and with its goals for the named objects that it has lost.
-pub fn merged(earlier: &str, later: &str, instruction: &str, named: &BTreeSet<Name>) -> Option<String> {
-    let parse = |text| serde_json::from_str::<Map<String, Value>>(json_part(text)?).ok().map(Value::Object);
-    let (old, mut new) = (parse(earlier)?, parse(later)?);
+pub fn merged(old: Value, mut new: Value, instruction: &str, named: &BTreeSet<Name>) -> Option<String> {
     let kept = objects(&new, named);
     let is_lost = |part: &Value| !objects(part, named).is_subset(&kept);
     let entries = |answer: &Value, key: &str| answer[key].as_array().cloned().unwrap_or_default();
@@ -43,11 +37,12 @@ pub fn merged(earlier: &str, later: &str, instruction: &str, named: &BTreeSet<Na
         lost.retain(|entry| is_lost(entry) || own.is_empty() && has_own_words(entry));
         new[key] = [own, lost].concat().into();
     }
-    let is_ordered = words(instruction).iter().any(|word| word.is(ORDERS))
+    // With an order, steps of different answers cannot be put side by side.
+    let is_ordered = cues::order(instruction).is_some()
         || [&old, &new]
             .iter()
             .flat_map(|it| entries(it, "steps"))
-            .any(|step| !entries(&step, "after").is_empty());
+            .any(|step| step["then"] == true || !entries(&step, "after").is_empty());
     for mut step in entries(&old, "steps").into_iter().filter(|_| !is_ordered) {
         let Some(goals) = step.get_mut("goal").and_then(Value::as_array_mut) else { continue };
         goals.retain(is_lost);
@@ -68,7 +63,13 @@ mod tests {
         let earlier =
             r#"{"steps": [{"goal": ["at a p", "at c p"]}], "never": [{"facts": ["at any cart q"]}]}"#;
         let has = |said| {
-            let both = merged(earlier, r#"{"steps": [{"goal": ["at b p"]}]}"#, said, &named).unwrap();
+            let both = merged(
+                earlier.parse().unwrap(),
+                serde_json::json!({"steps": [{"goal": ["at b p"]}]}),
+                said,
+                &named,
+            )
+            .unwrap();
             ["at a p", "at b p", "at c p", "cart q"].map(|goal| both.contains(goal))
         };
         assert_eq!(has("a and b to p, avoid q"), [true, true, false, true]);

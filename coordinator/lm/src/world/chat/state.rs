@@ -6,11 +6,11 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, TimedLiteral};
 
 use super::map::Map;
-use super::objects::{Distinction, joined, type_of};
+use super::objects::{Distinction, joined, shown, type_of};
 use super::relevance::{self, Entry};
-use crate::world::WorldRequest;
 use crate::world::dialogue::reader::understood;
 use crate::world::effects::is_static;
+use crate::world::{Vocabulary, WorldRequest};
 
 /// A state of up to so many facts and numbers is shown whole.
 const MOST_FACTS: usize = 400;
@@ -22,13 +22,6 @@ const NEAREST: usize = 3;
 /// Lanes at the named objects.
 const MOST_LANES: usize = 24;
 
-/// The lines of a prompt about the state.
-pub struct ShownState {
-    /// What is the same for every instruction.
-    pub constant: Option<String>,
-    pub present: String,
-}
-
 /// A state, seen from the objects that an instruction names.
 pub struct StateView<'a> {
     pub request: &'a WorldRequest<'a>,
@@ -36,18 +29,19 @@ pub struct StateView<'a> {
 }
 
 impl StateView<'_> {
-    pub fn shown(&self, distinction: &Distinction<'_>) -> ShownState {
+    /// The lines about the facts, which are `listed` in some form. What never changes comes first.
+    pub fn facts(&self, listed: &dyn Fn(&[Entry<'_>]) -> String) -> Vec<String> {
+        let distinction = Distinction::of(self.request);
         let WorldRequest { vocabulary, facts, .. } = self.request;
         let map = Map::of(self.request);
         let numbers = vocabulary.values.iter().map(|(term, value)| (term, Some(value)));
-        let all = Vec::from_iter(facts.iter().map(|fact| (fact, None)).chain(numbers));
+        let mut all = Vec::from_iter(facts.iter().map(|fact| (fact, None)).chain(numbers));
         let mut fixed = BTreeSet::from_iter(all.iter().map(|(atom, _)| &atom.predicate));
         fixed.retain(|name| {
             is_static(&vocabulary.domain, name)
                 && vocabulary.timed.iter().all(|it| it.atom.predicate != **name)
         });
-        let (links, mut all): (Vec<Entry<'_>>, Vec<_>) =
-            all.into_iter().partition(|(atom, _)| map.links.contains(&atom.predicate));
+        all.retain(|(atom, _)| !map.links.contains(&atom.predicate));
         let common = self.take_common(&mut all, &fixed);
 
         // The fixed facts of a waypoint matter only if it is named, or something is there.
@@ -72,16 +66,23 @@ impl StateView<'_> {
                 all.into_iter().partition(|it| fixed.contains(&it.0.predicate) && !is_detail(it));
             "True now"
         };
-        let mut lines = vec![format!("{title}: {}", listed(&all))];
+        let mut lines =
+            Vec::from_iter((!constant.is_empty()).then(|| format!("Always true: {}", listed(&constant))));
+        lines.push(format!("{title}: {}", listed(&all)));
         lines.extend(common);
         lines.extend(self.timed_literals());
+        lines
+    }
+
+    /// The lanes and distances at the named objects.
+    pub fn surroundings(&self) -> Vec<String> {
         // The grammar knows no distances, so an instruction that it understands compares none.
-        if understood(self.request, self.request.instruction).is_none() {
-            lines.extend(self.lanes(links));
-            lines.extend(self.distances(&map));
+        if understood(self.request, self.request.instruction).is_some() {
+            return Vec::new();
         }
-        let constant = (!constant.is_empty()).then(|| format!("Always true: {}", listed(&constant)));
-        ShownState { constant, present: lines.join("\n") }
+        let map = Map::of(self.request);
+        let links = self.request.facts.iter().filter(|fact| map.links.contains(&fact.predicate));
+        self.lanes(links.map(|fact| (fact, None)).collect()).into_iter().chain(self.distances(&map)).collect()
     }
 
     /// Takes out the changing properties that nearly all objects of a type have, and gives a line for each.
@@ -120,9 +121,9 @@ impl StateView<'_> {
         // Without its second place, a lane into a named one is not told twice.
         let is_wanted =
             |atom: &GroundAtom| atom.args.iter().enumerate().any(|(at, arg)| at != 1 && is_named(arg));
-        links.retain(|(atom, value)| value.is_none() && is_wanted(atom));
+        links.retain(|(atom, _)| is_wanted(atom));
         links.truncate(MOST_LANES);
-        (!links.is_empty()).then(|| format!("The map at the named objects: {}", listed(&links)))
+        (!links.is_empty()).then(|| format!("The map at the named objects: {}", in_pddl(&links)))
     }
 
     /// A line for each named object, or else for each robot: how far the other named ones are, and the nearest and the
@@ -167,7 +168,21 @@ impl StateView<'_> {
     }
 }
 
-fn listed(entries: &[Entry<'_>]) -> String {
+/// A line for the facts that differ only in their first object: "tote-at bay3: tote1, tote2".
+pub fn grouped(entries: &[Entry<'_>], vocabulary: &Vocabulary) -> String {
+    let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for (atom, value) in entries {
+        let mut names = atom.args.iter().map(|it| shown(vocabulary, it));
+        let member = match (names.next(), value) {
+            (first, Some(value)) => format!("{} = {value}", first.unwrap_or("it")),
+            (first, None) => first.unwrap_or("yes").to_owned(),
+        };
+        groups.entry(joined([atom.predicate.as_str()].into_iter().chain(names))).or_default().push(member);
+    }
+    groups.iter().map(|(title, members)| format!("\n{title}: {}", members.join(", "))).collect()
+}
+
+pub fn in_pddl(entries: &[Entry<'_>]) -> String {
     joined(entries.iter().map(|(atom, value)| match value {
         Some(value) => format!("(= {atom} {value})"),
         None => atom.to_string(),

@@ -10,7 +10,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term, TypedName};
 use lamma_pddl::internal::terms;
 
-use super::goals::numbers;
+use super::arguments::numbers;
 use crate::language::foreign;
 use crate::world::WorldRequest;
 use crate::world::grammar::mentions::{Mention, Sense, mentions};
@@ -303,6 +303,6 @@ impl<'a> Wording<'a> {
 
     /// A name that is a word has another one in another language, which only the model knows.
     fn is_translated(&self, object: &Name) -> bool {
-        self.is_foreign && numbers(object.as_str()).is_empty()
+        self.is_foreign && self.request.vocabulary.spellings(object).any(|it| numbers(it).is_empty())
     }
 }

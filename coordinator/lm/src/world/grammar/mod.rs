@@ -51,7 +51,7 @@ mod samples;
 mod scope;
 mod senses;
 mod sentence;
-mod sorts;
+pub(crate) mod sorts;
 mod spelling;
 #[cfg(test)]
 mod tests;

@@ -337,17 +337,12 @@ impl World<'_> {
         let value = value + if limit.has("half") { 0.5 } else { 0.0 };
         let seconds = limit.seconds_per_unit();
         let has_durations = vocabulary.domain.actions.iter().any(|action| action.duration.is_some());
-        match (seconds, vocabulary.time_unit.or(vocabulary.commented_unit.filter(|_| has_durations))) {
-            (Some(seconds), Some(unit)) => Ok(value * seconds / unit.as_secs_f64()),
-            (Some(1.0), None) if has_durations => Ok(value),
-            // The durations may be minutes themselves.
-            (Some(_), None) if has_durations => {
-                Err("the unit of the durations is not known: say \"time units\", or set `time_unit` in world.toml".into())
+        match seconds {
+            None if limit.has("steps") && has_durations => {
+                Err("actions have durations here: give the deadline as a time".into())
             }
-            (Some(_), None) => Err("this world counts time in steps: say steps, or set `time_unit` in world.toml".into()),
-            (None, _) if limit.has("steps") && has_durations => Err("actions have durations here: give the deadline as a time".into()),
-            (None, _) if limit.has("strict") && !has_durations => Ok(value - 1.0),
-            (None, _) => Ok(value),
+            None if limit.has("strict") && !has_durations => Ok(value - 1.0),
+            _ => Ok(vocabulary.in_units(value, seconds)?),
         }
     }
 }

@@ -6,8 +6,9 @@ use lamma_pddl::ast::{Atom, Term, TypedName};
 use serde_json::{Map, Value, json};
 
 use crate::schema::object;
-use crate::world::chat::goals::quantified;
-use crate::world::chat::prompt::{ALLOCATE, OBJECTS_PER_TYPE, Prompt};
+use crate::world::chat::domain::{OBJECTS_PER_TYPE, called, with_abilities};
+use crate::world::chat::prompt::{MOST_NAMED, Prompt};
+use crate::world::chat::state::{StateView, in_pddl};
 use crate::world::effects::{is_static, literals};
 use crate::world::{Interpretation, Vocabulary, WorldRequest, grammar};
 
@@ -20,6 +21,7 @@ In (imply A B), A is evaluated now: write a condition as (imply A B), and a desc
 "always": what holds now and must hold at all times. "unclear": clauses that are questions or statements, are ambiguous, or ask for something that this world lacks.
 "extent": mostly empty. It has {"text": WORDS, "kind": KIND, "value": NUMBER} where words of the instruction ask to do the whole mission anew ("again", null), to do it several times ("times", how often), or to wait at its end ("stay", seconds). NUMBER is null for "until cancelled", as for a patrol without a number. The steps are those of one turn; a patrol has one for each place, each after the last.
 "unused": each named object that rightly leads to nothing, as it is taken back, excepted or compared, or only tells where or why; and the words of each negation that forbids nothing, and of each time that is no deadline. Everything else that is named must be in the answer, and each other negation needs a fact or an action of its own."#;
+const ALLOCATE: &str = r#"Also give each step "allocated": the robots that are to do it. Choose robots that have the actions and meet their conditions, so that the team finishes soonest."#;
 /// The world's own examples are plain commands, so these show the rest.
 const EXAMPLES: &str = r#"Examples from another world:
 "Open hatch2, then have k1 fill vat1, and keep out of pit3" is {"steps": [{"text": "Open hatch2", "goal": [{"predicate": "open", "args": {"1": "hatch2"}, "value": true}], "after": [], "robots": [], "within": null}, {"text": "have k1 fill vat1", "goal": [{"predicate": "full", "args": {"1": "vat1"}, "value": true}], "after": [1], "robots": ["k1"], "within": null}], "never": [{"text": "keep out of pit3", "robots": [], "facts": [{"predicate": "in", "args": {"1": "any robot", "2": "pit3"}, "value": true}], "actions": []}], "always": [], "extent": [], "unclear": [], "unused": []}
@@ -46,7 +48,33 @@ pub fn messages(prompt: &Prompt<'_>, objections: &[String]) -> Vec<Value> {
         examples.push((text.clone(), answer));
     }
     let task = format!("{TASK}\n{}", if prompt.allocates { ALLOCATE } else { EXAMPLES });
-    prompt.messages_with(task, &examples, objections)
+    let view = StateView { request: prompt.request, named: &prompt.named.objects };
+    let (constant, present): (Vec<_>, Vec<_>) =
+        view.facts(&in_pddl).into_iter().partition(|it| it.starts_with("Always"));
+    let system = [vec![task, String::new()], with_abilities(prompt.request), constant].concat().join("\n");
+    let mut messages = vec![json!({"role": "system", "content": system})];
+    for (text, answer) in examples {
+        messages.push(json!({"role": "user", "content": format!("Instruction: {text}")}));
+        messages.push(json!({"role": "assistant", "content": crate::order::text(&answer)}));
+    }
+    let present = [present, view.surroundings()].concat().join("\n");
+    let named =
+        Vec::from_iter(view.named.iter().take(MOST_NAMED).map(|name| called(vocabulary, name))).join(" ");
+    let mut said = format!("{present}\nNamed: {named}\nInstruction: {}", prompt.request.instruction);
+    said.extend(objections.iter().map(|why| format!("\nYour last answer cannot be achieved: {why}")));
+    messages.push(json!({"role": "user", "content": said}));
+    messages
+}
+
+/// "all TYPE" and "any TYPE", for each type that fits a parameter.
+fn quantified(vocabulary: &Vocabulary, param: &TypedName) -> Vec<String> {
+    let is_within = |kind: &&TypedName| {
+        let variable = TypedName::new("x", kind.name.clone());
+        let mut values = vocabulary.values(&variable).peekable();
+        values.peek().is_some() && values.all(|object| vocabulary.fits(object, param))
+    };
+    let types = vocabulary.domain.types.iter().filter(is_within);
+    types.flat_map(|kind| [format!("all {}", kind.name), format!("any {}", kind.name)]).collect()
 }
 
 fn list(item: &Value) -> Value {

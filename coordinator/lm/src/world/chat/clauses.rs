@@ -1,0 +1,57 @@
+//! Ties a goal to the words that it comes from. The model does not quote them: that doubles its answer, and a small one
+//! then loses goals.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use lamma_pddl::Name;
+
+use super::prompt::Prompt;
+use crate::quotations;
+use crate::world::grammar::mentions::{Mention, mentions};
+use crate::world::words::stems;
+
+pub struct Clauses<'a> {
+    instruction: &'a str,
+    /// Each with the objects that it names.
+    all: Vec<(&'a str, BTreeSet<Name>)>,
+}
+
+impl<'a> Prompt<'a> {
+    /// Words without a verb belong to the clause before them, or at the beginning to the next.
+    pub(super) fn clauses(&self) -> Clauses<'a> {
+        let (request, mentions) = (self.request, mentions(self.request));
+        let has_verb = |bytes: &Range<usize>| {
+            mentions.iter().any(|it: &Mention| it.is_verb && bytes.contains(&it.bytes.start))
+        };
+        let mut found: Vec<Range<usize>> = Vec::new();
+        for bytes in quotations::clauses(request.instruction) {
+            match found.last_mut() {
+                Some(last) if !has_verb(last) || !has_verb(&bytes) => last.end = bytes.end,
+                _ => found.push(bytes),
+            }
+        }
+        let texts = found.into_iter().map(|bytes| request.instruction[bytes].trim_start_matches("and "));
+        let all = texts.map(|text| (text, request.vocabulary.objects_named(request.facts, text))).collect();
+        Clauses { instruction: request.instruction.trim(), all }
+    }
+}
+
+impl<'a> Clauses<'a> {
+    /// The clause that has most of a command's `objects` and words, or the whole instruction if no single one has.
+    pub fn source(&self, objects: &BTreeSet<Name>, command: &str) -> &'a str {
+        let own = stems(command);
+        let shared = |(text, named): &(&'a str, BTreeSet<Name>)| {
+            let said = stems(text);
+            (named.intersection(objects).count() + own.iter().filter(|it| said.contains(it)).count(), *text)
+        };
+        let mut ranked = Vec::from_iter(self.all.iter().map(shared));
+        ranked.sort_by_key(|(count, _)| Reverse(*count));
+        match ranked[..] {
+            [(_, text)] => text,
+            [(most, text), (next, _), ..] if most > next => text,
+            _ => self.instruction,
+        }
+    }
+}

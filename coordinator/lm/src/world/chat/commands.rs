@@ -1,0 +1,181 @@
+//! The forms of the commands in which a chat model answers, such as `move TOTE to BAY`. Each stands for one effect of the
+//! world's actions. A small model translates a request into a command far better than into a literal.
+
+use lamma_pddl::Name;
+use lamma_pddl::ast::{Action, Atom, Term, TypedName};
+
+use super::objects::{joined, type_of};
+use crate::world::Vocabulary;
+use crate::world::effects::{Literal, effects, literals, locates_actor, movement};
+use crate::world::words::{stems, words};
+
+/// What a command does. A prompt lists them in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    Transport,
+    Work,
+    Travel,
+    /// Any other change of the robot itself.
+    OfRobot,
+    /// A derived fact, or a side effect of other work.
+    State,
+}
+
+pub struct Command {
+    pub kind: Kind,
+    pub verb: String,
+    /// What is said after the verb: the variables of the atom, each with the words before it.
+    pub slots: Vec<(&'static str, TypedName)>,
+    pub atom: Atom,
+    pub value: bool,
+    /// The action or derived predicate that it comes from.
+    pub source: Name,
+}
+
+impl Command {
+    fn new(kind: Kind, verb: &str, (atom, value): Literal<'_>, source: &Name, params: &[TypedName]) -> Self {
+        let slot = |term: &Term| {
+            let Term::Variable(name) = term else { return None };
+            let declared = params.iter().find(|param| param.name == *name).cloned();
+            Some((" ", declared.unwrap_or_else(|| TypedName::new(name.clone(), "object"))))
+        };
+        let slots = atom.args.iter().filter_map(slot).collect();
+        Command { kind, verb: verb.to_owned(), slots, atom: atom.clone(), value, source: source.clone() }
+    }
+
+    /// Says the `first` of two variables first, and a word between them.
+    fn joining(mut self, first: &Term, word: &'static str) -> Self {
+        self.slots.sort_by_key(|(_, param)| Term::Variable(param.name.clone()) != *first);
+        match (&mut self.slots[..], self.atom.args.iter().find(|it| matches!(it, Term::Constant(_)))) {
+            ([_, second], _) => second.0 = word,
+            ([_], Some(constant)) => self.verb = format!("{}{word}{constant}", self.verb),
+            _ => {}
+        }
+        self
+    }
+
+    /// The command with these words for its slots.
+    pub fn text<T: AsRef<str>>(&self, arguments: &[T]) -> String {
+        let rest = self.slots.iter().zip(arguments).flat_map(|((before, _), it)| [before, it.as_ref()]);
+        self.verb.clone() + &String::from_iter(rest)
+    }
+
+    /// The command with the types of its slots.
+    pub fn form(&self) -> String {
+        self.text(&Vec::from_iter(self.slots.iter().map(|(_, param)| type_of(param).to_uppercase())))
+    }
+
+    /// Its atom with these terms for its slots.
+    pub fn atom_of(&self, terms: &[Term]) -> Atom {
+        let bound = |term: &Term| {
+            let at = self.slots.iter().position(|(_, param)| Term::Variable(param.name.clone()) == *term);
+            at.map_or(term, |at| &terms[at]).clone()
+        };
+        Atom { predicate: self.atom.predicate.clone(), args: self.atom.args.iter().map(bound).collect() }
+    }
+
+    /// What it asks for, whatever its words.
+    fn effect(&self) -> (Atom, bool) {
+        let types = self.slots.iter().map(|(_, param)| Term::Variable(type_of(param).into()));
+        (self.atom_of(&Vec::from_iter(types)), self.value)
+    }
+}
+
+/// An action's name without the types that its arguments will say anyway: `print_job` is "print".
+fn verb_of(action: &Action, atom: &Atom) -> String {
+    let is_said = |word: &str| {
+        let mut params =
+            action.params.iter().filter(|it| atom.args.contains(&Term::Variable(it.name.clone())));
+        params.any(|param| type_of(param).eq_ignore_ascii_case(word))
+    };
+    let parts = words(action.name.as_str()).into_iter().map(|word| word.text).enumerate();
+    joined(parts.filter(|(at, word)| *at == 0 || !is_said(word)).map(|(_, word)| word))
+}
+
+fn of_action(action: &Action, vocabulary: &Vocabulary) -> Vec<Command> {
+    let Some(actor) = action.params.first().map(|it| Term::Variable(it.name.clone())) else {
+        return Vec::new();
+    };
+    let command = |kind, verb: &str, effect| Command::new(kind, verb, effect, &action.name, &action.params);
+    let all = effects(&action.effect);
+    let lasting = Vec::from_iter(all.iter().copied().filter(|(atom, set)| !all.contains(&(atom, !set))));
+    let travel = movement(action).map(|it| it.0).filter(|it| locates_actor(&vocabulary.domain, it));
+    let is_given_up = |term: &&Term| {
+        lasting.iter().any(|(old, set)| !set && old.args.len() == 2 && old.args.contains(term))
+    };
+    let is_carrying = travel.is_some() || words(action.name.as_str()).iter().any(|word| word.is_a("move"));
+    let is_robots_place = |term: &Term| {
+        let mut needed = literals(&action.precondition).into_iter();
+        needed.any(|(it, _)| {
+            it.args.contains(&actor)
+                && it.args.contains(term)
+                && locates_actor(&vocabulary.domain, &it.predicate)
+        })
+    };
+    let (mut found, mut rest) = (Vec::new(), Vec::new());
+    for &effect @ (atom, set) in &lasting {
+        let moved = atom.args.iter().find(is_given_up).filter(|_| set && atom.args.len() == 2);
+        let is_own = atom.args.contains(&actor);
+        match moved {
+            Some(_) if is_own && travel == Some(&atom.predicate) => {
+                found.push(command(Kind::Travel, "send", effect).joining(&actor, " to "))
+            }
+            Some(thing) if is_own && *thing != actor => {
+                found.push(command(Kind::OfRobot, "let", effect).joining(&actor, " hold "))
+            }
+            Some(thing) if !is_own && (is_carrying || atom.args.iter().any(is_robots_place)) => {
+                found.push(command(Kind::Transport, "move", effect).joining(thing, " to "))
+            }
+            _ => rest.push(effect),
+        }
+    }
+    // The action is named after its effect on other things, or else on the robot.
+    let name = stems(action.name.as_str());
+    let is_named = |atom: &Atom| stems(atom.predicate.as_str()).iter().any(|stem| name.contains(stem));
+    rest.sort_by_key(|(atom, set)| (atom.args.contains(&actor), !set, !is_named(atom)));
+    let mut rest = rest.into_iter();
+    if found.is_empty()
+        && let Some(effect @ (atom, _)) = rest.next()
+    {
+        let kind = if atom.args.contains(&actor) { Kind::OfRobot } else { Kind::Work };
+        found.push(command(kind, &verb_of(action, atom), effect));
+    }
+    let others = rest.filter(|(atom, set)| *set && !atom.args.contains(&actor));
+    found.extend(others.map(|effect| command(Kind::State, &format!("make {}", effect.0.predicate), effect)));
+    found
+}
+
+/// The commands of a world. No two have the same effect, or the same form.
+pub fn commands(vocabulary: &Vocabulary) -> Vec<Command> {
+    let domain = &vocabulary.domain;
+    let mut all = Vec::from_iter(domain.actions.iter().flat_map(|action| of_action(action, vocabulary)));
+    for head in domain.axioms.iter().map(|axiom| &axiom.head) {
+        let args = head.params.iter().map(|param| Term::Variable(param.name.clone())).collect();
+        let (atom, verb) = (Atom { predicate: head.name.clone(), args }, format!("make {}", head.name));
+        all.push(Command::new(Kind::State, &verb, (&atom, true), &head.name, &head.params));
+    }
+    all.sort_by_key(|command| command.kind);
+    let mut kept: Vec<Command> = Vec::new();
+    for mut command in all {
+        let is_covered = |other: &Command| match command.kind {
+            Kind::State => other.atom.predicate == command.atom.predicate && other.value,
+            _ => other.effect() == command.effect(),
+        };
+        if kept.iter().any(is_covered) {
+            continue;
+        }
+        let share_objects = |(one, other): (&(_, TypedName), &(_, TypedName))| {
+            vocabulary.values(&one.1).any(|object| vocabulary.fits(object, &other.1))
+        };
+        let is_homonym = |other: &Command| {
+            (&other.verb, other.slots.len()) == (&command.verb, command.slots.len())
+                && other.atom.predicate != command.atom.predicate
+                && other.slots.iter().zip(&command.slots).all(share_objects)
+        };
+        if kept.iter().any(is_homonym) {
+            command.verb = format!("{} ({})", command.source, command.atom.predicate);
+        }
+        kept.push(command);
+    }
+    kept
+}
