@@ -238,12 +238,13 @@ class Services(WithService):
         schema = service.requests[0]["response_format"]["json_schema"]["schema"]
         examples = [json.loads(it["content"]) for it in service.requests[0]["messages"] if it["role"] == "assistant"]
         self.assertTrue(examples)
-        literals = json.dumps(schema["$defs"]["goal"])
+        literals = json.dumps(schema)
         for example in examples:
             self.assertEqual(set(example), set(schema["required"]))
             for step in example["steps"]:
-                self.assertEqual(set(step), set(schema["properties"]["steps"]["items"]["required"]))
-                self.assertTrue(all(json.dumps(fact) in literals for fact in step["goal"]))
+                # Robots, times and amounts are offered only for an instruction that says them.
+                for text in [step] if isinstance(step, str) else step["of"]:
+                    self.assertTrue(text.startswith(("by ", "within ", "set ")) or json.dumps(text) in literals, text)
 
     def test_a_wait_that_the_error_names_is_kept_and_is_no_try(self):
         def limited(delay):

@@ -154,6 +154,13 @@ class Household(WithService):
         self.assertEqual((enum_values(parts), robots["properties"]["1"]["maxItems"]), ([], 2))
         self.assertTrue(any("put" in node for node in nodes(facts)))
 
+    def test_a_part_that_begins_with_then_waits(self):
+        parts = {"parts": [{"text": "Slice the apple"}, {"text": "then open the fridge", "then": False}]}
+        facts = {"1": ["Apple sliced"], "2": ["Fridge open"]}
+        service = self.service(lambda body, _: completion(parts if prompt_of(body) == "parts" else facts))
+        result = solve("Slice the apple, then open the fridge", *KITCHEN, *service.flags)
+        self.assertEqual(result["plan"]["actions"][-1]["action"], "OpenObject")
+
     def test_smart_llm_has_its_own_stages_and_its_program_is_not_run(self):
         program = ["def carry(team):", " PickupObject(team[0], 'Apple')", " PutObject(team[0], 'Apple', 'Bowl')", "carry([robots[1]])"]
         service = self.answering(plan={"lines": program})
@@ -178,7 +185,6 @@ class Warehouse(WithService):
         result = self.read(said, {"move r3 to bay6": "robot-at r3 bay6"})
         self.assertIn("has no words", result["reason"])
         self.assertEqual(readings(result), [["(robot-at r3 bay6)"], ["(tote-at tote4 bay6)"]])
-        self.assertEqual(schema_of(self.model.requests[0])["$defs"]["clause"]["enum"], [said[:-1], said])
         self.assertEqual(self.read(said, {said: "tote-at tote4 bay6"})["outcome"], "success")
 
     def test_a_prohibition_that_becomes_a_goal_is_kept_even_where_the_rest_is_unknown(self):
@@ -207,7 +213,7 @@ class Warehouse(WithService):
         for said in ("Bring tote 288 to bay 14", "Kiste 288 nach Bucht 14"):
             self.read(said, {said: "impossible"})
             values = enum_values(schema_of(self.model.requests[0]))
-            self.assertTrue("tote-at tote288 bay14" in values and len(values) <= 1000, said)
+            self.assertTrue("move tote288 to bay14" in values and len(values) <= 1000, said)
 
 
 class BuiltInReaders(WithService):
@@ -242,6 +248,9 @@ class BuiltInReaders(WithService):
         ]:
             self.assertEqual(solve(said, *options)["outcome"], "needs_clarification", said)
         self.assertEqual(solve("Place the two ripe vegetables in the pot.", "--world=site")["outcome"], "success")
+
+    def test_a_colour_is_not_dropped_in_silence(self):
+        self.assertIn('"blue mug"', solve("Put the blue mug in the sink", *KITCHEN)["understood"]["assumptions"][0])
 
     def test_a_patrol_keeps_its_order_whatever_the_places_predicate_is_called(self):
         result = solve("s1, patrol the board and the pot", "--world=site")

@@ -38,7 +38,7 @@ class Endpoint(BaseHTTPRequestHandler):
                 part: [crew for crew in form["items"]["enum"] if set(crew.split(" + ")) <= set(answer)][:1]
                 for part, form in keys.items()
             }
-        if answer and "unused" in keys:
+        if answer and (kind == "mission" or "unused" in keys):
             answer = {**answer, "unused": answers.get("unused", [])}
         prompt = "\n".join(message["content"] for message in request["messages"])
         if kind in ("mission", "facts") and not re.search(answers.get("needs", ""), prompt):

@@ -486,13 +486,7 @@ fn a_chat_models_descriptions_and_conditions_are_about_the_current_state() {
             meant
         );
         let sent = server.requests()[0].1.to_string();
-        for told in [
-            "(fragile keg2)",
-            "(= (battery bo) 35)",
-            "(recharge ?r - robot",
-            "cy: move label",
-            "keg-at keg1 hall",
-        ] {
+        for told in ["fragile: keg2", "bo = 35", "set ROBOT battery to NUMBER", "move keg1 to hall"] {
             assert!(sent.contains(told), "{told}: {sent}");
         }
     }
@@ -697,7 +691,7 @@ fn a_chat_model_gets_a_short_prompt_for_a_large_world_and_diagnostics_for_repair
     assert_eq!(goals(&meaning), goals(&farm.read(said).expect(said)));
     let sent = server.requests()[1].1.to_string();
     assert!(sent.len() < 30_000, "{}", sent.len());
-    for wanted in ["Named: bay7 r2 t777", "stands on the ground", "did you mean `tote-at`"] {
+    for wanted in ["Named: t777", "stands on the ground", "did you mean `tote-at`"] {
         assert!(sent.contains(wanted), "{wanted}: {sent}");
     }
 }

@@ -250,7 +250,7 @@ fn a_chat_model_allocates_in_any_world_and_its_draft_is_not_executed() {
     };
     for robot in ["r2", "r3"] {
         let url = model(move |_, body| {
-            assert!(body["messages"].to_string().contains("(heavy tote4)"), "{body}");
+            assert!(body["messages"].to_string().contains("heavy: tote4"), "{body}");
             format!("<thought>{:#}</thought>{}", answer("bay9", "r1"), answer("bay3", robot))
         });
         let (code, result) = solve(

@@ -14,8 +14,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
-use super::coverage::{complete, texts_in_force};
-use super::cues;
+use super::coverage::complete;
 use super::objects::joined;
 use super::prompt::Prompt;
 use super::unkept::unkept;
@@ -351,14 +350,11 @@ impl Prompt<'_> {
                 let mut used = account.used.clone();
                 used.extend(answer.extent.iter().filter_map(|it| Some(Name::new(it.value?.to_string()))));
                 let mut doubts = self.doubts(&meaning, &used, &answer.unused);
-                // The user's answers may take any part of the instruction back, and a condition may rule any out.
-                let text = self.request.instruction;
-                if texts_in_force(self.request) == [text]
-                    && !cues::has_condition(text)
-                    && answer.unclear.is_empty()
-                {
-                    doubts.extend(unkept(self, &meaning, &answer.unused));
-                }
+                doubts.extend(
+                    unkept(self, &meaning, &answer.unused).into_iter().filter(|_| answer.unclear.is_empty()),
+                );
+                let note = self.open_choice(&meaning);
+                meaning.assumptions.extend(note);
                 let omissions = complete(self, &mut meaning, account, &answer.unused, &answer.unclear);
                 Checked { answer: Ranked::Understood(meaning), omissions, doubts }
             }

@@ -179,3 +179,26 @@ pub fn commands(vocabulary: &Vocabulary) -> Vec<Command> {
     }
     kept
 }
+
+#[cfg(test)]
+mod tests {
+    use lamma_pddl::{Source, parse_domain};
+
+    use super::*;
+
+    #[test]
+    fn commands_follow_the_effects_whatever_the_names_and_the_order_of_arguments() {
+        let text = "(define (domain d) (:types tug boat quay)
+            (:predicates (hosts ?q - quay ?t - tug) (has ?q - quay ?b - boat) (tows ?t - tug ?b - boat) (foul ?b - boat))
+            (:action sail :parameters (?t - tug ?a ?b - quay) :effect (and (not (hosts ?a ?t)) (hosts ?b ?t)))
+            (:action hitch :parameters (?t - tug ?b - boat ?q - quay) :effect (and (not (has ?q ?b)) (tows ?t ?b)))
+            (:action unhitch :parameters (?t - tug ?b - boat ?q - quay) :precondition (hosts ?q ?t)
+              :effect (and (has ?q ?b) (not (tows ?t ?b))))
+            (:action scrubBoat :parameters (?t - tug ?b - boat) :effect (not (foul ?b))))";
+        let domain = parse_domain(&Source::new("d", text)).unwrap().value;
+        let all = commands(&Vocabulary::new(&domain, &[], &[]));
+        let forms = Vec::from_iter(all.iter().map(Command::form));
+        assert_eq!(forms, ["move BOAT to QUAY", "scrub BOAT", "send TUG to QUAY", "let TUG hold BOAT"]);
+        assert_eq!(all[0].atom_of(&["b", "q"].map(|it| Term::Constant(it.into()))).to_string(), "(has q b)");
+    }
+}

@@ -83,7 +83,8 @@ fn describing(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<Name> {
     let selecting = arguments.filter_map(|argument| {
         let Meant::Selected { by, objects } = &argument.meant else { return None };
         let mut unnamed = objects.iter().filter(|it| !prompt.named.objects.contains(*it)).peekable();
-        let selects = unnamed.peek().is_some() && unnamed.all(|it| used.contains(it));
+        // A single object may have been hit by chance.
+        let selects = objects.len() > 1 && unnamed.peek().is_some() && unnamed.all(|it| used.contains(it));
         let locates =
             is_single && objects.iter().any(|it| used.contains(it) && prompt.named.objects.contains(it));
         (selects || locates).then(|| by.clone())
@@ -93,7 +94,7 @@ fn describing(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<Name> {
 
 /// The negations that only tell how things are: "the owl hasn't eaten". Beside several goals, one about an object may be an
 /// exception.
-fn reasons(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<String> {
+pub fn reasons(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<String> {
     let WorldRequest { vocabulary, facts, instruction, .. } = *prompt.request;
     let is_reason = |negation: &Negation| {
         let (before, own) =

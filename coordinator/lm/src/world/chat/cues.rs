@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use crate::world::WorldRequest;
+use crate::world::grammar::mentions::{Mention, Sense};
 use crate::world::words::{Word, words};
 
 const ORDERS: &str = "then after afterwards before beforehand once first last lastly finally until till prior followed \
@@ -28,6 +29,18 @@ pub fn order(text: &str) -> Option<Word> {
     let words = words(text);
     let is_idiom = |at: usize| words[..at].last().is_some_and(|last| last.is("at the by"));
     (0..words.len()).find(|&at| words[at].is(ORDERS) && !is_idiom(at)).map(|at| words[at].clone())
+}
+
+/// The first number of objects, with its words: "two of the birds", "three totes", "either".
+pub fn count<'t>(mentions: &[Mention], text: &'t str) -> Option<(usize, &'t str)> {
+    mentions.windows(3).find_map(|run| {
+        let is_kind = |it: &Mention| matches!(it.sense, Sense::Kind(_));
+        let is_counted =
+            run[1].word.is("of") || is_kind(&run[1]) || is_kind(&run[2]) && !run[1].word.is_a("boundary");
+        let is_pronoun = run[0].word.is_one() && !run[1].word.is("of") && !is_kind(&run[1]);
+        let count = run[0].word.number().filter(|_| run[0].sense != Sense::Name && is_counted && !is_pronoun);
+        Some((count.or(run[0].word.is("either").then_some(1))?, &text[run[0].bytes.start..run[1].bytes.end]))
+    })
 }
 
 /// A number with a unit of time.
@@ -71,4 +84,16 @@ pub fn has_exception(text: &str) -> bool {
 pub fn speaks_of_distance(text: &str) -> bool {
     let text = text.to_lowercase();
     DISTANCES.split(' ').chain(["next to", " far "]).any(|part| text.contains(part))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn idioms_are_neither_orders_nor_conditions() {
+        assert!(order("Fill the first keg at once, and be done by then").is_none());
+        assert_eq!(order("Fill it, then seal it").map(|word| word.span), Some(9..13));
+        assert!(has_condition("seal it if it is full") && !has_condition("seal it if you can"));
+    }
 }

@@ -9,7 +9,11 @@ use crate::answer::json_part;
 use crate::quotations::is_sequel;
 
 fn push(list: &mut Value, items: impl IntoIterator<Item = Value>) {
-    let mut all = if let Value::Array(all) = list.take() { all } else { Vec::new() };
+    let mut all = match list.take() {
+        Value::Array(all) => all,
+        Value::Null => Vec::new(),
+        other => vec![other],
+    };
     all.extend(items);
     *list = all.into();
 }

@@ -110,15 +110,27 @@ impl Prompt<'_> {
         })
     }
 
-    /// "Set tank2 level to 40", for the numbers that are said. It is reached from the side on which the number is now.
+    /// "Set tank2 level to 40", for the numbers that are said.
     fn amounts(&self) -> Vec<Modifier> {
-        let said = Vec::from_iter(words(self.request.instruction).iter().filter_map(|word| word.value()));
+        let words = words(self.request.instruction);
+        let is_exact = words.iter().any(|word| word.is("set exactly"));
+        // "Add 2" and "by 2" say no value.
+        let said = words.windows(2).filter(|pair| !pair[0].is("add by another"));
+        let said = Vec::from_iter(said.filter_map(|pair| Some((&pair[0], pair[1].value()?))));
         let mut quantities = Vec::from_iter(self.quantities());
         quantities.sort_by_key(|(_, term, _)| !term.args.iter().any(|it| self.named.objects.contains(it)));
         let mut found = Vec::new();
         for (text, term, now) in quantities.into_iter().take(MOST) {
-            for &wanted in said.iter().take(MOST) {
-                let comparison = if wanted < now { "<=" } else { ">=" };
+            for &(before, wanted) in said.iter().take(MOST) {
+                let comparison = match before.text.as_str() {
+                    "least" => ">=",
+                    "most" => "<=",
+                    "above" | "over" => ">",
+                    "below" | "under" => "<",
+                    _ if is_exact => "=",
+                    _ if wanted < now => "<=",
+                    _ => ">=",
+                };
                 found.push((
                     format!("set {text} to {wanted}"),
                     json!({"pddl": format!("({comparison} {term} {wanted})")}),

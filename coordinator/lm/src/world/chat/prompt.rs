@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::goals::Goals;
 use super::objects::{Distinction, joined, shown, type_of};
-use super::state::{StateView, grouped};
+use super::state::{ShownState, StateView, grouped};
 use super::{cues, domain};
 use crate::order;
 use crate::world::effects::is_static;
@@ -60,7 +60,7 @@ impl<'a> Prompt<'a> {
         }
     }
 
-    /// What changes least comes first, so that servers can cache it. But the examples follow the state: with that between them
+    /// What changes least comes first, so that servers can cache it. But the examples follow a whole state: with that between them
     /// and the instruction, a small model forgets their form.
     pub fn messages(&self, objections: &[String]) -> Vec<Value> {
         let mut lines = vec![TASK.to_owned()];
@@ -70,7 +70,7 @@ impl<'a> Prompt<'a> {
         }
         lines.push(format!("\nCommands:\n{}\n", self.commands().join("\n")));
         lines.extend(self.objects());
-        let WorldRequest { vocabulary, instruction, .. } = *self.request;
+        let vocabulary = self.request.vocabulary;
         let state = StateView { request: self.request, named: &self.named.objects };
         for term in vocabulary.domain.predicates.iter().chain(&vocabulary.domain.functions) {
             lines.extend(
@@ -78,7 +78,10 @@ impl<'a> Prompt<'a> {
             );
         }
         lines.push(String::new());
-        lines.extend(state.facts(&|entries| grouped(entries, vocabulary)));
+        let ShownState { constant, present, is_partial } =
+            state.facts(&|entries| grouped(entries, vocabulary));
+        lines.extend(constant);
+        lines.extend((!is_partial).then(|| present.clone()));
         let mut messages = vec![json!({"role": "system", "content": lines.join("\n")})];
         for (text, steps) in self.examples() {
             // With these spaces, a command begins a token.
@@ -87,6 +90,16 @@ impl<'a> Prompt<'a> {
             messages.push(json!({"role": "assistant", "content": format!("{{\"steps\": [{steps}]}}")}));
         }
 
+        let mut said =
+            Vec::from_iter(is_partial.then_some(present).into_iter().chain(self.question(&state))).join("\n");
+        said.extend(objections.iter().map(|why| format!("\nYour last answer cannot be achieved: {why}")));
+        messages.push(json!({"role": "user", "content": said}));
+        messages
+    }
+
+    /// The instruction, after what the model is told for it alone.
+    fn question(&self, state: &StateView<'_>) -> Vec<String> {
+        let WorldRequest { vocabulary, instruction, .. } = *self.request;
         let mut lines = if self.allocates || cues::speaks_of_distance(instruction) {
             state.surroundings()
         } else {
@@ -104,10 +117,7 @@ impl<'a> Prompt<'a> {
             joined(named.filter(|it| !stems(it).iter().all(|stem| said.contains(stem))).take(MOST_NAMED));
         lines.extend((!renamed.is_empty()).then(|| format!("Named: {renamed}")));
         lines.push(format!("Instruction: {instruction}"));
-        let mut said = lines.join("\n");
-        said.extend(objections.iter().map(|why| format!("\nYour last answer cannot be achieved: {why}")));
-        messages.push(json!({"role": "user", "content": said}));
-        messages
+        lines
     }
 
     /// What PDDL conditions may use.

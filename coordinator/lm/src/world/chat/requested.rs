@@ -7,11 +7,14 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 
 use super::coverage::texts_in_force;
+use super::cues;
 use super::prompt::Prompt;
 use super::wording::{Wording, objects};
+use crate::assumption::Assumption;
 use crate::world::Meaning;
 use crate::world::completeness::{not_requested, occurrences};
 use crate::world::dialogue::reader::understood;
+use crate::world::grammar::mentions::mentions;
 
 impl Prompt<'_> {
     /// A sentence for each doubt. The answer has the names and numbers `used`, and lists the words `unused`.
@@ -42,6 +45,17 @@ impl Prompt<'_> {
             found.extend(by_words);
         }
         found
+    }
+
+    /// The note on a model's own choice for "two of the totes". A proof about those two is none about the instruction.
+    pub(super) fn open_choice(&self, meaning: &Meaning) -> Option<String> {
+        let (_, words) = cues::count(&mentions(self.request), self.request.instruction)?;
+        let is_noted =
+            meaning.assumptions.iter().any(|note| Assumption::of(note) == Some(Assumption::OpenChoice));
+        let has_chosen =
+            meaning.steps.iter().any(|step| matches!(step.goal, Condition::Atom(_) | Condition::Not(_)));
+        (has_chosen && !is_noted && !self.is_legacy)
+            .then(|| Assumption::OpenChoice.encode(format!("the chat model has chosen for \"{words}\"")))
     }
 
     fn grammars_reading(&self, text: &str) -> Option<Meaning> {

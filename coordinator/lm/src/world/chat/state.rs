@@ -22,6 +22,15 @@ const NEAREST: usize = 3;
 /// Lanes at the named objects.
 const MOST_LANES: usize = 24;
 
+/// The lines of a prompt about the facts.
+pub struct ShownState {
+    /// What no action changes.
+    pub constant: Option<String>,
+    pub present: String,
+    /// Only the facts closest to the instruction are shown.
+    pub is_partial: bool,
+}
+
 /// A state, seen from the objects that an instruction names.
 pub struct StateView<'a> {
     pub request: &'a WorldRequest<'a>,
@@ -29,8 +38,8 @@ pub struct StateView<'a> {
 }
 
 impl StateView<'_> {
-    /// The lines about the facts, which are `listed` in some form. What never changes comes first.
-    pub fn facts(&self, listed: &dyn Fn(&[Entry<'_>]) -> String) -> Vec<String> {
+    /// A whole state is `listed` in some form. A partial one is in PDDL, since a group would seem complete.
+    pub fn facts(&self, listed: &dyn Fn(&[Entry<'_>]) -> String) -> ShownState {
         let distinction = Distinction::of(self.request);
         let WorldRequest { vocabulary, facts, .. } = self.request;
         let map = Map::of(self.request);
@@ -56,22 +65,21 @@ impl StateView<'_> {
         all.retain(|entry| !is_detail(entry) || entry.0.args.iter().any(is_relevant));
 
         let mut constant = Vec::new();
-        let title = if all.len() > MOST_FACTS {
+        let is_partial = all.len() > MOST_FACTS;
+        let present = if is_partial {
             relevance::sort(&mut all, self.request, self.named);
             all.truncate(MOST_FACTS);
             all.sort_by_key(|(atom, _)| *atom);
-            "True now (incomplete)"
+            format!("True now (incomplete): {}", in_pddl(&all))
         } else {
             (constant, all) =
                 all.into_iter().partition(|it| fixed.contains(&it.0.predicate) && !is_detail(it));
-            "True now"
+            format!("True now: {}", listed(&all))
         };
-        let mut lines =
-            Vec::from_iter((!constant.is_empty()).then(|| format!("Always true: {}", listed(&constant))));
-        lines.push(format!("{title}: {}", listed(&all)));
-        lines.extend(common);
-        lines.extend(self.timed_literals());
-        lines
+        let present =
+            Vec::from_iter([present].into_iter().chain(common).chain(self.timed_literals())).join("\n");
+        let constant = (!constant.is_empty()).then(|| format!("Always true: {}", listed(&constant)));
+        ShownState { constant, present, is_partial }
     }
 
     /// The lanes and distances at the named objects.

@@ -8,17 +8,21 @@ use lamma_pddl::ast::Condition;
 
 use super::arguments::Meant;
 use super::commands::Kind;
+use super::coverage::{reasons, texts_in_force};
 use super::cues;
 use super::prompt::Prompt;
 use super::wording::objects;
+use crate::language::foreign;
 use crate::quotations;
-use crate::world::completeness::not_stated;
+use crate::world::completeness::negations::{self, Negation};
+use crate::world::completeness::{not_requested, not_stated};
 use crate::world::effects::literals;
 use crate::world::extent::Extent;
 use crate::world::grammar::mentions::{Mention, Sense, mentions};
 use crate::world::words::{stems, words};
 use crate::world::{Meaning, Step};
 
+const AND: &str = "und y et e i oraz ve и";
 const QUANTIFIERS: &str = "all every each both everything";
 
 struct Check<'a> {
@@ -32,22 +36,29 @@ struct Check<'a> {
 
 /// A sentence for each thing that is not kept. The answer lists the words `unused`.
 pub fn unkept(prompt: &Prompt<'_>, meaning: &Meaning, unused: &[String]) -> Vec<String> {
+    // The user's answers may take any part of the instruction back, and a condition may rule any out.
+    let text = prompt.request.instruction;
+    if texts_in_force(prompt.request) != [text] || cues::has_condition(text) {
+        return Vec::new();
+    }
     let mut alike: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for step in &meaning.steps {
         for (atom, _) in literals(&step.goal) {
             alike.entry(&atom.predicate).or_default().push(&step.goal);
         }
     }
-    let check = Check {
-        prompt,
-        meaning,
-        text: prompt.request.instruction,
-        mentions: mentions(prompt.request),
-        alike,
-    };
-    let lost = [check.order(), check.time(), check.count(), check.group(), check.work()];
+    let check = Check { prompt, meaning, text, mentions: mentions(prompt.request), alike };
+    let lost = [
+        check.order(),
+        check.time(),
+        check.count(),
+        check.group(),
+        check.work(),
+        check.declined(),
+        check.conjunct(),
+    ];
     let lost = lost.into_iter().flatten().filter(|words| !unused.iter().any(|it| it.contains(words)));
-    lost.map(not_stated).chain(check.robot()).chain(check.nothing_to_do()).collect()
+    lost.map(not_stated).chain(check.robot()).chain(check.trip()).chain(check.nothing_to_do()).collect()
 }
 
 impl<'a> Check<'a> {
@@ -128,22 +139,6 @@ impl<'a> Check<'a> {
         lost.filter(|_| !is_open)
     }
 
-    /// "Two of the birds", "three totes", "either".
-    fn counts(&self) -> impl Iterator<Item = (usize, &'a str)> {
-        self.mentions.windows(3).filter_map(|run| {
-            let is_kind = |it: &Mention| matches!(it.sense, Sense::Kind(_));
-            let is_counted =
-                run[1].word.is("of") || is_kind(&run[1]) || is_kind(&run[2]) && !run[1].word.is_a("boundary");
-            let is_pronoun = run[0].word.is_one() && !run[1].word.is("of") && !is_kind(&run[1]);
-            let count =
-                run[0].word.number().filter(|_| run[0].sense != Sense::Name && is_counted && !is_pronoun);
-            Some((
-                count.or(run[0].word.is("either").then_some(1))?,
-                &self.text[run[0].bytes.start..run[1].bytes.end],
-            ))
-        })
-    }
-
     fn count(&self) -> Option<&'a str> {
         let is_kept = |count: usize| {
             let mut by_clause: BTreeMap<&str, usize> = BTreeMap::new();
@@ -152,7 +147,9 @@ impl<'a> Check<'a> {
         };
         // A choice or an amount is one goal.
         let is_plain = self.meaning.steps.iter().all(|step| literals(&step.goal).len() == 1);
-        self.counts().next().filter(|(count, _)| is_plain && !is_kept(*count)).map(|(_, words)| words)
+        cues::count(&self.mentions, self.text)
+            .filter(|(count, _)| is_plain && !is_kept(*count))
+            .map(|(_, words)| words)
     }
 
     /// Objects that are not named make up a whole type, or the group that the words select. A small model guesses at members.
@@ -162,12 +159,9 @@ impl<'a> Check<'a> {
                 || matches!(it.sense, Sense::Kind(_) | Sense::Property(_)) && it.word.is_plural()
         };
         let word = self.mentions.iter().find(is_several)?;
-        let Prompt { request, named, goals, .. } = self.prompt;
-        let is_labelled = |object: &Name| {
-            self.mentions.iter().any(|it| matches!(&it.sense, Sense::Label(all) if all.contains(object)))
-        };
-        let is_unnamed = |object: &&Name| !named.objects.contains(*object) && !is_labelled(object);
-        let is_counted = self.counts().next().is_some();
+        let Prompt { request, goals, .. } = self.prompt;
+        let is_unnamed = |object: &&Name| !self.is_named(object);
+        let is_counted = cues::count(&self.mentions, self.text).is_some();
         for (command, slots) in &goals.commands {
             let own = self.alike.get(&command.atom.predicate).into_iter().flatten();
             let used = BTreeSet::from_iter(own.flat_map(|goal| objects(goal)));
@@ -201,6 +195,10 @@ impl<'a> Check<'a> {
                     .filter_map(|it| if let Sense::Kind(all) = &it.sense { Some(all) } else { None });
                 types.extend(kinds.map(BTreeSet::from_iter));
                 let common = selected.iter().cloned().reduce(|one, other| &one & &other);
+                if cues::has_exception(self.text) {
+                    let others = types.iter().flat_map(|all| selected.iter().map(move |group| all - group));
+                    selected.extend(Vec::from_iter(others));
+                }
                 let groups = if selected.is_empty() { types } else { selected };
                 let is_taken = |group: &BTreeSet<&Name>| {
                     taken.is_subset(group)
@@ -234,6 +232,52 @@ impl<'a> Check<'a> {
                 && own.iter().all(|it| !self.alike.contains_key(&it.atom.predicate))
         };
         self.mentions.iter().enumerate().find(is_lost).map(|(_, verb)| &self.text[verb.bytes.clone()])
+    }
+
+    /// "Don't sweep the barn". The goal of that work is a negative literal, which would pass for the negation.
+    fn declined(&self) -> Option<&'a str> {
+        let request = self.prompt.request;
+        let excused = reasons(self.prompt, self.meaning);
+        let is_done = |negation: &Negation| {
+            let said = stems(&self.text[negation.bytes.clone()]);
+            let commands = self.prompt.goals.commands.iter().map(|(command, _)| command);
+            let negated =
+                commands.filter(|it| !it.value && stems(&it.verb).iter().all(|stem| said.contains(stem)));
+            let mut goals = negated.filter_map(|it| self.alike.get(&it.atom.predicate)).flatten();
+            goals.any(|goal| {
+                matches!(goal, Condition::Not(_)) && objects(goal).any(|it| negation.about.contains(it))
+            })
+        };
+        let all = negations::find(self.text, &|text| request.vocabulary.objects_named(request.facts, text));
+        let mut lost = all.into_iter().filter(is_done).map(|it| &self.text[it.bytes]);
+        lost.find(|words| !excused.iter().any(|it| it == words)).filter(|_| cues::order(self.text).is_none())
+    }
+
+    /// In another language, a lost clause leaves no name unused. So each "and" needs a further goal or prohibition.
+    fn conjunct(&self) -> Option<&'a str> {
+        let is_foreign = foreign(self.text).is_some();
+        let parts = self.meaning.steps.len() + self.meaning.forbidden.len() + self.meaning.invariants.len();
+        let lost = words(self.text)
+            .into_iter()
+            .filter(|word| is_foreign && word.is(AND))
+            .nth(parts.checked_sub(1)?)?;
+        Some(&self.text[lost.span.start..])
+    }
+
+    /// Beside work, a small model sends a robot to where that is done.
+    fn trip(&self) -> Option<String> {
+        let (steps, robots) = (&self.meaning.steps, &self.prompt.request.vocabulary.robots);
+        let (trips, work): (Vec<_>, Vec<_>) =
+            steps.iter().partition(|step| objects(&step.goal).any(|it| robots.contains(it)));
+        let is_described = self.prompt.named.describes_robots || foreign(self.text).is_some();
+        let stray = trips.into_iter().find(|step| objects(&step.goal).any(|it| !self.is_named(it)))?;
+        (!work.is_empty() && !is_described).then(|| not_requested(&stray.text, &stray.goal))
+    }
+
+    /// Whether the instruction has an object's name, or a part of it.
+    fn is_named(&self, object: &Name) -> bool {
+        self.prompt.named.objects.contains(object)
+            || self.mentions.iter().any(|it| matches!(&it.sense, Sense::Label(all) if all.contains(object)))
     }
 
     /// A small model takes "the box is still on the dock" for a goal.

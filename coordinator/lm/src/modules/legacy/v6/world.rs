@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use crate::schema::object;
 use crate::world::chat::domain::{OBJECTS_PER_TYPE, called, with_abilities};
 use crate::world::chat::prompt::{MOST_NAMED, Prompt};
-use crate::world::chat::state::{StateView, in_pddl};
+use crate::world::chat::state::{ShownState, StateView, in_pddl};
 use crate::world::effects::{is_static, literals};
 use crate::world::{Interpretation, Vocabulary, WorldRequest, grammar};
 
@@ -49,15 +49,16 @@ pub fn messages(prompt: &Prompt<'_>, objections: &[String]) -> Vec<Value> {
     }
     let task = format!("{TASK}\n{}", if prompt.allocates { ALLOCATE } else { EXAMPLES });
     let view = StateView { request: prompt.request, named: &prompt.named.objects };
-    let (constant, present): (Vec<_>, Vec<_>) =
-        view.facts(&in_pddl).into_iter().partition(|it| it.starts_with("Always"));
-    let system = [vec![task, String::new()], with_abilities(prompt.request), constant].concat().join("\n");
+    let ShownState { constant, present, .. } = view.facts(&in_pddl);
+    let system = [vec![task, String::new()], with_abilities(prompt.request), Vec::from_iter(constant)]
+        .concat()
+        .join("\n");
     let mut messages = vec![json!({"role": "system", "content": system})];
     for (text, answer) in examples {
         messages.push(json!({"role": "user", "content": format!("Instruction: {text}")}));
         messages.push(json!({"role": "assistant", "content": crate::order::text(&answer)}));
     }
-    let present = [present, view.surroundings()].concat().join("\n");
+    let present = [vec![present], view.surroundings()].concat().join("\n");
     let named =
         Vec::from_iter(view.named.iter().take(MOST_NAMED).map(|name| called(vocabulary, name))).join(" ");
     let mut said = format!("{present}\nNamed: {named}\nInstruction: {}", prompt.request.instruction);
