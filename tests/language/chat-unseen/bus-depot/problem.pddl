@@ -1,0 +1,30 @@
+(define (problem weeknight) (:domain depot_night)
+(:objects
+  tug_1 tug_2 cleanbot mechbot - agv
+  gate yard lane_a lane_b wash_bay fuel_island workshop - zone
+  bus_104 bus_117 bus_230 bus_245 bus_308 bus_312 - bus
+  umbrella wallet phone backpack violin - lost_item)
+(:init
+  (adj gate yard) (adj yard gate)
+  (adj gate fuel_island) (adj fuel_island gate)
+  (adj fuel_island wash_bay) (adj wash_bay fuel_island)
+  (adj wash_bay lane_a) (adj lane_a wash_bay)
+  (adj yard lane_a) (adj lane_a yard)
+  (adj yard lane_b) (adj lane_b yard)
+  (adj lane_a lane_b) (adj lane_b lane_a)
+  (adj lane_b workshop) (adj workshop lane_b)
+  (is_wash wash_bay) (is_pump fuel_island) (is_pit workshop)
+  (agv_pos tug_1 gate) (cap_tow tug_1)
+  (agv_pos tug_2 lane_b) (cap_tow tug_2)
+  (agv_pos cleanbot wash_bay) (cap_clean cleanbot)
+  (agv_pos mechbot workshop) (cap_mech mechbot)
+  (bus_pos bus_104 gate) (= (fuel_l bus_104) 50) (int_littered bus_104)
+  (bus_pos bus_117 fuel_island) (= (fuel_l bus_117) 0)
+  (bus_pos bus_230 wash_bay) (= (fuel_l bus_230) 150) (int_littered bus_230) (double_decker bus_230)
+  (bus_pos bus_245 lane_a) (= (fuel_l bus_245) 100) (int_littered bus_245) (double_decker bus_245)
+  (bus_pos bus_308 lane_b) (= (fuel_l bus_308) 200) (int_littered bus_308) (school_service bus_308)
+  (bus_pos bus_312 workshop) (= (fuel_l bus_312) 150) (int_littered bus_312) (school_service bus_312)
+  (left_on umbrella bus_104) (left_on wallet bus_245) (left_on phone bus_245)
+  (left_on backpack bus_312) (left_on violin bus_308))
+(:goal (and))
+)
