@@ -25,6 +25,7 @@ use serde_json::Value;
 
 use crate::modules::format::Format;
 use crate::objections::without_wording;
+use crate::probability::Probabilities;
 use crate::prompt;
 use crate::transport::{Reply, Transport, TransportError};
 
@@ -49,8 +50,8 @@ struct Line {
     /// With the error of an answer that was cut off: its text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     cut_off: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    probability: Option<f64>,
+    #[serde(default, skip_serializing_if = "Probabilities::is_empty")]
+    probabilities: Probabilities,
 }
 
 /// The format that is written. Cassettes name theirs from 5 on.
@@ -61,7 +62,7 @@ const FORMAT: u32 = 7;
 struct Recorded {
     result: Result<Reply, TransportError>,
     cut_off: Option<String>,
-    probability: Option<f64>,
+    probabilities: Probabilities,
 }
 
 /// FNV-1a with 128 bits over `prompt::VERSION` and the canonical body (serde_json orders keys). The keys of
@@ -204,8 +205,8 @@ impl<T: Transport> Transport for Record<T> {
         let (prompts, format) = (self.prompts.clone(), Some(FORMAT));
         let cut_off = self.inner.cut_off().map(String::from);
         let lamma = Some(env!("CARGO_PKG_VERSION").to_owned());
-        let (request, probability) = (body.clone(), self.inner.probability());
-        let line = Line { key, again, prompts, format, lamma, request, reply, error, cut_off, probability };
+        let (request, probabilities) = (body.clone(), self.inner.probabilities());
+        let line = Line { key, again, prompts, format, lamma, request, reply, error, cut_off, probabilities };
         let failed = |error: String| TransportError::Cassette(format!("{}: {error}", self.path.display()));
         let mut text = serde_json::to_string(&line).map_err(|error| failed(error.to_string()))?;
         text.push('\n');
@@ -219,8 +220,8 @@ impl<T: Transport> Transport for Record<T> {
         self.inner.cut_off()
     }
 
-    fn probability(&self) -> Option<f64> {
-        self.inner.probability()
+    fn probabilities(&self) -> Probabilities {
+        self.inner.probabilities()
     }
 }
 
@@ -242,7 +243,7 @@ pub struct Replay {
     pub(crate) reasoning_effort: Option<String>,
     prompts: Option<String>,
     cut_off: Option<String>,
-    probability: Option<f64>,
+    probabilities: Probabilities,
 }
 
 impl Replay {
@@ -289,7 +290,7 @@ impl Replay {
             model = line.request["model"].as_str().map(str::to_owned).or(model);
             reasoning_effort =
                 line.request["reasoning_effort"].as_str().map(str::to_owned).or(reasoning_effort);
-            let recorded = Recorded { result, cut_off: line.cut_off, probability: line.probability };
+            let recorded = Recorded { result, cut_off: line.cut_off, probabilities: line.probabilities };
             let by_objections = shortened.map(|request| objected.entry(key(&request)).or_default());
             for answers in by_objections.into_iter().chain([lines.entry(line.key).or_default()]) {
                 answers.truncate(line.again.unwrap_or(0) as usize);
@@ -308,7 +309,7 @@ impl Replay {
             reasoning_effort,
             prompts,
             cut_off: None,
-            probability: None,
+            probabilities: Probabilities::default(),
         })
     }
 
@@ -348,7 +349,7 @@ impl Transport for Replay {
         let answers = self.lines.get(&key).or(by_objections).or_else(earlier);
         let answer = answers.and_then(|answers| answers.get(again).or(answers.last())).cloned();
         self.cut_off = answer.as_ref().and_then(|answer| answer.cut_off.clone());
-        self.probability = answer.as_ref().and_then(|answer| answer.probability);
+        self.probabilities = answer.as_ref().map(|answer| answer.probabilities.clone()).unwrap_or_default();
         answer.map(|answer| answer.result).unwrap_or_else(|| {
             Err(TransportError::Cassette(format!(
                 "{}: none of its {} answers is to this prompt ({key}): the instruction, the scene, the team, the \
@@ -365,7 +366,7 @@ impl Transport for Replay {
         self.cut_off.as_deref()
     }
 
-    fn probability(&self) -> Option<f64> {
-        self.probability
+    fn probabilities(&self) -> Probabilities {
+        self.probabilities.clone()
     }
 }

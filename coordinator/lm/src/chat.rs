@@ -21,7 +21,7 @@ use crate::modules::parts::Part;
 use crate::modules::prompts::{Prompts, Question};
 use crate::modules::scene;
 use crate::offline::parsed::Constraints;
-use crate::probability::FORCED;
+use crate::probability::{Probabilities, UNSURE};
 use crate::server_errors::{is_overloaded, is_too_long, names_bounds, names_reasoning, names_the_form};
 use crate::setting::Setting;
 use crate::smart_llm::{self, Stage};
@@ -41,6 +41,13 @@ use crate::{
 
 /// The name and the JSON schema of an answer.
 pub(crate) type Schema = (&'static str, Value);
+
+/// The names of the answers that consist of goals: in the household, and in other worlds.
+pub(crate) const FACTS: &str = "facts";
+pub(crate) const GOALS: &str = "goals";
+
+/// Reads an answer, or says what is wrong with it.
+type Reader<'a, A> = &'a dyn Fn(&str, &Probabilities) -> Result<A, Vec<String>>;
 
 /// Until when the answers to an instruction are waited for.
 #[derive(Clone, Copy, Debug)]
@@ -110,8 +117,6 @@ pub struct ChatModel<T> {
     ledger: Ledger,
     /// A warning that a prompt about the present instruction seems to have been cut.
     cut: Option<String>,
-    /// Whether the schema has forced a token on an answer to the present question. A repair would only copy that token.
-    pub(crate) was_forced: Arc<AtomicBool>,
     /// The reasoning effort, as the server names it, such as `low`.
     pub(crate) reasoning_effort: Option<String>,
     /// Whether `longest` may still be raised to [`LONGEST_WITH_THOUGHTS`].
@@ -190,7 +195,6 @@ impl<T: Transport> ChatModel<T> {
             budget: None,
             ledger: Ledger::default(),
             cut: None,
-            was_forced: Arc::default(),
             reasoning_effort: None,
             may_lengthen: false,
             stand_in: None,
@@ -326,7 +330,7 @@ impl<T: Transport> ChatModel<T> {
         {
             body["reasoning_effort"] = json!(effort);
         }
-        if schema.0 == "goals"
+        if [FACTS, GOALS].contains(&schema.0)
             && self.form == Form::Schema
             && self.asks_since(Format::Current)
             && !self.refused.contains(&LOGPROBS)
@@ -389,9 +393,20 @@ impl<T: Transport> ChatModel<T> {
         cancel: &AtomicBool,
         read: &dyn Fn(&str) -> Result<A, Vec<String>>,
     ) -> Result<Said<A>, LmError> {
+        self.insist_with_probabilities(first, schema, deadline, cancel, &|text, _| read(text))
+    }
+
+    fn insist_with_probabilities<A>(
+        &mut self,
+        first: &[Value],
+        schema: &Schema,
+        deadline: Deadline,
+        cancel: &AtomicBool,
+        read: Reader<'_, A>,
+    ) -> Result<Said<A>, LmError> {
         let (start, mut usage) = (Instant::now(), Usage { questions: 1, ..Usage::default() });
         // A world's examples are made for its schema.
-        let is_fitting = schema.0 == "goals" && self.asks_since(Format::Current);
+        let is_fitting = schema.0 == GOALS && self.asks_since(Format::Current);
         let first = if self.asks_since(Format::V6) && !is_fitting {
             examples::fitted(first, &schema.1)
         } else {
@@ -416,14 +431,13 @@ impl<T: Transport> ChatModel<T> {
         schema: &Schema,
         deadline: Deadline,
         cancel: &AtomicBool,
-        read: &dyn Fn(&str) -> Result<Checked<A>, Vec<String>>,
+        read: Reader<'_, Checked<A>>,
         merge: &dyn Fn(&str, &str) -> Option<String>,
     ) -> Result<Said<Checked<A>>, LmError> {
         let (best, repairs) = (RefCell::new(None::<(String, Checked<A>)>), Cell::new(self.repairs));
-        self.was_forced = Arc::default();
-        let was_forced = self.was_forced.clone();
         let keeps_best = !self.replays_before(Format::Current);
-        let read = |text: &str| {
+        let read = |text: &str, probabilities: &Probabilities| {
+            let read = |text: &str| read(text, probabilities);
             let is_last = repairs.replace(repairs.get().saturating_sub(1)) == 0;
             let mut chosen = (text.to_owned(), read(text)?);
             if let Some(earlier) = best.take().filter(|_| keeps_best) {
@@ -434,14 +448,16 @@ impl<T: Transport> ChatModel<T> {
                     chosen = earlier;
                 }
             }
-            if chosen.1.flaws() == 0 || is_last || was_forced.load(Ordering::Relaxed) {
+            // A repair would only copy a forced entry.
+            let is_forced = chosen.1.doubts.iter().any(|doubt| doubt.starts_with(UNSURE));
+            if chosen.1.flaws() == 0 || is_last || is_forced {
                 return Ok(chosen.1);
             }
             let objections = chosen.1.objections();
             best.replace(Some(chosen));
             Err(objections)
         };
-        let error = match self.insist(first, schema, deadline, cancel, &read) {
+        let error = match self.insist_with_probabilities(first, schema, deadline, cancel, &read) {
             Err(error) if !matches!(error, LmError::Cancelled) => error,
             said => return said,
         };
@@ -461,11 +477,11 @@ impl<T: Transport> ChatModel<T> {
         schema: &Schema,
         deadline: Deadline,
         cancel: &AtomicBool,
-        read: &dyn Fn(&str) -> Result<A, Vec<String>>,
+        read: Reader<'_, A>,
         usage: &mut Usage,
     ) -> Result<Said<A>, LmError> {
         let mut messages = first.to_vec();
-        let mut last = String::new();
+        let (mut last, mut probabilities) = (String::new(), Probabilities::default());
         // The server's count of the first prompt, with which each repair begins.
         let mut first_count = None;
         for tries in 1..=self.repairs + 1 {
@@ -483,7 +499,8 @@ impl<T: Transport> ChatModel<T> {
             let report = |verdict: Verdict<'_>| {
                 self.report(&messages, schema, &reply.content, verdict, warning.as_deref())
             };
-            let errors = match read(&reply.content) {
+            probabilities.merge(&self.transport.probabilities());
+            let errors = match read(&reply.content, &probabilities) {
                 Ok(answer) => {
                     report(Verdict::Accepted);
                     return Ok(Said::Answer(answer));
@@ -536,8 +553,6 @@ impl<T: Transport> ChatModel<T> {
         match self.ask(messages, schema, granted, deadline.at, cancel) {
             Ok(reply) => {
                 *usage += used(messages, &reply);
-                let is_forced = self.transport.probability().is_some_and(|it| it < FORCED);
-                self.was_forced.fetch_or(is_forced, Ordering::Relaxed);
                 Ok(Said::Answer(reply))
             }
             Err(TransportError::Refused(words)) => {

@@ -11,6 +11,7 @@ use serde::de::IgnoredAny;
 use serde_json::Value;
 
 use crate::answer::{has_begun, json_part};
+use crate::probability::Probabilities;
 use crate::secret::Secret;
 use crate::transport::{Reply, Transport, TransportError};
 use crate::{endpoint, order, retry_after, server_errors};
@@ -41,7 +42,7 @@ pub struct Http {
     pause: (Duration, Duration),
     agent: ureq::Agent,
     cut_off: Option<String>,
-    probability: Option<f64>,
+    probabilities: Probabilities,
 }
 
 /// One try's failure: what it was, whether another may help, and how long the server asks to wait.
@@ -68,7 +69,7 @@ impl Http {
             pause: PAUSE,
             agent: config.into(),
             cut_off: None,
-            probability: None,
+            probabilities: Probabilities::default(),
         }
     }
 
@@ -84,7 +85,7 @@ impl Http {
         body: &str,
         deadline: Instant,
         cancel: &AtomicBool,
-    ) -> Result<(Reply, Option<f64>), Failure> {
+    ) -> Result<(Reply, Probabilities), Failure> {
         let left = deadline.saturating_duration_since(Instant::now());
         if left.is_zero() {
             return Err(last(TransportError::Deadline));
@@ -154,11 +155,11 @@ impl Transport for Http {
     ) -> Result<Reply, TransportError> {
         let body = order::text(body);
         let mut tries = 0;
-        (self.cut_off, self.probability) = (None, None);
+        (self.cut_off, self.probabilities) = Default::default();
         loop {
             let failure = match self.once(&body, deadline, cancel) {
-                Ok((reply, probability)) => {
-                    self.probability = probability;
+                Ok((reply, probabilities)) => {
+                    self.probabilities = probabilities;
                     return Ok(reply);
                 }
                 Err(failure) => failure,
@@ -188,8 +189,8 @@ impl Transport for Http {
         self.cut_off.as_deref()
     }
 
-    fn probability(&self) -> Option<f64> {
-        self.probability
+    fn probabilities(&self) -> Probabilities {
+        self.probabilities.clone()
     }
 }
 
@@ -212,7 +213,7 @@ fn exchange(
     key: Option<&str>,
     body: &str,
     left: Duration,
-) -> Result<(Reply, Option<f64>), Failure> {
+) -> Result<(Reply, Probabilities), Failure> {
     let mut request = agent.post(url).header("content-type", "application/json");
     if let Some(key) = key {
         for (name, value) in endpoint::credentials(url, key) {
@@ -247,7 +248,7 @@ fn exchange(
     let text = endpoint::without_key(&read.map_err(|error| connection(&error))?, key);
     let response: Value = serde_json::from_str(&text)
         .map_err(|error| Failure { wait, ..passing(no_completion(&error.to_string())) })?;
-    reply(&response).map(|reply| (reply, crate::probability::least(&response))).map_err(|error| match error {
+    reply(&response).map(|reply| (reply, Probabilities::of(&response))).map_err(|error| match error {
         TransportError::Refused(_) => last(error),
         TransportError::Cut(_) => Failure { cut_off: cut_off(&response), ..last(error) },
         TransportError::Status { status, .. } if !may_pass(status) => last(error),

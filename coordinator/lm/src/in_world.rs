@@ -1,11 +1,11 @@
 //! Has a chat model read an instruction in any PDDL world, with the grammar as the second reader.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 
-use crate::chat::{Deadline, Said, Transport};
+use crate::chat::{Deadline, GOALS, Said, Transport};
 use crate::modules::format::Format;
 use crate::modules::legacy::v6::world as v6;
-use crate::probability::UNSURE;
+use crate::probability::{Probabilities, UNSURE};
 use crate::rejection::Rejection;
 use crate::stand_in::StandIn;
 use crate::world::WorldRequest;
@@ -23,7 +23,7 @@ impl<T: Transport> ChatModel<T> {
         cancel: &AtomicBool,
     ) -> Result<Said<Ranked>, LmError> {
         let is_legacy = self.replays_before(Format::Current);
-        let prompt = Prompt { is_legacy, ..Prompt::new(request, self.wording.allocate, self.is_scored()) };
+        let prompt = Prompt::new(request, self.wording.allocate, self.is_scored(), is_legacy);
         let grammar = SecondReader::new(request);
         let mut objections = std::mem::take(&mut self.objections);
         objections.retain(|why| !self.replays_before(Format::V5) || Rejection::of(why) == Rejection::Goals);
@@ -32,11 +32,10 @@ impl<T: Transport> ChatModel<T> {
         } else {
             (prompt.messages(&objections), prompt.schema())
         };
-        let read = |text: &str| {
-            let checked = prompt.read(text)?;
+        let read = |text: &str, probabilities: &Probabilities| {
+            let checked = prompt.read(text, probabilities)?;
             Ok(match &checked.answer {
-                _ if is_legacy => Checked { doubts: Vec::new(), ..checked },
-                _ if prompt.is_scored => checked,
+                _ if is_legacy || prompt.is_scored => checked,
                 Ranked::Understood(meaning) if checked.flaws() > 0 && grammar.confirms(meaning) => {
                     Checked::whole(checked.answer)
                 }
@@ -52,7 +51,7 @@ impl<T: Transport> ChatModel<T> {
             )
         };
         let deadline = Deadline::within(request.deadline);
-        Ok(match self.insist_on_complete(&first, &("goals", schema), deadline, cancel, &read, &merge)? {
+        Ok(match self.insist_on_complete(&first, &(GOALS, schema), deadline, cancel, &read, &merge)? {
             Said::Answer(checked) => Said::Answer(self.settled(checked, &grammar, request.assume)),
             Said::No(words) => Said::No(words),
         })
@@ -76,10 +75,8 @@ impl<T: Transport> ChatModel<T> {
         let rival = grammar.and_then(|grammar| grammar.rival(&meaning));
         if rival.is_some() {
             checked.doubts.push(DISPUTED.to_owned());
-        } else if self.was_forced.load(Ordering::Relaxed)
-            && grammar.is_none_or(|grammar| grammar.sure().is_none())
-        {
-            checked.doubts.push(UNSURE.to_owned());
+        } else if grammar.is_some_and(|grammar| grammar.sure().is_some()) {
+            checked.doubts.retain(|doubt| !doubt.starts_with(UNSURE));
         }
         if grammar.is_some_and(|grammar| grammar.restore_prohibitions(&mut meaning)) {
             self.stand_in = Some(StandIn::Restriction);

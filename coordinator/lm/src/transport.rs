@@ -5,6 +5,8 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+use crate::probability::Probabilities;
 use thiserror::Error;
 
 /// What a transport brings back.
@@ -62,9 +64,9 @@ pub trait Transport: Send {
         None
     }
 
-    /// The probability of the least likely token among the last answer's goals, if the server has told it.
+    /// How likely the entries of the last answer were.
     #[doc(hidden)]
-    fn probability(&self) -> Option<f64> {
-        None
+    fn probabilities(&self) -> Probabilities {
+        Probabilities::default()
     }
 }

@@ -44,6 +44,13 @@ class Commands(WithService):
             ("zoo", "The owl still hasn't had anything to eat", "feed owl", ["(fed owl)"]),
             ("zoo", "Alimenta a todas las aves, por favor", "feed every bird", ["(fed owl)", "(fed parrot)", "(fed penguin)"]),
             ("printshop", "Imprima os cartazes, por favor", "print posters", ["(printed j103)"]),
+            ("water-lab", "Disinfect reception", "disinfect reception", ["(decon rcv)"]),
+            ("water-lab", "The engineer would like to see amr3 at reception", "move amr3 to reception", ["(pos amr3 rcv)"]),
+            ("water-lab", "Scan alle Proben der Schule", "scan every sample from school", ["(logged s101)", "(logged s104)"]),
+            ("winery", "Stash the chardonnay cask down in the cave", "move barrel2 to cave", ["(located barrel2 cave)"]),
+            ("printshop", "Bung 2 reams into the Xerox", "set printer B reams to 3", ["(>= (reams prn_b) 3)"]),
+            ("zoo", "Nourish two of the birds", "feed two birds", ["(fed owl)", "(fed parrot)"]),
+            ("printshop", "How come nobody's printed the bistro's order? They keep ringing", "print menus", ["(printed j102)"]),
             ("printshop", "Top the Ricoh up to five reams", "set printer A reams to 5", ["(>= (reams prn_a) 5)"]),
             (
                 "printshop",
@@ -65,9 +72,14 @@ class Commands(WithService):
             ("Kito, muck out the barn", "sweep barn; by kito"),
             ("Kito, muck out the barn", "by kito; sweep barn"),
             ("Muck out the barn, but not with Moss", "sweep barn; not by moss"),
+            ("Kito, muck out the barn, shunning the clinic", "sweep barn; avoid clinic; by kito"),
+            ("Sweep the barn and feed the owl, but not with poor Moss", "sweep barn; feed owl; not by moss"),
+            ("Muck out the barn. Moss is poorly, so send one of the others", "sweep barn; by juno"),
             ("Muck out the barn without Moss", "sweep barn; avoid moss"),
         ]:
             self.assertIn("sweep kito barn", steps(self.done(said, answer)))
+        kept_out = self.done("Keep Kito out of the clinic, and muck out the barn", "sweep barn; avoid clinic; by kito")
+        self.assertEqual(steps(kept_out), ["sweep moss barn"])
         allocated = self.done("Muck out the barn", [{"goal": "sweep barn", "allocated": ["kito"]}], "--allocator=lm")
         self.assertIn("sweep kito barn", steps(allocated))
         self.assertIn("sweep", steps(self.done("Weigh the owl, then muck out the barn", "weigh owl; then; sweep barn"))[-1])
@@ -81,7 +93,27 @@ class Commands(WithService):
             ("Muck out the barn after you feed the owl", "sweep barn; feed owl", '"after"'),
             ("Sweep the barn after you feed the owl", "sweep barn; then; feed owl", '"after"'),
             ("Muck out the barn and the plaza, plaza first", "sweep barn; then; sweep plaza", '"first"'),
-            ("Muck out the barn and the plaza. The barn has 3 steps", "sweep barn; sweep plaza; within 3 steps", '"3 steps"'),
+            ("Muck out the barn after nourishing the owl", "sweep barn; then; feed owl", '"after"'),
+            ("Muck out the barn when the owl has been fed", "sweep barn; feed owl", '"when"'),
+            ("Muck out the barn after you feed the owl, if that's ok", "sweep barn; feed owl", '"after"'),
+            ("Muck out the barn unless it is dirty", "sweep barn", '"unless"'),
+            ("Muck out the barn within 9 steps if it is dirty", "sweep barn", '"9 steps"'),
+            ("Muck out the barn after 10 steps", ["sweep barn", {"within": 10}], '"10 steps"'),
+            ("Muck out the barn within a minute", "sweep barn", '"a minute"'),
+            ("Schlep the bucket to the aviary via the clinic", "move bucket to aviary; avoid clinic", '"via"'),
+            ("Schlep two items to the pool", "move any item to pool; move any item to pool", '"two items"'),
+            ("Kito, muck out the barn", "sweep barn; avoid kito", '"Kito"'),
+            ("Nourish two birds and muck out the aviary", "feed owl; feed penguin", "names aviary"),
+            ("Nourish all the birds and put the lights on at the pool", "feed every bird", "names pool"),
+            ("Muck out the barn after you feed the owl, and weigh the goat", "sweep barn; feed owl; weigh goat", '"after"'),
+            ("Muck out the barn, and nourish all the birds in 9 steps", "sweep barn; feed every bird; within 9 steps", "9 steps"),
+            ("Nourish two birds", "feed every bird", '"two birds"'),
+            ("Nourish all the birds and the goat", "feed goat", '"all"'),
+            ("Nourish all the birds bar the owl", "feed every bird", '"bar"'),
+            ("Nourish the owl and weigh it, and weigh the goat", "feed owl; weigh goat", '"weigh"'),
+            ("The goat can't eat today", "feed goat", "can't eat"),
+            ("The owl is not hungry", "feed owl", "not hungry"),
+            ("do the same with the other one", "feed owl", "does not ask for"),
             ("Kito, muck out the barn and the plaza", "sweep barn; sweep plaza; by kito", "kito may be meant"),
             ("Nourish two of the birds", "feed every bird", '"two of"'),
             ("Nourish all the birds", "feed owl; feed parrot", '"all"'),
@@ -97,6 +129,44 @@ class Commands(WithService):
             self.assertEqual(result["outcome"], "needs_clarification", said)
             self.assertIn(reason, result["reason"])
 
+    def test_a_deadline_binds_what_its_sentence_names(self):
+        said = "Muck out the aviary and the barn. The {} has 2 steps"
+        self.done(said.format("barn"), "sweep barn; sweep aviary; within 2 steps")
+        self.assertEqual(self.read(said.format("aviary"), "sweep aviary; sweep barn; within 2 steps")["outcome"], "gave_up")
+
+    def test_a_modifier_without_its_command_is_sent_back(self):
+        self.read("Kito, muck out the barn", "sweep barn; then; by kito")
+        self.assertIn("must follow the command", self.model.requests[1]["messages"][-1]["content"])
+
+    def test_a_negation_that_is_passed_over_is_read_back(self):
+        for remark, words in ("the gate isn't open yet", "isn't open yet"), ("don't rush", "don't rush"):
+            self.assertIn(words, self.done(f"Muck out the barn, {remark}", "sweep barn")["understood"]["read_back"])
+
+    def test_only_a_confident_model_may_know_other_words_for_an_object(self):
+        asked = "Give the witches' big pot a fresh coat", "paint cauldron"
+        self.assertIn("inferred cauldron", str(self.done(*asked, world="theatre")["understood"]["assumptions"]))
+        self.assertEqual(self.read(*asked, world="theatre", probability=0.3)["outcome"], "needs_clarification")
+        self.assertEqual(self.read("Give the prop a fresh coat", asked[1], world="theatre")["outcome"], "needs_clarification")
+
+    def test_a_forced_goal_leads_to_a_question_in_the_household(self):
+        status, response = completion({"1": ["Bread at Fridge"]})
+        response["choices"][0]["logprobs"] = {"content": [{"token": '{"1": ["Bread at Fridge"]}', "logprob": -5}]}
+        said = "Leg die Banane in den Kühlschrank"
+        service = self.service(lambda body, _: (status, response) if "logprobs" in body else completion({"parts": [{"text": said}]}))
+        result = solve(said, "--scene", "FloorPlan1", "--team", "robot1", *service.flags)
+        self.assertIn('has taken "Bread at Fridge"', result["reason"])
+
+    def test_the_grammar_keeps_a_chain_of_orders_and_asks_about_second_meanings(self):
+        chain = solve("Print the flyers before the menus, and the menus before the posters", "--world", WORLDS / "printshop")
+        self.assertEqual([it["after"] for it in chain["understood"]["subtasks"]], [[], ["s1"], ["s2"]])
+        for world, said, reason in [
+            ("printshop", "Print the flyers before the menus, and the menus before the flyers", "circle"),
+            ("printshop", "rush jobs to reception", "may describe"),
+            ("theatre", "ghost light off", "may describe"),
+            ("zoo", "The clinic needs a bale. Hay or straw, but just the one.", "may narrow"),
+        ]:
+            self.assertIn(reason, solve(said, "--world", WORLDS / world).get("reason") or "", said)
+
     def test_a_forced_token_leads_to_a_question_unless_the_grammar_agrees(self):
         said = "Vaccinate the goat"
         self.assertIn("no command", self.read(said, "feed goat", "--lm=record:c.jsonl", probability=0.05)["reason"])
@@ -106,5 +176,7 @@ class Commands(WithService):
     def test_a_service_that_refuses_probabilities_is_asked_without(self):
         refusal = 403, {"error": {"message": "You are not allowed to request logprobs from this model"}}
         service = self.service(lambda body, _: refusal if "logprobs" in body else completion({"steps": ["sweep barn"]}))
-        self.assertEqual(solve("Muck out the barn", "--world", WORLDS / "zoo", *service.flags)["outcome"], "success")
+        result = solve("Muck out the barn", "--world", WORLDS / "zoo", *service.flags)
+        self.assertEqual(result["outcome"], "success")
+        self.assertIn("no probabilities", str(result["understood"]["assumptions"]))
         self.assertEqual([body["response_format"]["type"] for body in service.requests], ["json_schema"] * 2)

@@ -242,9 +242,9 @@ class Services(WithService):
         for example in examples:
             self.assertEqual(set(example), set(schema["required"]))
             for step in example["steps"]:
-                # Robots, times and amounts are offered only for an instruction that says them.
-                for text in [step] if isinstance(step, str) else step["of"]:
-                    self.assertTrue(text.startswith(("by ", "within ", "set ")) or json.dumps(text) in literals, text)
+                # Robots, times, amounts and exceptions are offered only for an instruction that says them.
+                is_optional = step.startswith(("by ", "avoid r", "within ", "set ", "except "))
+                self.assertTrue(is_optional or json.dumps(step) in literals, step)
 
     def test_a_wait_that_the_error_names_is_kept_and_is_no_try(self):
         def limited(delay):

@@ -40,6 +40,9 @@ pub fn named_types<'r>(text: &str, room: &Room<'r>) -> BTreeSet<&'r str> {
 /// What can be wanted of a type: "at Fridge", "sliced".
 fn predicates(kind: &str, room: &Room<'_>) -> Vec<String> {
     let states = STATES.iter().chain(&FURTHER_STATES).filter(|(property, _)| room.has(kind, property));
+    // The scene gives a fixture a temperature too, but no action changes that.
+    let states =
+        states.filter(|(property, _)| *property != "temperature" || room.affords(kind, "pickupable"));
     let mut found = Vec::from_iter(states.flat_map(|(_, words)| *words).map(|word| (*word).to_owned()));
     if room.affords(kind, "pickupable") {
         let takes_it =

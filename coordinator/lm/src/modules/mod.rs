@@ -41,10 +41,11 @@ use std::sync::atomic::AtomicBool;
 
 use serde_json::{Value, json};
 
-use crate::chat::{Deadline, Said, Transport};
+use crate::chat::{Deadline, FACTS, Said, Transport};
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::room::Room;
 use crate::offline::states::{FURTHER_STATES, STATES};
+use crate::probability::Probabilities;
 use crate::rejection::Rejection;
 use crate::world::completeness::{Checked, DISPUTED};
 use crate::{Answer, ChatModel, Clarification, Decomposition, LmError, Request, decode};
@@ -266,18 +267,21 @@ impl<T: Transport> ChatModel<T> {
             said.push_str("\nYour last answer cannot be brought about, so take it otherwise: ");
             said.push_str(why);
         }
-        let read = |text: &str| {
-            let (checked, is_allocated) = match told(text, request, |body| {
+        let goals = inquiry.prompts.is_short(Question::Facts).then(|| goals::offered(request));
+        let read = |text: &str, probabilities: &Probabilities| {
+            let (mut checked, is_allocated) = match told(text, request, |body| {
                 facts::read(body, parts, request, format)
             })? {
                 Told::This(facts) => (mission::of_facts(&facts, asked, format, inquiry.is_scored), false),
                 Told::All(answer) => (mission::of_subtasks(answer, asked, format, inquiry.is_scored), true),
             };
+            checked
+                .doubts
+                .extend(goals.as_ref().and_then(|all| probabilities.doubt(|entry| all.contains(entry))));
             Ok(inquiry.unless_confirmed(checked).map(|answer| (answer, is_allocated)))
         };
-        let (first, schema) = if inquiry.prompts.is_short(Question::Facts) {
-            let goals = goals::offered(request);
-            (inquiry.messages_for_goals(&said, &goals), goals::schema(request, &goals, parts.len()))
+        let (first, schema) = if let Some(goals) = &goals {
+            (inquiry.messages_for_goals(&said, goals), goals::schema(request, goals, parts.len()))
         } else {
             let schema = match format {
                 Format::V3 => v3::facts_schema(request, parts.len()),
@@ -286,12 +290,12 @@ impl<T: Transport> ChatModel<T> {
             };
             (inquiry.messages(Question::Facts, &said), schema)
         };
-        let (schema, deadline, cancel) = (("facts", schema), inquiry.deadline, inquiry.cancel);
+        let (schema, deadline, cancel) = ((FACTS, schema), inquiry.deadline, inquiry.cancel);
         if format >= Format::V5 {
             let merge = |earlier: &str, later: &str| repairs::merged(earlier, later, request);
             self.insist_on_complete(&first, &schema, deadline, cancel, &read, &merge)
         } else {
-            self.insist(&first, &schema, deadline, cancel, &read)
+            self.insist(&first, &schema, deadline, cancel, &|text| read(text, &Probabilities::default()))
         }
     }
 

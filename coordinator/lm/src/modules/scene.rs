@@ -12,6 +12,8 @@ use crate::language::foreign;
 use crate::offline::room::{Room, spaced};
 use crate::offline::states::{STATES, holds, states_of};
 use crate::offline::text::has_word;
+use crate::world::chat::cues::speaks_of_distance;
+use crate::world::completeness::negations;
 use crate::{ObjectView, Request, RobotView};
 
 /// The states that `room` lists, each with its word. Most things are closed, whole, clean and off.
@@ -22,6 +24,9 @@ const NOW: [(&str, &str); 5] = [
     ("isSliced", "sliced"),
     ("isBroken", "broken"),
 ];
+
+/// Words that may forbid something without a negation.
+const FORBIDDING: &str = "leave keep stay spare alone hands limits forbidden untouched";
 
 /// The types in the room; unless `bare`, where they are and how, too.
 pub fn room(request: &Request, bare: bool) -> String {
@@ -68,7 +73,10 @@ pub fn relevant_details(request: &Request, fixtures: &[String]) -> String {
     let has_named_head = |line: &&str| line.split_once(':').is_some_and(|(head, _)| is_named(head));
     let places = places.lines().filter(|line| line.starts_with("In or on")).filter(has_named_head);
     let objects = objects.lines().filter(has_named_head);
-    let fixtures = Vec::from_iter(fixtures.iter().filter(|phrase| is_named(phrase)).cloned());
+    let is_spatial =
+        is_foreign || speaks_of_distance(said) || has_word(said, "by under above below over behind");
+    let is_needed = |phrase: &&String| is_named(phrase) && (is_spatial || !phrase.contains(" near "));
+    let fixtures = Vec::from_iter(fixtures.iter().filter(is_needed).cloned());
     let particulars = particulars(request, &fixtures);
     let is_wanted = |line: &&str| !line.starts_with("Masses") || is_foreign || has_word(said, WEIGHTS);
     let lines = places.chain(objects).chain(particulars.lines().skip(1).filter(is_wanted));
@@ -89,7 +97,11 @@ pub fn example_types(request: &Request) -> Vec<(&'static str, String)> {
     };
     let place = room.kinds().filter(is_surface).max_by_key(|place| fitting(place).len()).unwrap_or_default();
     let (mut things, mut waste) = (fitting(place), fitting("GarbageCan").into_iter());
+    // A small model that sees a prohibition makes others up.
+    let said = request.instruction.as_str();
+    let may_forbid = negations::count(said) > 0 || foreign(said).is_some() || has_word(said, FORBIDDING);
     let roles = [
+        (["Spared", "spared"], things.first().copied().filter(|_| may_forbid)),
         (["Place", "place"], Some(place)),
         (["Thing", "thing"], things.pop()),
         (["Other", "other"], things.pop()),

@@ -526,8 +526,7 @@ fn a_chat_answer_lists_what_it_leaves_out_and_repeating_it_does_not_help() {
         (world.ask(&mut server.model(0), said, false), server.requests().len())
     };
     for (said, unused, missing) in [
-        ("Get that red thingamajig on its way", &["red"][..], "names red"),
-        ("Get c2 on its way, sorry, the other doggone crate", &["C2"], "names c2"),
+        ("Get c2 on its way, sorry, the other doggone crate", &["C2"][..], "names c2"),
         ("Hustle a crate on its way, though never a blue one", &["blue"], "never a blue one"),
         ("Don't dawdle, get the thingamajig c1 going", &["don't dawdle"], "Don't dawdle"),
     ] {
@@ -536,6 +535,9 @@ fn a_chat_answer_lists_what_it_leaves_out_and_repeating_it_does_not_help() {
         let (meaning, requests) = ask(said, "c1", unused);
         assert_eq!((meaning.expect(said).unused.len(), requests), (1, 1), "{said}");
     }
+    let described = "Get that red thingamajig on its way";
+    assert!(ask(described, "c1", &[]).0.is_ok(), "a name that selects the object is used");
+    assert!(ask(described, "c2", &[]).0.expect_err("c2 is blue").contains("names red"));
     let (question, _) = ask("Don't get the thingamajig c1 going", "c1", &["c1"]);
     assert!(question.is_err(), "what has a goal is not unused");
 }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use lamma_pddl::ast::{Condition, Problem};
+use lamma_pddl::ast::{Condition, Problem, Term, TypedName};
 use lamma_pddl::internal::{State, all, not};
 use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
 use serde::de::value::MapAccessDeserializer;
@@ -20,7 +20,9 @@ use super::prompt::Prompt;
 use super::unkept::unkept;
 use crate::answer::json_part;
 use crate::assumption::Assumption;
+use crate::probability::Probabilities;
 use crate::schema::IMPOSSIBLE;
+use crate::world::Vocabulary;
 use crate::world::completeness::{Account, Checked, Role, negations};
 use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
@@ -231,6 +233,18 @@ fn parse_literal(text: &str) -> (bool, String, Vec<String>) {
     (value, predicate, args)
 }
 
+fn is_legal_fact(goal: &Condition, vocabulary: &Vocabulary) -> bool {
+    let fits = |(term, param): (&Term, &TypedName)| matches!(term, Term::Constant(it) if vocabulary.objects.types.contains_key(it) && vocabulary.fits(it, param));
+    match goal {
+        Condition::Not(inner) => is_legal_fact(inner, vocabulary),
+        Condition::Atom(atom) => vocabulary.domain.predicates.iter().any(|it| {
+            (&it.name, it.params.len()) == (&atom.predicate, atom.args.len())
+                && atom.args.iter().zip(&it.params).all(fits)
+        }),
+        _ => false,
+    }
+}
+
 fn is_variable(arg: &str) -> bool {
     arg.starts_with("all ") || arg.starts_with("any ")
 }
@@ -299,7 +313,7 @@ impl Answer {
 
 impl Prompt<'_> {
     /// The meaning of an answer, or what is wrong with it.
-    pub fn read(&self, text: &str) -> Result<Checked<Ranked>, Vec<String>> {
+    pub fn read(&self, text: &str, probabilities: &Probabilities) -> Result<Checked<Ranked>, Vec<String>> {
         let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
         let body = &match self.is_legacy {
             true => body.to_owned(),
@@ -338,23 +352,36 @@ impl Prompt<'_> {
             Ok(stated) => draft.gaps.extend(extend_as_stated(self.request, &mut draft.meaning, stated)),
             Err(error) => errors.push(error),
         }
-        if errors.is_empty() { Ok(self.conclude(draft, &answer)) } else { Err(errors) }
+        if errors.is_empty() { Ok(self.conclude(draft, &answer, probabilities)) } else { Err(errors) }
     }
 
-    fn conclude(&self, draft: Draft, answer: &Answer) -> Checked<Ranked> {
+    fn conclude(&self, draft: Draft, answer: &Answer, probabilities: &Probabilities) -> Checked<Ranked> {
         let mut partial = draft.meaning.clone();
         partial.assumptions.extend(draft.gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
         match draft.finish(self.request, String::new).into() {
             Ranked::Understood(mut meaning) => {
                 let account = answer.account(&meaning);
-                let mut used = account.used.clone();
-                used.extend(answer.extent.iter().filter_map(|it| Some(Name::new(it.value?.to_string()))));
-                let mut doubts = self.doubts(&meaning, &used, &answer.unused);
-                doubts.extend(
-                    unkept(self, &meaning, &answer.unused).into_iter().filter(|_| answer.unclear.is_empty()),
-                );
-                let note = self.open_choice(&meaning);
-                meaning.assumptions.extend(note);
+                let mut doubts = Vec::new();
+                if !self.is_legacy {
+                    let mut used = account.used.clone();
+                    used.extend(answer.extent.iter().filter_map(|it| Some(Name::new(it.value?.to_string()))));
+                    let is_confident = probabilities.are_confident(|entry| self.goals.read(entry).is_some());
+                    doubts = self.doubts(&mut meaning, &used, &answer.unused, is_confident);
+                    if answer.unclear.is_empty() {
+                        let is_conditional = answer
+                            .steps
+                            .iter()
+                            .flat_map(|step| &step.goal)
+                            .any(|it| it.pddl().contains("(imply"));
+                        doubts.extend(unkept(self, &meaning, &answer.unused, is_conditional));
+                    }
+                    doubts.extend(probabilities.doubt(|entry| !self.has_words_for(entry)));
+                    let notes = [
+                        self.open_choice(&meaning),
+                        probabilities.is_empty().then(|| self.unchecked(&meaning)).flatten(),
+                    ];
+                    meaning.assumptions.extend(notes.into_iter().flatten());
+                }
                 let omissions = complete(self, &mut meaning, account, &answer.unused, &answer.unclear);
                 Checked { answer: Ranked::Understood(meaning), omissions, doubts }
             }
@@ -575,6 +602,11 @@ impl Prompt<'_> {
             described.collect::<Vec<_>>().join("; ")
         };
         let (vocabulary, domain) = (self.request.vocabulary, &self.request.vocabulary.domain);
+        let goal = parse_condition(text).map_err(errors)?;
+        // The checker takes time for each object of the world, and "every" makes a fact for each.
+        if is_legal_fact(&goal, vocabulary) {
+            return Ok(goal);
+        }
         let objects = vocabulary
             .objects
             .declared
@@ -585,7 +617,7 @@ impl Prompt<'_> {
             domain: domain.name.clone(),
             objects: objects.cloned().collect(),
             init: Vec::new(),
-            goal: parse_condition(text).map_err(errors)?,
+            goal,
             metric: None,
         };
         match errors(check_problem(domain, &problem, &Source::new("goal", text))) {

@@ -7,10 +7,11 @@ use std::ops::Range;
 
 use lamma_pddl::Name;
 
+use super::cues::{EARLIER, LATER};
 use super::prompt::Prompt;
 use crate::quotations;
-use crate::world::grammar::mentions::{Mention, mentions};
-use crate::world::words::stems;
+use crate::world::grammar::mentions::Mention;
+use crate::world::words::{stems, words};
 
 pub struct Clauses<'a> {
     instruction: &'a str,
@@ -19,16 +20,23 @@ pub struct Clauses<'a> {
 }
 
 impl<'a> Prompt<'a> {
-    /// Words without a verb belong to the clause before them, or at the beginning to the next.
+    /// Words without a verb belong to the clause before them, or at the beginning to the next, unless they have an order.
     pub(super) fn clauses(&self) -> Clauses<'a> {
-        let (request, mentions) = (self.request, mentions(self.request));
+        let (request, mentions) = (self.request, &self.mentions);
         let has_verb = |bytes: &Range<usize>| {
             mentions.iter().any(|it: &Mention| it.is_verb && bytes.contains(&it.bytes.start))
         };
         let mut found: Vec<Range<usize>> = Vec::new();
         for bytes in quotations::clauses(request.instruction) {
+            let is_subordinate = |bytes: &Range<usize>| {
+                words(&request.instruction[bytes.clone()])
+                    .first()
+                    .is_some_and(|it| it.is(EARLIER) || it.is(LATER) || it.is("then"))
+            };
+            let is_ordered =
+                is_subordinate(&bytes) || found.last().is_some_and(is_subordinate) && has_verb(&bytes);
             match found.last_mut() {
-                Some(last) if !has_verb(last) || !has_verb(&bytes) => last.end = bytes.end,
+                Some(last) if !is_ordered && (!has_verb(last) || !has_verb(&bytes)) => last.end = bytes.end,
                 _ => found.push(bytes),
             }
         }

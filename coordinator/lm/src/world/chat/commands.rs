@@ -2,7 +2,7 @@
 //! world's actions. A small model translates a request into a command far better than into a literal.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Atom, Term, TypedName};
+use lamma_pddl::ast::{Action, Atom, Effect, Term, TypedName};
 
 use super::objects::{joined, type_of};
 use crate::world::Vocabulary;
@@ -24,6 +24,8 @@ pub enum Kind {
 pub struct Command {
     pub kind: Kind,
     pub verb: String,
+    /// The instruction's own verbs for it.
+    pub synonyms: Vec<String>,
     /// What is said after the verb: the variables of the atom, each with the words before it.
     pub slots: Vec<(&'static str, TypedName)>,
     pub atom: Atom,
@@ -40,7 +42,15 @@ impl Command {
             Some((" ", declared.unwrap_or_else(|| TypedName::new(name.clone(), "object"))))
         };
         let slots = atom.args.iter().filter_map(slot).collect();
-        Command { kind, verb: verb.to_owned(), slots, atom: atom.clone(), value, source: source.clone() }
+        Command {
+            kind,
+            verb: verb.to_owned(),
+            synonyms: Vec::new(),
+            slots,
+            atom: atom.clone(),
+            value,
+            source: source.clone(),
+        }
     }
 
     /// Says the `first` of two variables first, and a word between them.
@@ -74,6 +84,32 @@ impl Command {
         Atom { predicate: self.atom.predicate.clone(), args: self.atom.args.iter().map(bound).collect() }
     }
 
+    /// The constant of an effect such as `(state ?loaf baked)`.
+    pub fn status(&self) -> Option<&Name> {
+        self.atom.args.iter().find_map(|it| if let Term::Constant(name) = it { Some(name) } else { None })
+    }
+
+    /// The words for what it makes true, or false.
+    pub fn result(&self) -> String {
+        let name = self.status().unwrap_or(&self.atom.predicate);
+        joined(words(name.as_str()).into_iter().map(|it| it.text).filter(|it| it != "is"))
+    }
+
+    pub fn asks_for(&self, (atom, value): Literal<'_>) -> bool {
+        let mut pairs = self.atom.args.iter().zip(&atom.args);
+        (&atom.predicate, value) == (&self.atom.predicate, self.value)
+            && pairs.all(|(own, given)| own == given || matches!(own, Term::Variable(_)))
+    }
+
+    /// Whether the same objects may fill the slots of both.
+    pub fn overlaps(&self, other: &Command, vocabulary: &Vocabulary) -> bool {
+        let mut pairs = self.slots.iter().zip(&other.slots);
+        self.slots.len() == other.slots.len()
+            && pairs.all(|((_, one), (_, other))| {
+                vocabulary.values(one).any(|object| vocabulary.fits(object, other))
+            })
+    }
+
     /// What it asks for, whatever its words.
     fn effect(&self) -> (Atom, bool) {
         let types = self.slots.iter().map(|(_, param)| Term::Variable(type_of(param).into()));
@@ -92,13 +128,35 @@ fn verb_of(action: &Action, atom: &Atom) -> String {
     joined(parts.filter(|(at, word)| *at == 0 || !is_said(word)).map(|(_, word)| word))
 }
 
+fn unconditional(effect: &Effect) -> Vec<Literal<'_>> {
+    match effect {
+        Effect::And(parts) => parts.iter().flat_map(unconditional).collect(),
+        Effect::When(..) | Effect::Forall(..) => Vec::new(),
+        other => effects(other),
+    }
+}
+
 fn of_action(action: &Action, vocabulary: &Vocabulary) -> Vec<Command> {
     let Some(actor) = action.params.first().map(|it| Term::Variable(it.name.clone())) else {
         return Vec::new();
     };
-    let command = |kind, verb: &str, effect| Command::new(kind, verb, effect, &action.name, &action.params);
-    let all = effects(&action.effect);
-    let lasting = Vec::from_iter(all.iter().copied().filter(|(atom, set)| !all.contains(&(atom, !set))));
+    let command = |kind, verb: &str, effect: Literal<'_>| {
+        // A variable of a `forall` has the type of its place in the predicate.
+        let declared = vocabulary
+            .domain
+            .predicates
+            .iter()
+            .filter(|it| it.name == effect.0.predicate)
+            .flat_map(|it| &it.params);
+        let quantified = effect.0.args.iter().zip(declared).filter_map(|(term, param)| match term {
+            Term::Variable(name) => Some(TypedName::new(name.clone(), type_of(param))),
+            Term::Constant(_) => None,
+        });
+        let params = Vec::from_iter(action.params.iter().cloned().chain(quantified));
+        Command::new(kind, verb, effect, &action.name, &params)
+    };
+    let (all, certain) = (effects(&action.effect), unconditional(&action.effect));
+    let lasting = Vec::from_iter(all.iter().copied().filter(|(atom, set)| !certain.contains(&(atom, !set))));
     let travel = movement(action).map(|it| it.0).filter(|it| locates_actor(&vocabulary.domain, it));
     let is_given_up = |term: &&Term| {
         lasting.iter().any(|(old, set)| !set && old.args.len() == 2 && old.args.contains(term))
@@ -116,6 +174,7 @@ fn of_action(action: &Action, vocabulary: &Vocabulary) -> Vec<Command> {
     for &effect @ (atom, set) in &lasting {
         let moved = atom.args.iter().find(is_given_up).filter(|_| set && atom.args.len() == 2);
         let is_own = atom.args.contains(&actor);
+        let is_status = |term: &Term| matches!(term, Term::Constant(_)) && !is_robots_place(term);
         match moved {
             Some(_) if is_own && travel == Some(&atom.predicate) => {
                 found.push(command(Kind::Travel, "send", effect).joining(&actor, " to "))
@@ -123,16 +182,36 @@ fn of_action(action: &Action, vocabulary: &Vocabulary) -> Vec<Command> {
             Some(thing) if is_own && *thing != actor => {
                 found.push(command(Kind::OfRobot, "let", effect).joining(&actor, " hold "))
             }
-            Some(thing) if !is_own && (is_carrying || atom.args.iter().any(is_robots_place)) => {
+            Some(thing)
+                if !is_own
+                    && !atom.args.iter().any(is_status)
+                    && (is_carrying || atom.args.iter().any(is_robots_place)) =>
+            {
                 found.push(command(Kind::Transport, "move", effect).joining(thing, " to "))
             }
             _ => rest.push(effect),
         }
     }
     // The action is named after its effect on other things, or else on the robot.
-    let name = stems(action.name.as_str());
-    let is_named = |atom: &Atom| stems(atom.predicate.as_str()).iter().any(|stem| name.contains(stem));
-    rest.sort_by_key(|(atom, set)| (atom.args.contains(&actor), !set, !is_named(atom)));
+    let name = words(action.name.as_str());
+    let is_named = |(atom, set): &Literal<'_>| {
+        words(atom.predicate.as_str())
+            .iter()
+            .any(|own| name.first().is_some_and(|verb| verb.agreement(own) == Some(*set)))
+    };
+    let shares_word = |atom: &Atom| {
+        stems(atom.predicate.as_str()).iter().any(|stem| name.iter().any(|it| it.stem == *stem))
+    };
+    rest.sort_by_key(|effect @ (atom, set)| {
+        (
+            atom.args.contains(&actor),
+            !is_named(effect),
+            atom.args.is_empty(),
+            !certain.contains(effect),
+            !set,
+            !shares_word(atom),
+        )
+    });
     let mut rest = rest.into_iter();
     if found.is_empty()
         && let Some(effect @ (atom, _)) = rest.next()
@@ -140,8 +219,17 @@ fn of_action(action: &Action, vocabulary: &Vocabulary) -> Vec<Command> {
         let kind = if atom.args.contains(&actor) { Kind::OfRobot } else { Kind::Work };
         found.push(command(kind, &verb_of(action, atom), effect));
     }
-    let others = rest.filter(|(atom, set)| *set && !atom.args.contains(&actor));
-    found.extend(others.map(|effect| command(Kind::State, &format!("make {}", effect.0.predicate), effect)));
+    // What the action only uses up or moves away is no result of its own.
+    let needed = literals(&action.precondition);
+    for effect @ (atom, set) in
+        rest.filter(|(atom, set)| !atom.args.contains(&actor) && (*set || !needed.contains(&(atom, true))))
+    {
+        found.push(command(
+            Kind::State,
+            &format!("make {}{}", if set { "" } else { "not " }, atom.predicate),
+            effect,
+        ));
+    }
     found
 }
 
@@ -158,19 +246,16 @@ pub fn commands(vocabulary: &Vocabulary) -> Vec<Command> {
     let mut kept: Vec<Command> = Vec::new();
     for mut command in all {
         let is_covered = |other: &Command| match command.kind {
-            Kind::State => other.atom.predicate == command.atom.predicate && other.value,
+            Kind::State => other.atom.predicate == command.atom.predicate && other.value == command.value,
             _ => other.effect() == command.effect(),
         };
         if kept.iter().any(is_covered) {
             continue;
         }
-        let share_objects = |(one, other): (&(_, TypedName), &(_, TypedName))| {
-            vocabulary.values(&one.1).any(|object| vocabulary.fits(object, &other.1))
-        };
         let is_homonym = |other: &Command| {
-            (&other.verb, other.slots.len()) == (&command.verb, command.slots.len())
+            other.verb == command.verb
                 && other.atom.predicate != command.atom.predicate
-                && other.slots.iter().zip(&command.slots).all(share_objects)
+                && other.overlaps(&command, vocabulary)
         };
         if kept.iter().any(is_homonym) {
             command.verb = format!("{} ({})", command.source, command.atom.predicate);
@@ -200,5 +285,29 @@ mod tests {
         let forms = Vec::from_iter(all.iter().map(Command::form));
         assert_eq!(forms, ["move BOAT to QUAY", "scrub BOAT", "send TUG to QUAY", "let TUG hold BOAT"]);
         assert_eq!(all[0].atom_of(&["b", "q"].map(|it| Term::Constant(it.into()))).to_string(), "(has q b)");
+    }
+
+    #[test]
+    fn a_command_stands_for_the_main_effect_of_its_action() {
+        let text = "(define (domain d) (:requirements :adl) (:types tug boat mode) (:constants new gone - mode)
+            (:predicates (dirty ?b - boat) (wet ?b - boat) (lit ?b - boat) (tied ?b - boat) (mode ?b - boat ?m - mode) (noisy))
+            (:action wash :parameters (?t - tug ?b - boat) :effect (and (wet ?b) (not (dirty ?b))))
+            (:action deliver :parameters (?t - tug ?b - boat) :effect (and (noisy) (not (mode ?b new)) (mode ?b gone)))
+            (:action flick :parameters (?t - tug ?b - boat) :effect (and (when (lit ?b) (not (lit ?b))) (when (not (lit ?b)) (lit ?b))))
+            (:action lash :parameters (?t - tug) :effect (forall (?b - boat) (tied ?b))))";
+        let domain = parse_domain(&Source::new("d", text)).unwrap().value;
+        let all = commands(&Vocabulary::new(&domain, &[], &[]));
+        let told =
+            Vec::from_iter(all.iter().map(|it| format!("{}: {} {}", it.form(), it.result(), it.value)));
+        assert_eq!(
+            told[..4],
+            [
+                "wash BOAT: dirty false",
+                "deliver BOAT: gone true",
+                "flick BOAT: lit true",
+                "lash BOAT: tied true"
+            ]
+        );
+        assert!(told.contains(&"make not lit BOAT: lit false".to_owned()));
     }
 }

@@ -5,18 +5,22 @@
 //! own lists of what it has passed over.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use lamma_pddl::Name;
 
 use super::arguments::Meant;
+use super::cues;
 use super::prompt::Prompt;
+use super::verbs::is_said;
 use super::wording::objects;
 use crate::quotations;
-use crate::world::completeness::negations::{self, Negation};
+use crate::world::completeness::negations::Negation;
 use crate::world::completeness::{Account, not_used};
 use crate::world::dialogue::answers::{is_at_once, split};
 use crate::world::dialogue::follow_up::only_names;
 use crate::world::dialogue::reader::understood;
+use crate::world::grammar::mentions::Sense;
 use crate::world::grammar::modifiers::{Modifier, modifiers};
 use crate::world::grammar::{deadlines, is_same};
 use crate::world::words::words;
@@ -28,7 +32,7 @@ const RESTRICTING: &str =
     "be need want allow permit suppose must should may use touch require necessary safe ready urgent";
 
 /// "No rush" and "I don't care which" restrict nothing.
-const INDIFFERENT: &str = "matter care rush hurry";
+const INDIFFERENT: &str = "matter care mind rush hurry";
 
 /// Gives a meaning what its answer lists as `unused`, and returns what the answer leaves out, each as a sentence.
 pub fn complete(
@@ -48,7 +52,11 @@ pub fn complete(
 
     if !prompt.is_legacy {
         account.used.extend(describing(prompt, meaning));
-        account.quote(reasons(prompt, meaning));
+        // The read-back shows them like those that the model has listed.
+        let reasons = reasons(prompt, meaning);
+        let new = reasons.iter().filter(|words| unused.iter().all(|it| !it.contains(words.as_str())));
+        meaning.unused.extend(new.map(|words| format!("\"{words}\"")));
+        account.quote(reasons);
     }
 
     let (texts, mut found) = (texts_in_force(request), Vec::new());
@@ -77,17 +85,38 @@ pub fn complete(
 /// The named objects by which the instruction selects those of its goals: the "bistro" of "the bistro's orders".
 fn describing(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<Name> {
     let used = BTreeSet::from_iter(meaning.steps.iter().flat_map(|step| objects(&step.goal)));
-    // In a single clause, "from bay 10" is no goal that has been lost.
-    let is_single = !prompt.is_scored && quotations::clauses(prompt.request.instruction).len() == 1;
+    let WorldRequest { vocabulary, instruction, .. } = *prompt.request;
+    // In a single clause, or as in "the tote in bay 3", a place is no goal that has been lost.
+    let is_single = quotations::clauses(instruction).len() == 1;
+    let is_in_conjunct = |word: &Range<usize>| {
+        let earlier = prompt.mentions.iter().filter(|it| it.bytes.end <= word.start);
+        earlier.rev().find(|it| it.word.is("and then , . :")).is_some_and(|it| it.word.is("and then"))
+    };
+    let places = prompt.names_after("from in on at by").into_iter().filter(|(word, _)| !is_in_conjunct(word));
+    let places = BTreeSet::from_iter(places.flat_map(|(_, names)| names));
+    let is_counted = cues::count(&prompt.mentions, instruction).is_some();
+    let is_ordered = cues::order(instruction).is_some();
     let arguments = prompt.goals.commands.iter().flat_map(|(_, slots)| slots).flatten();
     let selecting = arguments.filter_map(|argument| {
         let Meant::Selected { by, objects } = &argument.meant else { return None };
-        let mut unnamed = objects.iter().filter(|it| !prompt.named.objects.contains(*it)).peekable();
+        let (named, unnamed): (Vec<_>, Vec<_>) =
+            objects.iter().partition(|it| prompt.named.objects.contains(*it));
+        let taken = unnamed.iter().filter(|it| used.contains(**it)).count();
+        // No goal can be about a customer or a colour.
+        let is_in_no_goal = prompt
+            .goals
+            .commands
+            .iter()
+            .flat_map(|(it, _)| &it.slots)
+            .all(|(_, param)| !prompt.goals.vocabulary.fits(by, param));
+        let is_attribute = is_single || is_in_no_goal || places.contains(by) && !is_ordered;
         // A single object may have been hit by chance.
-        let selects = objects.len() > 1 && unnamed.peek().is_some() && unnamed.all(|it| used.contains(it));
+        let selects = taken > 0
+            && (is_counted && is_attribute || taken == unnamed.len())
+            && (objects.len() > 1 || is_attribute);
         let locates =
-            is_single && objects.iter().any(|it| used.contains(it) && prompt.named.objects.contains(it));
-        (selects || locates).then(|| by.clone())
+            (is_single || is_in_no_goal) && !prompt.is_scored && named.iter().any(|it| used.contains(it));
+        ((selects || locates) && !vocabulary.robots.contains(by)).then(|| by.clone())
     });
     selecting.collect()
 }
@@ -95,18 +124,36 @@ fn describing(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<Name> {
 /// The negations that only tell how things are: "the owl hasn't eaten". Beside several goals, one about an object may be an
 /// exception.
 pub fn reasons(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<String> {
-    let WorldRequest { vocabulary, facts, instruction, .. } = *prompt.request;
+    let WorldRequest { vocabulary, instruction, .. } = *prompt.request;
     let is_reason = |negation: &Negation| {
         let (before, own) =
             (words(&instruction[..negation.bytes.start]), words(&instruction[negation.bytes.clone()]));
         let states = before.last().into_iter().chain(own.first()).any(|it| it.is(STATING));
         let restricts = own.iter().any(|it| it.is_form_of(RESTRICTING) || it.is_a("move"));
-        let is_about_goal = meaning.steps.len() == 1 && negation.about.is_disjoint(&vocabulary.robots);
-        negation.about.is_empty() && own.iter().any(|it| it.is(INDIFFERENT))
-            || states && !restricts && is_about_goal
+        // "The owl is not hungry" and "the goat can't eat" may speak against the work, unlike "the owl still isn't fed".
+        let subject = Vec::from_iter(
+            prompt.mentions.iter().filter(|it| it.bytes.end <= negation.bytes.start).rev().take(2),
+        );
+        let is_present = before.last().into_iter().chain(own.first()).any(|it| it.is("is are can does"));
+        let names_work =
+            prompt.wanted(meaning).any(|it| is_said(it, vocabulary, &instruction[negation.bytes.clone()]));
+        let is_lack = names_work || before.iter().chain(&own).any(|it| it.is("still yet"));
+        let is_objection = is_present && !is_lack && subject.iter().any(|it| it.sense == Sense::Name);
+        let is_about_goal = (meaning.steps.len() == 1 || names_work && negation.about.is_empty())
+            && negation.about.is_disjoint(&vocabulary.robots);
+        // "…, no earlier"
+        let repeats_order = matches!(&own[..], [_, last] if last.is("earlier sooner"))
+            && meaning.steps.iter().any(|it| !it.after.is_empty());
+        repeats_order
+            || negation.about.is_empty() && own.iter().any(|it| it.is(INDIFFERENT))
+            || states && !restricts && !is_objection && is_about_goal
     };
-    let all = negations::find(instruction, &|text| vocabulary.objects_named(facts, text));
-    all.into_iter().filter(is_reason).map(|it| instruction[it.bytes].to_owned()).collect()
+    prompt
+        .negations
+        .iter()
+        .filter(|it| is_reason(it))
+        .map(|it| instruction[it.bytes.clone()].to_owned())
+        .collect()
 }
 
 /// The text without its counts of repetitions: "keg 2 three times" names no third keg.

@@ -1,12 +1,18 @@
 //! Turns the flat list in which a chat model answers into steps and prohibitions with all their keys, as `answer.rs` reads
 //! them. An entry is a goal, a prohibition, or a *modifier* such as "by r1", which qualifies the entry before it.
 
+use std::collections::BTreeSet;
+
+use lamma_pddl::Name;
 use serde_json::{Map, Value, json};
 
 use super::answer::names_in;
+use super::cues;
 use super::prompt::Prompt;
 use crate::answer::json_part;
-use crate::quotations::is_sequel;
+use crate::quotations::{self, is_sequel};
+use crate::world::WorldRequest;
+use crate::world::completeness::negations;
 
 fn push(list: &mut Value, items: impl IntoIterator<Item = Value>) {
     let mut all = match list.take() {
@@ -24,13 +30,36 @@ fn last_goals<'a>(answer: &'a mut Value, modifier: &Value) -> Result<&'a mut Vec
     step.and_then(|step| step["goal"].as_array_mut()).ok_or(format!("{modifier} must follow a command"))
 }
 
+/// Gives a deadline to the step `at` which it was said. A small model says it last, so if its sentence is only about other
+/// steps, they get it.
+fn set_deadline(steps: &mut [Value], entry: &Value, at: usize, named: &BTreeSet<Name>) -> Result<(), String> {
+    let about = entry["about"].as_array().map_or(&[][..], Vec::as_slice);
+    let is_meant =
+        |at: &usize| names_in(&steps[*at]["goal"].to_string()).any(|it| about.contains(&it.as_str().into()));
+    let meant = Vec::from_iter((0..steps.len()).filter(is_meant));
+    // The sentence may describe objects that it does not name.
+    let is_named =
+        steps.get(at).is_some_and(|step| names_in(&step["goal"].to_string()).any(|it| named.contains(&it)));
+    for at in if !is_named || meant.is_empty() || meant.contains(&at) { vec![at] } else { meant } {
+        let step = steps.get_mut(at).ok_or("a time must follow the command that it is for")?;
+        step["within"] = entry["within"].clone();
+    }
+    Ok(())
+}
+
 impl Prompt<'_> {
     /// A goal or a list of goals, with conditions for its commands.
     fn facts(&self, goal: &Value) -> Vec<Value> {
         match goal {
             Value::Array(goals) => goals.iter().flat_map(|it| self.facts(it)).collect(),
             Value::String(text) => match self.goals.read(text) {
-                Some(conditions) => conditions.iter().map(|it| it.to_string().into()).collect(),
+                Some(conditions) => {
+                    let all = Vec::from_iter(conditions.iter().map(|it| Value::from(it.to_string())));
+                    match self.goals.count(text) {
+                        Some(count) => vec![json!({"count": count, "of": all})],
+                        None => all,
+                    }
+                }
                 None => vec![goal.clone()],
             },
             _ if goal["of"].is_array() => {
@@ -49,19 +78,29 @@ impl Prompt<'_> {
         else {
             return Ok(answer);
         };
-        // A repeated choice may be meant as a count.
-        entries.dedup_by(|one, other| one == other && one.as_str().is_some_and(|it| !it.contains(" any ")));
-        let (modifiers, clauses) = (self.modifiers(), self.clauses());
+        entries.dedup_by(|one, other| one == other && one.is_string());
+        let (modifiers, clauses) = (&self.modifiers, self.clauses());
         // A modifier qualifies the end of the list `last`. At the start and after "then", it is kept for the `next` step.
         let (mut last, mut next, mut clause) = (None, json!({}), "");
+        let (mut deadlines, said) = (Vec::new(), self.request.instruction);
         for given in &entries {
             let entry = modifiers.iter().find(|(text, _)| given == text).map_or(given, |(_, entry)| entry);
             let keys = Vec::from_iter(entry.as_object().into_iter().flat_map(Map::keys).map(String::as_str));
             match keys[..] {
                 ["then"] => (last, next["then"]) = (None, true.into()),
+                ["about", "within"] => {
+                    let count = answer["steps"].as_array().map_or(0, Vec::len);
+                    deadlines.push((entry, count.saturating_sub(usize::from(last.is_some()))));
+                }
                 [key @ ("robots" | "within" | "after")] => {
-                    let list = last
-                        .and_then(|last| answer[if key == "robots" { last } else { "steps" }].as_array_mut());
+                    let list = last.map(|last| {
+                        if key == "robots" && self.qualifies_ban(given, entry, &answer["never"]) {
+                            last
+                        } else {
+                            "steps"
+                        }
+                    });
+                    let list = list.and_then(|list| answer[list].as_array_mut());
                     let target = list.and_then(|list| list.last_mut()).unwrap_or(&mut next);
                     match &entry[key] {
                         Value::Array(items) => push(&mut target[key], items.clone()),
@@ -81,7 +120,16 @@ impl Prompt<'_> {
                     push(&mut answer["unused"], [name.into()]);
                 }
                 ["not by"] => {
-                    let ban = json!({"robots": entry["not by"], "facts": last_goals(&mut answer, given)?});
+                    last_goals(&mut answer, given)?;
+                    // The model says it once for all the work of a sentence.
+                    let sentence = &said[cues::sentence(said, said.find(clause).unwrap_or(0))];
+                    let is_near = |step: &Value| {
+                        step["text"].as_str().is_some_and(|it| it == clause || sentence.contains(it))
+                    };
+                    let steps = answer["steps"].as_array().into_iter().flatten();
+                    let own = steps.filter(|step| is_near(step) && step["robots"] != entry["not by"]);
+                    let facts = Vec::from_iter(own.filter_map(|step| step["goal"].as_array()).flatten());
+                    let ban = json!({"robots": entry["not by"], "facts": facts});
                     push(&mut answer["never"], [ban]);
                 }
                 ["idle"] => push(
@@ -104,7 +152,11 @@ impl Prompt<'_> {
                     let goal = Value::from(self.facts(entry.get("goal").unwrap_or(entry)));
                     let text = clauses
                         .source(&names_in(&goal.to_string()).collect(), given.as_str().unwrap_or_default());
-                    if text != clause && is_sequel(text) {
+                    if text != clause
+                        && (is_sequel(text)
+                            || cues::awaits_the_last(text)
+                            || cues::is_prerequisite_of(clause, text, said))
+                    {
                         next["then"] = true.into();
                     }
                     next["allocated"] = entry.get("allocated").cloned().unwrap_or(json!([]));
@@ -114,6 +166,29 @@ impl Prompt<'_> {
                 }
             }
         }
+        if next.as_object().is_some_and(|keys| keys.keys().any(|key| key != "then")) {
+            return Err("robots, a time or an order must follow the command that they are for".to_owned());
+        }
+        for (entry, at) in deadlines {
+            set_deadline(
+                answer["steps"].as_array_mut().map_or(&mut [], Vec::as_mut_slice),
+                entry,
+                at,
+                &self.named.objects,
+            )?;
+        }
         Ok(answer)
+    }
+
+    /// Whether robots that follow a prohibition are meant for that. "By r1" is for the work if the first clause names r1.
+    fn qualifies_ban(&self, given: &Value, entry: &Value, ban: &Value) -> bool {
+        let WorldRequest { vocabulary, facts, instruction, .. } = *self.request;
+        let first = quotations::clauses(instruction).first().map_or("", |bytes| &instruction[bytes.clone()]);
+        let named = vocabulary.objects_named(facts, first);
+        let is_first = named.iter().any(|it| entry["robots"][0] == it.as_str());
+        // "Keep r1 out of bay 3"
+        let is_ban = negations::count(first) > 0
+            || names_in(&ban.to_string().replace('"', " ")).any(|it| named.contains(&it));
+        !given.is_string() || !is_first || is_ban
     }
 }

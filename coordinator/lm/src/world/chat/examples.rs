@@ -1,25 +1,26 @@
 //! Examples for a chat model, made from the world's own names. They show each kind of work and of constraint, so that some
 //! fit any instruction, and a server can cache them all.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::Name;
 use lamma_pddl::ast::Term;
 use serde_json::{Value, json};
 
 use super::commands::{Command, Kind};
+use super::goals::Goals;
 use super::objects::{shown, type_of};
 use super::prompt::Prompt;
 use crate::schema::IMPOSSIBLE;
-use crate::world::effects::is_feasible;
+use crate::world::WorldRequest;
+use crate::world::effects::{is_feasible, is_static};
 use crate::world::words::stems;
 
 /// The examples have this many commands.
-const COMMANDS: usize = 11;
+const COMMANDS: usize = 12;
 
 /// So many choices of objects are tried for one command.
 const MOST_TRIES: usize = 8;
-
-/// The first that the world has no action for stands for impossible work.
-const ABSENT_VERBS: [&str; 3] = ["engrave", "sell", "hypnotise"];
 
 /// People's words for the verb "move", which the answer is not to repeat.
 const SYNONYMS: [&str; 4] = ["take", "bring", "haul", "deliver"];
@@ -57,6 +58,15 @@ impl<'a> Sample<'a> {
             let said = command.text(&Vec::from_iter(objects.iter().map(|it| spoken(it))));
             let said = match command.kind {
                 Kind::Transport => said.replacen("move", SYNONYMS[turn % SYNONYMS.len()], 1),
+                // Every other example asks for the result, which the answer is not to repeat either.
+                Kind::Work if turn % 2 == 1 && objects.len() == 1 => {
+                    let state = command.result();
+                    format!(
+                        "see that {} is {}{state}",
+                        spoken(objects[0]),
+                        if command.value { "" } else { "no longer " }
+                    )
+                }
                 _ => said,
             };
             Some(Sample { command, objects, robot: robot.as_str(), said })
@@ -68,9 +78,38 @@ impl<'a> Sample<'a> {
         let kind = Some(type_of(&self.command.slots.first()?.1)).filter(|kind| *kind != "object")?;
         Some(self.command.text(&[&[phrase.replace("{}", kind).as_str()], &self.objects[1..]].concat()))
     }
+
+    /// The words and the command for all objects with a `label`, which is empty or ends with a space.
+    fn every(&self, label: &str) -> Option<(String, String)> {
+        self.about(&format!("all the {label}{{}}s")).zip(self.about(&format!("every {label}{{}}")))
+    }
+
+    /// The words for any two objects, and the commands for two.
+    fn two(&self, prompt: &Prompt<'_>) -> Option<(String, [String; 2])> {
+        let vocabulary = &prompt.goals.vocabulary;
+        let mut all = vocabulary
+            .values(&self.command.slots.first()?.1)
+            .filter_map(|it| self.about(shown(vocabulary, it)));
+        Some((self.about("any two of the {}s")?, [all.next()?, all.next()?]))
+    }
 }
 
 impl Prompt<'_> {
+    /// The words and the command for a group that no action changes: "every heavy tote".
+    fn group(&self, samples: &[Sample<'_>]) -> Option<(String, String)> {
+        let vocabulary = &self.goals.vocabulary;
+        let fixed = vocabulary.domain.predicates.iter().filter(|it| is_static(&vocabulary.domain, &it.name));
+        let first = fixed.filter_map(|it| self.request.facts.iter().find(|fact| fact.predicate == it.name));
+        let labels =
+            Vec::from_iter(first.map(|fact| shown(vocabulary, fact.args.get(1).unwrap_or(&fact.predicate))));
+        let all = samples
+            .iter()
+            .flat_map(|sample| labels.iter().filter_map(|label| sample.every(&format!("{label} "))));
+        // Other groups exist only for some instructions.
+        let goals = Goals::new(&WorldRequest { instruction: "", ..*self.request }, &BTreeSet::new(), &[]);
+        all.into_iter().find(|(_, command)| goals.read(command).is_some())
+    }
+
     /// The kinds of work take turns. Where they are more than the commands, those of the instruction come first.
     fn samples(&self) -> Option<[Sample<'_>; COMMANDS]> {
         let mut all = Vec::from_iter(self.goals.commands.iter().map(|(command, _)| command));
@@ -88,21 +127,62 @@ impl Prompt<'_> {
 
     /// Instructions with the lists of their answers.
     pub(super) fn examples(&self) -> Vec<(String, Value)> {
-        let Some([plain, second, hinted, first, later, due, awaited, waiting, guarded, counted, all]) =
-            &self.samples()
-        else {
-            return Vec::new();
-        };
+        let Some(samples) = &self.samples() else { return Vec::new() };
+        let [plain, second, hinted, first, later, due, awaited, waiting, guarded, counted, all, spared] =
+            samples;
         let entry = |goal: Value, sample: &Sample<'_>| match self.allocates {
             true => json!({"goal": goal, "allocated": [sample.robot]}),
             false => goal,
         };
         let goal = |sample: &Sample<'_>| entry(sample.command.text(&sample.objects).into(), sample);
         let commands = || self.goals.commands.iter().map(|(command, _)| command);
-        let trip = commands().find(|it| it.kind == Kind::Travel).and_then(|it| Sample::new(it, 2, self));
-        let avoided = trip.and_then(|it| it.objects.get(1).copied()).unwrap_or(guarded.robot);
+        let [avoided, closed] = [2, 0].map(|turn| {
+            let trip =
+                commands().find(|it| it.kind == Kind::Travel).and_then(|it| Sample::new(it, turn, self));
+            trip.and_then(|it| it.objects.get(1).copied()).unwrap_or(guarded.robot)
+        });
+        let idle = self.request.vocabulary.robots.last().map_or(all.robot, Name::as_str);
         let unit = if self.request.vocabulary.time_unit.is_some() { "minutes" } else { "steps" };
-        let mut found = vec![
+        let mut found = vec![(
+            format!(
+                "You have 20 {unit} to {}. Also {}, and stay away from {}.",
+                due.said,
+                guarded.said,
+                spoken(avoided)
+            ),
+            json!([goal(due), format!("within 20 {unit}"), goal(guarded), format!("avoid {avoided}")]),
+        )];
+        // One with the world's own objects, or nearer to the instruction, makes a small model refuse paraphrases.
+        found.insert(0, ("Sing us a song about unicorns.".to_owned(), json!([IMPOSSIBLE])));
+        found.push((
+            format!("{} is off duty, so somebody else has to {}.", idle, all.said),
+            json!([goal(all), format!("avoid {idle}")]),
+        ));
+        found.push((
+            format!("{} is blocked. I want {} to {}.", spoken(closed), spared.robot, spared.said),
+            json!([goal(spared), format!("by {}", spared.robot), format!("avoid {closed}")]),
+        ));
+        if let (Some((two, chosen)), Some((each, every))) =
+            (counted.two(self), self.group(samples).or(all.every("")))
+        {
+            found.push((
+                format!("{two}, whichever you like."),
+                json!(chosen.map(|it| entry(it.into(), counted))),
+            ));
+            found.push((format!("{each}."), json!([entry(every.into(), all)])));
+        }
+        if let Some(((each, every), object)) = second.every("").zip(second.objects.first()) {
+            let answer = json!([entry(every.into(), second), format!("except {object}")]);
+            found.push((format!("{each} but {}.", spoken(object)), answer));
+        }
+        if let Some((quantity, ..)) = self.quantities().next() {
+            found.push((
+                format!("Get {} up to 7.", spoken(&quantity)),
+                json!([format!("set {quantity} to 7")]),
+            ));
+        }
+        // A small model follows the last examples best, and an order is what it loses first.
+        found.extend([
             (
                 format!("{}, then have {} {}.", first.said, later.robot, later.said),
                 json!([goal(first), "then", goal(later), format!("by {}", later.robot)]),
@@ -111,35 +191,10 @@ impl Prompt<'_> {
                 format!("Please {}, but only after you {}.", waiting.said, awaited.said),
                 json!([goal(awaited), "then", goal(waiting)]),
             ),
-            (
-                format!(
-                    "You have 20 {unit} to {}. Also {}, and stay away from {}.",
-                    due.said,
-                    guarded.said,
-                    spoken(avoided)
-                ),
-                json!([goal(due), format!("within 20 {unit}"), goal(guarded), format!("avoid {avoided}")]),
-            ),
-        ];
-        let verb = ABSENT_VERBS.into_iter().find(|verb| commands().all(|it| !it.verb.contains(verb)));
-        if let Some((verb, object)) = verb.zip(second.objects.first()) {
-            // Nearer to the instruction, it makes a small model refuse paraphrases.
-            found.insert(0, (format!("Now {verb} {}.", spoken(object)), json!([IMPOSSIBLE])));
-        }
-        if let [Some(two), Some(of), Some(each), Some(every)] = [
-            counted.about("two {}s"),
-            counted.about("every {}"),
-            all.about("all the {}s"),
-            all.about("every {}"),
-        ] {
-            let answer = json!([entry(json!({"count": 2, "of": [of]}), counted), entry(every.into(), all)]);
-            found.push((format!("{two} and {each}"), answer));
-        }
-        if let Some((quantity, ..)) = self.quantities().next() {
-            found.push((
-                format!("Get {} up to 7.", spoken(&quantity)),
-                json!([format!("set {quantity} to 7")]),
-            ));
+        ]);
+        if let Some(it) = samples.iter().rfind(|it| it.command.kind == Kind::Work && it.objects.len() == 1) {
+            let (thing, not) = (spoken(it.objects[0]), if it.command.value { "not " } else { "" });
+            found.push((format!("Why is {thing} still {not}{}?", it.command.result()), json!([goal(it)])));
         }
         found
             .push((format!("The boss is upset, somebody forgot to {}.", hinted.said), json!([goal(hinted)])));

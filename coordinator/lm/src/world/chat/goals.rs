@@ -8,6 +8,8 @@ use lamma_pddl::internal::not;
 
 use super::arguments::{Argument, Arguments, Meant};
 use super::commands::{Command, commands};
+use super::verbs::add_synonyms;
+use crate::world::grammar::mentions::Mention;
 use crate::world::grammar::sorts;
 use crate::world::meaning::MOST_GOALS;
 use crate::world::{Vocabulary, WorldRequest};
@@ -30,7 +32,11 @@ fn add_texts(
     budget: usize,
     texts: &mut Vec<String>,
 ) {
-    let Some(next) = slots.get(chosen.len()) else { return texts.push(command.text(chosen)) };
+    let Some(next) = slots.get(chosen.len()) else {
+        let text = command.text(chosen);
+        texts.extend(command.synonyms.iter().map(|verb| text.replacen(&command.verb, verb, 1)));
+        return texts.push(text);
+    };
     for argument in next.iter().take_while(|it| it.rank <= budget) {
         if texts.len() <= MOST_OFFERED {
             add_texts(command, &[chosen, &[&argument.text]].concat(), slots, budget / argument.rank, texts);
@@ -54,16 +60,18 @@ fn matching<'a>(
 }
 
 impl Goals {
-    pub fn new(request: &WorldRequest<'_>, named: &BTreeSet<Name>) -> Self {
+    pub fn new(request: &WorldRequest<'_>, named: &BTreeSet<Name>, mentions: &[Mention]) -> Self {
         let vocabulary = sorts::typed(request.vocabulary, request.facts).into_owned();
         let request = WorldRequest { vocabulary: &vocabulary, ..*request };
-        let arguments = Arguments::new(&request, named);
+        let arguments = Arguments::new(&request, named, mentions);
         let with_slots = |command: Command| {
             let slots =
                 command.slots.iter().map(|(before, param)| arguments.of(param, *before != " ")).collect();
             (command, slots)
         };
-        let commands = commands(&vocabulary).into_iter().map(with_slots).collect();
+        let mut commands = commands(&vocabulary);
+        add_synonyms(&mut commands, &vocabulary, request.instruction);
+        let commands = commands.into_iter().map(with_slots).collect();
         Goals { vocabulary, commands }
     }
 
@@ -84,13 +92,24 @@ impl Goals {
 
     /// The conditions that a text asks for, if it is a command.
     pub fn read(&self, text: &str) -> Option<Vec<Condition>> {
+        self.parse(text).map(|(command, arguments)| self.conditions(command, &arguments))
+    }
+
+    /// How many of its conditions a command asks for, unless it is all.
+    pub fn count(&self, text: &str) -> Option<usize> {
+        self.parse(text)?
+            .1
+            .iter()
+            .find_map(|it| if let Meant::Some(count, _) = it { Some(*count) } else { None })
+    }
+
+    fn parse(&self, text: &str) -> Option<(&Command, Vec<&Meant>)> {
         self.commands.iter().find_map(|(command, slots)| {
-            Some(
-                self.conditions(
-                    command,
-                    &matching(text.trim().strip_prefix(&command.verb)?, command, slots, 0)?,
-                ),
-            )
+            let mut rests = [&command.verb]
+                .into_iter()
+                .chain(&command.synonyms)
+                .filter_map(|it| text.trim().strip_prefix(it));
+            Some((command, rests.find_map(|rest| matching(rest, command, slots, 0))?))
         })
     }
 
@@ -99,7 +118,7 @@ impl Goals {
         for (at, meant) in arguments.iter().enumerate() {
             let terms = match meant {
                 Meant::One(object) => vec![Term::Constant(object.clone())],
-                Meant::Every(objects) | Meant::Selected { objects, .. } => {
+                Meant::Every(objects) | Meant::Some(_, objects) | Meant::Selected { objects, .. } => {
                     objects.iter().cloned().map(Term::Constant).collect()
                 }
                 Meant::Any(kind) => {

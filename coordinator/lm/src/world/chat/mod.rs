@@ -1,12 +1,13 @@
 //! Asks a chat model for a mission. Prompt and schema are derived from the world, and the PDDL checker's diagnostics
 //! go back to the model for repair.
 
+mod amounts;
 pub mod answer;
 mod arguments;
 mod clauses;
 mod commands;
 mod coverage;
-mod cues;
+pub mod cues;
 pub mod domain;
 mod entries;
 mod examples;
@@ -23,4 +24,5 @@ pub mod schema;
 pub mod second_reader;
 pub mod state;
 mod unkept;
+mod verbs;
 mod wording;

@@ -2,30 +2,32 @@
 //! stands for an entry of `entries.rs`. Only those are offered for which the instruction has words, since a small model
 //! reaches for any other when it finds no command.
 
+use std::ops::Range;
+
 use lamma_pddl::Name;
-use lamma_pddl::ast::GroundAtom;
 use serde_json::{Value, json};
 
 use super::arguments::Meant;
 use super::commands::Kind;
 use super::cues;
-use super::objects::{joined, shown, type_of};
+use super::objects::{shown, type_of};
 use super::prompt::Prompt;
-use crate::world::completeness::negations;
-use crate::world::effects::is_static;
+use crate::quotations;
+use crate::world::WorldRequest;
 use crate::world::words::words;
 
 /// A schema lists at most so many of each kind.
-const MOST: usize = 50;
+const MOST: usize = 40;
 
-type Modifier = (String, Value);
+pub type Modifier = (String, Value);
 
 impl Prompt<'_> {
-    pub(super) fn modifiers(&self) -> Vec<Modifier> {
+    pub(super) fn offered_modifiers(&self) -> Vec<Modifier> {
         let vocabulary = self.request.vocabulary;
         let mut bounds = vec![("then".to_owned(), json!({"then": true}))];
-        for time in cues::times(self.request) {
+        for time in cues::times(self.request).into_iter().take(MOST / 2) {
             let Some(value) = time.value else { continue };
+            let about = Vec::from_iter(time.about(self.request).iter().map(ToString::to_string));
             let texts = [
                 format!("within {}", time.text),
                 format!("by {}", self.request.instruction[time.bytes].to_lowercase()),
@@ -34,7 +36,7 @@ impl Prompt<'_> {
                 texts
                     .into_iter()
                     .filter(|it| !it.contains(['"', '\\', '\n']))
-                    .map(|it| (it, json!({"within": value}))),
+                    .map(|it| (it, json!({"within": value, "about": about}))),
             );
         }
         for object in &self.named.objects {
@@ -49,12 +51,37 @@ impl Prompt<'_> {
                 bounds.push((format!("except {name}"), json!({"except": own})));
             }
         }
-        let negated =
-            (negations::count(self.request.instruction) > 0).then(|| self.goals.within(1)).flatten();
-        let never =
-            negated.into_iter().flatten().map(|text| (format!("never {text}"), json!({"never": text})));
-        let kinds = [bounds, self.avoidances(), self.amounts(), never.collect()];
+        let negated = (!self.negations.is_empty()).then(|| self.goals.within(1)).flatten();
+        let mut negated = negated.unwrap_or_default();
+        negated.sort_by_key(String::len);
+        let never = negated.into_iter().map(|text| (format!("never {text}"), json!({"never": text})));
+        let amounts = self.amounts(MOST).into_iter().map(|(text, goal)| (text, json!({"pddl": goal})));
+        let kinds = [bounds, self.other_robots(), self.avoidances(), amounts.collect(), never.collect()];
         kinds.into_iter().flat_map(|all| all.into_iter().take(MOST)).collect()
+    }
+
+    /// For "anyone but r1", a small model picks a robot. That only tells that the named one is out.
+    fn other_robots(&self) -> Vec<Modifier> {
+        let vocabulary = self.request.vocabulary;
+        let (named, others): (Vec<_>, Vec<_>) =
+            vocabulary.robots.iter().partition(|it| self.named.objects.contains(*it));
+        let [named] = named[..] else { return Vec::new() };
+        // "R1 sweeps the hall, and someone else …"
+        let said = self.request.instruction;
+        let has_work = |bytes: Range<usize>| {
+            let names = self.names_in(&said[bytes.clone()]);
+            let own = words(&said[bytes]);
+            names.contains(named)
+                && !own.iter().any(|it| it.is("than but except"))
+                && (names.len() > 1 || own.len() <= 2)
+        };
+        if !self.mentions.iter().any(|it| it.word.is("other others another else anyone anybody"))
+            || quotations::clauses(said).into_iter().any(has_work)
+        {
+            return Vec::new();
+        }
+        let others = ["someone else"].into_iter().chain(others.into_iter().map(|it| shown(vocabulary, it)));
+        others.map(|other| (format!("by {other}"), json!({"not by": [named.as_str()]}))).collect()
     }
 
     /// For the named objects, and for the places near them, whose names may be translated.
@@ -94,49 +121,13 @@ impl Prompt<'_> {
         found
     }
 
-    /// The numbers of objects that actions change, each with its words and its present value.
-    pub(super) fn quantities(&self) -> impl Iterator<Item = (String, &GroundAtom, f64)> {
-        let vocabulary = self.request.vocabulary;
-        let changing = vocabulary
-            .values
-            .iter()
-            .filter(|(it, _)| !it.args.is_empty() && !is_static(&vocabulary.domain, &it.predicate));
-        changing.map(|(term, value)| {
-            (
-                format!("{} {}", joined(term.args.iter().map(|it| shown(vocabulary, it))), term.predicate),
-                term,
-                *value,
-            )
-        })
-    }
-
-    /// "Set tank2 level to 40", for the numbers that are said.
-    fn amounts(&self) -> Vec<Modifier> {
-        let words = words(self.request.instruction);
-        let is_exact = words.iter().any(|word| word.is("set exactly"));
-        // "Add 2" and "by 2" say no value.
-        let said = words.windows(2).filter(|pair| !pair[0].is("add by another"));
-        let said = Vec::from_iter(said.filter_map(|pair| Some((&pair[0], pair[1].value()?))));
-        let mut quantities = Vec::from_iter(self.quantities());
-        quantities.sort_by_key(|(_, term, _)| !term.args.iter().any(|it| self.named.objects.contains(it)));
-        let mut found = Vec::new();
-        for (text, term, now) in quantities.into_iter().take(MOST) {
-            for &(before, wanted) in said.iter().take(MOST) {
-                let comparison = match before.text.as_str() {
-                    "least" => ">=",
-                    "most" => "<=",
-                    "above" | "over" => ">",
-                    "below" | "under" => "<",
-                    _ if is_exact => "=",
-                    _ if wanted < now => "<=",
-                    _ => ">=",
-                };
-                found.push((
-                    format!("set {text} to {wanted}"),
-                    json!({"pddl": format!("({comparison} {term} {wanted})")}),
-                ));
-            }
+    /// Whether the instruction has the words for a modifier. Then it does no harm that the model would have said it otherwise.
+    pub(super) fn has_words_for(&self, modifier: &str) -> bool {
+        let WorldRequest { vocabulary, instruction, .. } = *self.request;
+        let Some((_, entry)) = self.modifiers.iter().find(|(text, _)| text == modifier) else { return false };
+        if let Some(object) = modifier.strip_prefix("avoid ") {
+            return self.negations.iter().flat_map(|it| &it.about).any(|it| shown(vocabulary, it) == object);
         }
-        found
+        entry["within"].is_number() || entry["then"] == true && cues::order(instruction).is_some()
     }
 }

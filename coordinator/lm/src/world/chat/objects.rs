@@ -15,6 +15,8 @@ const LONG_SERIES: usize = 100;
 const BEGINNING: usize = 40;
 /// Fewer letters in a name may be an abbreviation.
 const SHORTEST_WORD: usize = 4;
+/// An alias is compared with all others, so with more of them, commands keep to the names.
+const MOST_ALIASES: usize = 200;
 const MOST_OF_A_TYPE: usize = 1_000;
 
 /// Tells the objects that people know by name from those that are only numbered.
@@ -62,11 +64,12 @@ impl<'a> Distinction<'a> {
     }
 }
 
-/// What commands call an object: its name, or its first alias if the name is a code such as `j104`.
+/// What commands call an object: its name, or its first alias if the name is a code such as `j104`, or abbreviates that.
 pub fn shown<'a>(vocabulary: &'a Vocabulary, name: &'a Name) -> &'a str {
     let is_code = name.as_str().split(|c: char| !c.is_alphabetic()).all(|word| word.len() < SHORTEST_WORD);
     let is_usable = |alias: &&String| {
-        is_code
+        (is_code || alias.starts_with(name.as_str()))
+            && vocabulary.aliases.len() <= MOST_ALIASES
             && alias.chars().all(|c| c.is_alphanumeric() || " -_'".contains(c))
             && !vocabulary.objects.types.contains_key(&Name::new(alias))
             && vocabulary.aliases.values().filter(|all| all.contains(alias)).count() == 1

@@ -1,18 +1,23 @@
 //! Builds the prompt with which a chat model reads an instruction in any PDDL world: the answer's format, the world's
 //! commands and objects, the state, examples and the instruction.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::TypedName;
 use serde_json::{Value, json};
 
+use super::amounts::is_quantity;
+use super::commands::Kind;
 use super::goals::Goals;
+use super::modifiers::Modifier;
 use super::objects::{Distinction, joined, shown, type_of};
 use super::state::{ShownState, StateView, grouped};
 use super::{cues, domain};
 use crate::order;
-use crate::world::effects::is_static;
+use crate::world::completeness::negations::{self, Negation};
+use crate::world::grammar::mentions::{Mention, Sense, mentions};
 use crate::world::grammar::modifiers::modifiers;
 use crate::world::grammar::{self, Named};
 use crate::world::meaning::WorldRequest;
@@ -34,7 +39,11 @@ const ALLOCATE: &str = r#"Give each command "allocated": the robots that are to 
 pub struct Prompt<'a> {
     pub request: &'a WorldRequest<'a>,
     pub named: Named,
+    pub mentions: Vec<Mention>,
+    pub negations: Vec<Negation>,
     pub goals: Goals,
+    /// The texts that an answer may have beside the goals.
+    pub modifiers: Vec<Modifier>,
     /// Whether the model also chooses the robots for each sub-goal.
     pub allocates: bool,
     /// The model is scored alone, so the grammar's reading has no part in the checks.
@@ -48,16 +57,47 @@ pub(super) fn signature(name: &Name, params: &[TypedName]) -> String {
 }
 
 impl<'a> Prompt<'a> {
-    pub fn new(request: &'a WorldRequest<'a>, allocates: bool, is_scored: bool) -> Self {
-        let named = grammar::named(request);
-        Self {
+    pub fn new(request: &'a WorldRequest<'a>, allocates: bool, is_scored: bool, is_legacy: bool) -> Self {
+        let mut named = grammar::named(request);
+        // The grammar takes "pH" for two words.
+        let mixed = request
+            .instruction
+            .split(|c: char| !c.is_alphabetic())
+            .filter(|it| !is_legacy && stems(it).len() > 1);
+        named.objects.extend(mixed.filter_map(|it| {
+            Some(request.vocabulary.objects.types.get_key_value(&Name::new(it))?.0.clone())
+        }));
+        let mentions = mentions(request);
+        let goals = Goals::new(request, &named.objects, &mentions);
+        let prompt = Self {
             request,
-            goals: Goals::new(request, &named.objects),
+            mentions,
+            negations: negations::find(request.instruction, &|text| {
+                request.vocabulary.objects_named(request.facts, text)
+            }),
+            modifiers: Vec::new(),
+            goals,
             named,
             allocates,
             is_scored,
-            is_legacy: false,
-        }
+            is_legacy,
+        };
+        Self { modifiers: prompt.offered_modifiers(), ..prompt }
+    }
+
+    pub(super) fn names_in(&self, text: &str) -> BTreeSet<Name> {
+        self.request.vocabulary.objects_named(self.request.facts, text)
+    }
+
+    /// The names that follow one of some words in the instruction, each with the bytes of that word.
+    pub(super) fn names_after(&self, list: &str) -> Vec<(Range<usize>, BTreeSet<Name>)> {
+        let mentions = Vec::from_iter(self.mentions.iter().filter(|it| !it.word.is("the")));
+        let pairs = mentions.windows(2).filter(|pair| pair[0].word.is(list) && pair[1].sense == Sense::Name);
+        pairs
+            .map(|pair| {
+                (pair[0].bytes.clone(), self.names_in(&self.request.instruction[pair[1].bytes.clone()]))
+            })
+            .collect()
     }
 
     /// What changes least comes first, so that servers can cache it. But the examples follow a whole state: with that between them
@@ -136,12 +176,21 @@ impl<'a> Prompt<'a> {
                 .iter()
                 .filter(|(of, _)| command.value && of.name == command.atom.predicate);
             let phrases: String = phrases.map(|(_, phrase)| format!(" ; for \"{phrase}\"")).collect();
-            lines.push(command.form() + &phrases + &domain::comment(vocabulary, &command.source));
+            let (predicate, not) = (&command.atom.predicate, if command.value { "" } else { "not " });
+            // A verb such as "scan" does not tell that it leads to "logged".
+            let is_plain = command.kind != Kind::Work
+                || stems(&command.verb).iter().any(|it| stems(&command.result()).contains(it));
+            let result = vocabulary
+                .comments
+                .get(predicate)
+                .filter(|_| command.status().is_none())
+                .cloned()
+                .unwrap_or(command.result());
+            let result = if is_plain { String::new() } else { format!(" ; result: {not}{result}") };
+            lines.push(command.form() + &phrases + &domain::comment(vocabulary, &command.source) + &result);
         }
         let domain = &self.goals.vocabulary.domain;
-        for function in
-            domain.functions.iter().filter(|it| !it.params.is_empty() && !is_static(domain, &it.name))
-        {
+        for function in domain.functions.iter().filter(|it| is_quantity(domain, &it.name)) {
             let types = joined(function.params.iter().map(type_of)).to_uppercase();
             lines.push(format!("set {types} {} to NUMBER", function.name));
         }

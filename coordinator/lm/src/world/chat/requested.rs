@@ -6,19 +6,28 @@ use std::ops::Range;
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 
+use super::commands::{Command, Kind};
 use super::coverage::texts_in_force;
 use super::cues;
 use super::prompt::Prompt;
+use super::verbs::is_said;
 use super::wording::{Wording, objects};
 use crate::assumption::Assumption;
 use crate::world::Meaning;
 use crate::world::completeness::{not_requested, occurrences};
 use crate::world::dialogue::reader::understood;
-use crate::world::grammar::mentions::mentions;
+use crate::world::effects::literals;
 
 impl Prompt<'_> {
-    /// A sentence for each doubt. The answer has the names and numbers `used`, and lists the words `unused`.
-    pub(super) fn doubts(&self, meaning: &Meaning, used: &BTreeSet<Name>, unused: &[String]) -> Vec<String> {
+    /// A sentence for each doubt. The answer has the names and numbers `used`, and lists the words `unused`. If the model
+    /// `is_confident`, it may know other words for an object, which the meaning then notes.
+    pub(super) fn doubts(
+        &self,
+        meaning: &mut Meaning,
+        used: &BTreeSet<Name>,
+        unused: &[String],
+        is_confident: bool,
+    ) -> Vec<String> {
         let (request, named) = (self.request, &self.named.objects);
         let mut by_clause: BTreeMap<&str, Vec<&Condition>> = BTreeMap::new();
         meaning.steps.iter().for_each(|step| by_clause.entry(&step.text).or_default().push(&step.goal));
@@ -42,20 +51,45 @@ impl Prompt<'_> {
         let by_words = self.doubts_by_words(meaning, &unread, used, unused);
         // Where the grammar accounts for every word, none is for something absent.
         if !by_words.is_empty() && self.grammars_reading(request.instruction).is_none() {
-            found.extend(by_words);
+            match is_confident.then(|| Wording::new(self).paraphrased(&unread)).flatten() {
+                Some(object) => meaning
+                    .assumptions
+                    .push(Assumption::Hint.encode(format!("the chat model has inferred {object}"))),
+                None => found.extend(by_words),
+            }
         }
         found
     }
 
     /// The note on a model's own choice for "two of the totes". A proof about those two is none about the instruction.
     pub(super) fn open_choice(&self, meaning: &Meaning) -> Option<String> {
-        let (_, words) = cues::count(&mentions(self.request), self.request.instruction)?;
+        let (_, words) = cues::count(&self.mentions, self.request.instruction)?;
         let is_noted =
             meaning.assumptions.iter().any(|note| Assumption::of(note) == Some(Assumption::OpenChoice));
         let has_chosen =
             meaning.steps.iter().any(|step| matches!(step.goal, Condition::Atom(_) | Condition::Not(_)));
-        (has_chosen && !is_noted && !self.is_legacy)
+        (has_chosen && !is_noted)
             .then(|| Assumption::OpenChoice.encode(format!("the chat model has chosen for \"{words}\"")))
+    }
+
+    /// The note on work for which the instruction has no known word, where no probabilities show whether the schema forced it.
+    pub(super) fn unchecked(&self, meaning: &Meaning) -> Option<String> {
+        let text = self.request.instruction;
+        let command = self
+            .wanted(meaning)
+            .find(|it| it.kind == Kind::Work && !is_said(it, &self.goals.vocabulary, text))?;
+        let note = format!(
+            "\"{}\" is the chat model's word, and the server gives no probabilities to check it",
+            command.verb
+        );
+        self.grammars_reading(text).is_none().then_some(note)
+    }
+
+    /// The commands for which a meaning has goals.
+    pub(super) fn wanted(&self, meaning: &Meaning) -> impl Iterator<Item = &Command> {
+        let all = Vec::from_iter(meaning.steps.iter().flat_map(|step| literals(&step.goal)));
+        let commands = self.goals.commands.iter().map(|(command, _)| command);
+        commands.filter(move |command| all.iter().any(|goal| command.asks_for(*goal)))
     }
 
     fn grammars_reading(&self, text: &str) -> Option<Meaning> {
@@ -69,7 +103,7 @@ impl Prompt<'_> {
         used: &BTreeSet<Name>,
         unused: &[String],
     ) -> Vec<String> {
-        let (wording, text) = (Wording::new(self.request, &self.named.objects), self.request.instruction);
+        let (wording, text) = (Wording::new(self), self.request.instruction);
         let quantities = used.iter().filter_map(|it| it.as_str().parse().ok()).collect();
         let mut absent = wording.absent(&quantities);
         // The user's answer to a question may say what was meant.

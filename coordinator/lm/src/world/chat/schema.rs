@@ -37,7 +37,7 @@ impl Prompt<'_> {
             goal = object(json!({"goal": goal, "allocated": robots}));
         }
         let modifiers =
-            one_of(self.modifiers().into_iter().map(|(text, _)| text).chain([IMPOSSIBLE.to_owned()]));
+            one_of(self.modifiers.iter().map(|(text, _)| text.clone()).chain([IMPOSSIBLE.to_owned()]));
         let others = [
             json!({"robots": robots}),
             json!({"within": {"type": "number"}}),

@@ -179,7 +179,23 @@ impl StateView<'_> {
 /// A line for the facts that differ only in their first object: "tote-at bay3: tote1, tote2".
 pub fn grouped(entries: &[Entry<'_>], vocabulary: &Vocabulary) -> String {
     let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    // The other way round where that makes fewer lines: "bay3 stores: tote1, tote2".
+    let mut sides: BTreeMap<&Name, [BTreeSet<&Name>; 2]> = BTreeMap::new();
+    for (atom, _) in entries {
+        sides
+            .entry(&atom.predicate)
+            .or_default()
+            .iter_mut()
+            .zip(&atom.args)
+            .for_each(|(all, it)| all.extend([it]));
+    }
     for (atom, value) in entries {
+        let [firsts, seconds] = &sides[&atom.predicate];
+        if let ([first, second], None, true) = (&atom.args[..], value, firsts.len() < seconds.len()) {
+            let title = format!("{} {}", shown(vocabulary, first), atom.predicate);
+            groups.entry(title).or_default().push(shown(vocabulary, second).to_owned());
+            continue;
+        }
         let mut names = atom.args.iter().map(|it| shown(vocabulary, it));
         let member = match (names.next(), value) {
             (first, Some(value)) => format!("{} = {value}", first.unwrap_or("it")),

@@ -11,9 +11,11 @@ use lamma_pddl::ast::{Condition, Term, TypedName};
 use lamma_pddl::internal::terms;
 
 use super::arguments::numbers;
+use super::prompt::Prompt;
 use crate::language::foreign;
 use crate::world::WorldRequest;
-use crate::world::grammar::mentions::{Mention, Sense, mentions};
+use crate::world::grammar::mentions::{Mention, Sense};
+use crate::world::words::words;
 
 const DEFINITE: &str = "the this that these those my our your its their his her";
 /// With these, any object of a kind will do.
@@ -41,7 +43,7 @@ pub struct Absent {
 pub struct Wording<'a> {
     request: &'a WorldRequest<'a>,
     named: &'a BTreeSet<Name>,
-    mentions: Vec<Mention>,
+    mentions: &'a [Mention],
     /// In another language, only names and numbers can be checked.
     is_foreign: bool,
 }
@@ -55,8 +57,8 @@ fn selects(mention: &Mention) -> bool {
 }
 
 impl<'a> Wording<'a> {
-    pub fn new(request: &'a WorldRequest<'a>, named: &'a BTreeSet<Name>) -> Self {
-        let mentions = mentions(request);
+    pub fn new(prompt: &'a Prompt<'a>) -> Self {
+        let (request, named, mentions) = (prompt.request, &prompt.named.objects, &prompt.mentions[..]);
         let is_english = |it: &Mention| it.word.is_a("function") || it.is_verb;
         let is_foreign = foreign(request.instruction).is_some() || !mentions.iter().any(is_english);
         Wording { request, named, mentions, is_foreign }
@@ -200,6 +202,10 @@ impl<'a> Wording<'a> {
     /// The first goal with an object that no words lead to. Objects are taken as implied only if `may_imply`: beside an
     /// absent one, they may stand in for that.
     pub fn unsupported<'g>(&self, goals: &[&'g Condition], may_imply: bool) -> Option<&'g Condition> {
+        // "Do the same with the other one"
+        if !self.is_foreign && self.mentions.iter().all(|it| it.sense == Sense::Known) {
+            return goals.iter().copied().find(|goal| objects(goal).any(|it| !self.is_alone(it)));
+        }
         let all = BTreeSet::from_iter(goals.iter().flat_map(|goal| objects(goal)));
         let mut meant = self.labelled(&all);
         meant.extend(self.named);
@@ -220,6 +226,37 @@ impl<'a> Wording<'a> {
             objects(goal).all(is_supported) && variables.iter().all(has_value)
         };
         goals.iter().copied().find(|goal| !has_support(goal))
+    }
+
+    /// The one object of the goals that is not named, if unknown words may stand for it: "the big pot" for a cauldron. An object
+    /// that is only numbered has no other words.
+    pub fn paraphrased(&self, goals: &[&Condition]) -> Option<Name> {
+        let all = BTreeSet::from_iter(goals.iter().flat_map(|goal| objects(goal)));
+        let labelled = self.labelled(&all);
+        let unnamed = all.into_iter().filter(|it| !self.named.contains(*it) && !labelled.contains(it));
+        let [object] = Vec::from_iter(unnamed)[..] else { return None };
+        let absent = self.absent(&BTreeSet::new());
+        let is_noun = |it: &Absent| {
+            words(&self.request.instruction[it.bytes.clone()])
+                .iter()
+                .all(|word| word.number().is_none() && !word.is(CONDITIONS))
+        };
+        // "The prop" is any of several.
+        let has_kind =
+            self.mentions.iter().any(|it| matches!(&it.sense, Sense::Kind(all) if all.contains(object)));
+        let is_word = self.request.vocabulary.spellings(object).any(|it| numbers(it).is_empty());
+        let has_other_words = self.mentions.iter().skip(1).any(|it| it.sense == Sense::Unknown);
+        let certain = Vec::from_iter(absent.iter().filter(|it| it.is_certain));
+        let is_plain = goals.iter().all(|goal| !matches!(goal, Condition::Exists(..)));
+        let is_stray = self.unsupported(goals, false).is_some();
+        (is_word
+            && has_other_words
+            && !has_kind
+            && is_plain
+            && is_stray
+            && certain.len() <= 1
+            && certain.into_iter().all(is_noun))
+        .then(|| object.clone())
     }
 
     /// Those of some objects whose number or word is said. One number stands for one object.

@@ -194,6 +194,7 @@ impl Mission {
     }
 
     pub fn draft(mut self, world: &World<'_>) -> (Draft, Vec<Doubt>) {
+        self.doubts.extend(super::ambiguities::doubts(&self.clauses, world));
         self.order_ends();
         self.write_out_repetitions(world);
         let mut draft = Draft::default();
@@ -274,6 +275,10 @@ impl Mission {
             };
             let again = self.clauses.iter().enumerate().filter(repeats).flat_map(|(_, it)| &it.effects.goals);
             let again = Vec::from_iter(again.map(|goal| goal.condition.clone()));
+            let own = &self.clauses[at];
+            let is_same = |it: &Clause| own.is_work() && !own.is_void && it.conditions().eq(own.conditions());
+            let restating =
+                self.clauses.iter().enumerate().filter(repeats).find(|(_, it)| is_same(it)).map(|it| it.0);
             // "All totes to bay 1, tote 3 to bay 2"
             let later =
                 self.clauses[at + 1..].iter().take_while(|it| it.after.is_empty()).filter(|it| !it.is_void);
@@ -289,6 +294,9 @@ impl Mission {
                         || all.untouched.iter().any(|it| mentions(&goal.condition, it)))
             };
             let is_dropped = |goal: &Goal| is_spared(goal) || again.contains(&goal.condition);
+            if let Some(other) = restating {
+                self.hand_over_order(at, other);
+            }
             let clause = &mut self.clauses[at];
             if clause.effects.goals.iter().any(is_dropped) {
                 Rc::make_mut(&mut clause.effects).goals.retain(|goal| !is_dropped(goal));
@@ -296,6 +304,26 @@ impl Mission {
             if clause.is_void {
                 Rc::make_mut(&mut clause.effects).goals.clear();
             }
+        }
+    }
+
+    /// A clause that says another again takes its place in the order: "A before B, and B before C".
+    fn hand_over_order(&mut self, old: usize, new: usize) {
+        // "…, B first" and "…, A last" correct the order.
+        if self.clauses[old].after.contains(&new)
+            || self.clauses[new].has("first")
+            || self.clauses[new].has("last")
+        {
+            return;
+        }
+        if !self.waits(new, old) {
+            let earlier = std::mem::replace(&mut self.clauses[old].after, BTreeSet::from([new]));
+            self.clauses[new].after.extend(earlier);
+        } else if (old + 1..new)
+            .any(|at| self.clauses[at].is_work() && self.waits(at, old) && self.waits(new, at))
+        {
+            // It is wanted both before and after other work, which makes a circle.
+            self.clauses[old].after.insert(new);
         }
     }
 

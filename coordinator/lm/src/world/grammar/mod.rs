@@ -7,7 +7,7 @@
 //! | a sentence to trees | `sentence`, `chart`, `tree` |
 //! | a phrase to objects | `group`, `phrases`, `descriptions`, `outdated` |
 //! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `routes`, `prohibitions` |
-//! | sentences to a mission | `discourse`, `asides`, `mission`, `choices`, `qualifiers`, `modifiers`, `extent` |
+//! | sentences to a mission | `discourse`, `asides`, `mission`, `choices`, `ambiguities`, `qualifiers`, `modifiers`, `extent` |
 //! | the household, whose network reads the rest | `outline`, `islands`, `part`, `caveats` |
 //! | a mission to English | `generate`, `read_back`, `wording`, `samples` |
 //!
@@ -19,6 +19,7 @@
 
 mod acts;
 mod advice;
+mod ambiguities;
 mod asides;
 pub(crate) mod caveats;
 mod chart;
