@@ -276,7 +276,8 @@ mod tests {
         let text = "(define (domain d) (:types tug boat quay)
             (:predicates (hosts ?q - quay ?t - tug) (has ?q - quay ?b - boat) (tows ?t - tug ?b - boat) (foul ?b - boat))
             (:action sail :parameters (?t - tug ?a ?b - quay) :effect (and (not (hosts ?a ?t)) (hosts ?b ?t)))
-            (:action hitch :parameters (?t - tug ?b - boat ?q - quay) :effect (and (not (has ?q ?b)) (tows ?t ?b)))
+            (:action hitch :parameters (?t - tug ?b - boat ?q - quay) :precondition (has ?q ?b)
+              :effect (and (not (has ?q ?b)) (tows ?t ?b)))
             (:action unhitch :parameters (?t - tug ?b - boat ?q - quay) :precondition (hosts ?q ?t)
               :effect (and (has ?q ?b) (not (tows ?t ?b))))
             (:action scrubBoat :parameters (?t - tug ?b - boat) :effect (not (foul ?b))))";
