@@ -1,0 +1,35 @@
+(define (problem Day41)
+    (:domain StationOps)
+    (:objects
+        Husky Petrel Walrus - Rover
+        MainHut Garage Skiway SeaIce Ridge Glacier FieldCamp - Site
+        FuelSledge FoodSledge WasteSledge MedSledge - Sledge
+        Anemometer Seismometer Magnetometer SkyCam TideGauge - Instr
+    )
+    (:init
+        (FlagLine MainHut Garage) (FlagLine Garage MainHut)
+        (FlagLine MainHut Skiway) (FlagLine Skiway MainHut)
+        (FlagLine Garage Skiway) (FlagLine Skiway Garage)
+        (FlagLine MainHut SeaIce) (FlagLine SeaIce MainHut)
+        (FlagLine SeaIce FieldCamp) (FlagLine FieldCamp SeaIce)
+        (FlagLine MainHut Ridge) (FlagLine Ridge MainHut)
+        (FlagLine Ridge Glacier) (FlagLine Glacier Ridge)
+        (FlagLine Glacier FieldCamp) (FlagLine FieldCamp Glacier)
+        (Loc Husky MainHut) (Drawbar Husky) (Arm Husky)
+        (Loc Petrel Ridge) (Arm Petrel) (Auger Petrel)
+        (Loc Walrus Garage) (Drawbar Walrus) (Blade Walrus)
+        (Drifted Skiway) (Drifted Garage) (Drifted FieldCamp)
+        (CoringPermit Glacier) (= (CoresTaken Glacier) 2)
+        (CoringPermit SeaIce) (= (CoresTaken SeaIce) 0)
+        (SledgeLoc FuelSledge Garage) (Lashed FuelSledge)
+        (SledgeLoc FoodSledge Skiway)
+        (SledgeLoc WasteSledge FieldCamp)
+        (SledgeLoc MedSledge MainHut)
+        (Mounted Anemometer Skiway) (PwrOn Anemometer) (Iced Anemometer)
+        (Mounted Seismometer Glacier) (PwrOn Seismometer)
+        (Mounted Magnetometer Ridge)
+        (Mounted SkyCam Ridge) (Iced SkyCam)
+        (Mounted TideGauge SeaIce) (PwrOn TideGauge) (Iced TideGauge)
+    )
+    (:goal (and))
+)
