@@ -1,11 +1,10 @@
 //! The commands that change a number: "set tank2 level to 40".
 
-use lamma_pddl::Name;
-use lamma_pddl::ast::{Domain, GroundAtom};
+use lamma_pddl::ast::GroundAtom;
 
+use super::commands::is_quantity;
 use super::objects::{joined, shown};
 use super::prompt::Prompt;
-use crate::world::effects::is_static;
 use crate::world::grammar::mentions::Sense;
 use crate::world::words::Word;
 
@@ -74,11 +73,6 @@ fn targets(before: &[&Word], number: f64, after: &[&Word], now: f64) -> Vec<(&'s
         _ => return values(before, number, &after, now).into_iter().map(towards).collect(),
     };
     vec![(comparison, number)]
-}
-
-/// Whether a goal may be about a function. PDDL reserves `total-cost` for the metric.
-pub fn is_quantity(domain: &Domain, function: &Name) -> bool {
-    *function != "total-cost" && !is_static(domain, function)
 }
 
 impl Prompt<'_> {

@@ -2,11 +2,11 @@
 //! world's actions. A small model translates a request into a command far better than into a literal.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Atom, Effect, Term, TypedName};
+use lamma_pddl::ast::{Action, Atom, Domain, Effect, Term, TypedName};
 
 use super::objects::{joined, type_of};
 use crate::world::Vocabulary;
-use crate::world::effects::{Literal, effects, literals, locates_actor, movement};
+use crate::world::effects::{Literal, effects, is_static, literals, locates_actor, movement};
 use crate::world::words::{stems, words};
 
 /// What a command does. A prompt lists them in this order.
@@ -231,6 +231,11 @@ fn of_action(action: &Action, vocabulary: &Vocabulary) -> Vec<Command> {
         ));
     }
     found
+}
+
+/// Whether a goal may be about a function. PDDL reserves `total-cost` for the metric.
+pub fn is_quantity(domain: &Domain, function: &Name) -> bool {
+    *function != "total-cost" && !is_static(domain, function)
 }
 
 /// The commands of a world. No two have the same effect, or the same form.

@@ -11,15 +11,13 @@ use super::arguments::Meant;
 use super::commands::Kind;
 use super::cues;
 use super::objects::{shown, type_of};
-use super::prompt::Prompt;
+use super::prompt::{Modifier, Prompt};
 use crate::quotations;
 use crate::world::WorldRequest;
 use crate::world::words::words;
 
 /// A schema lists at most so many of each kind.
 const MOST: usize = 40;
-
-pub type Modifier = (String, Value);
 
 impl Prompt<'_> {
     pub(super) fn offered_modifiers(&self) -> Vec<Modifier> {

@@ -8,10 +8,8 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::TypedName;
 use serde_json::{Value, json};
 
-use super::amounts::is_quantity;
-use super::commands::Kind;
+use super::commands::{Kind, is_quantity};
 use super::goals::Goals;
-use super::modifiers::Modifier;
 use super::objects::{Distinction, joined, shown, type_of};
 use super::state::{ShownState, StateView, grouped};
 use super::{cues, domain};
@@ -34,6 +32,9 @@ pub const EXTENT: &str = r#"For words that repeat the mission or make its robots
 pub const CONDITIONS: &str = r#"A command may be {"pddl": CONDITION}, such as (imply TRUE-NOW GOAL). {"always": COMMAND} must stay so, and {"never": COMMAND} must not happen."#;
 
 const ALLOCATE: &str = r#"Give each command "allocated": the robots that are to do it. Choose robots that have the actions and meet their conditions, so that the team finishes soonest."#;
+
+/// A text that is no goal, with the entry that it stands for.
+pub type Modifier = (String, Value);
 
 /// The prompt for one instruction.
 pub struct Prompt<'a> {

@@ -194,7 +194,6 @@ impl Mission {
     }
 
     pub fn draft(mut self, world: &World<'_>) -> (Draft, Vec<Doubt>) {
-        self.doubts.extend(super::ambiguities::doubts(&self.clauses, world));
         self.order_ends();
         self.write_out_repetitions(world);
         let mut draft = Draft::default();

@@ -164,6 +164,7 @@ impl<'a> Parsed<'a> {
         let arbitrary = mission.clauses.iter().flat_map(|it| it.effects.arbitrary.clone()).collect();
         let forbidding = mission.clauses.iter().filter(|it| it.restricts() && !it.is_work() && !it.is_void);
         let prohibitions = forbidding.map(|it| it.text.clone()).collect();
+        mission.doubts.extend(ambiguities::doubts(&mission.clauses, self.world));
         let (mut draft, doubts) = mission.draft(self.world);
         if self.world.vocabulary.domain.types.is_empty() {
             draft.meaning.steps.iter_mut().for_each(|step| sorts::untyped(&mut step.goal));
