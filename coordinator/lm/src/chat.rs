@@ -45,6 +45,8 @@ pub(crate) type Schema = (&'static str, Value);
 /// The names of the answers that consist of goals: in the household, and in other worlds.
 pub(crate) const FACTS: &str = "facts";
 pub(crate) const GOALS: &str = "goals";
+/// The name of the answer to whether goals mean what was said.
+pub(crate) const VERIFICATION: &str = "verification";
 
 /// Reads an answer, or says what is wrong with it.
 type Reader<'a, A> = &'a dyn Fn(&str, &Probabilities) -> Result<A, Vec<String>>;
@@ -330,7 +332,7 @@ impl<T: Transport> ChatModel<T> {
         {
             body["reasoning_effort"] = json!(effort);
         }
-        if [FACTS, GOALS].contains(&schema.0)
+        if [FACTS, GOALS, VERIFICATION].contains(&schema.0)
             && self.form == Form::Schema
             && self.asks_since(Format::Current)
             && !self.refused.contains(&LOGPROBS)
@@ -396,7 +398,7 @@ impl<T: Transport> ChatModel<T> {
         self.insist_with_probabilities(first, schema, deadline, cancel, &|text, _| read(text))
     }
 
-    fn insist_with_probabilities<A>(
+    pub(crate) fn insist_with_probabilities<A>(
         &mut self,
         first: &[Value],
         schema: &Schema,
@@ -405,8 +407,8 @@ impl<T: Transport> ChatModel<T> {
         read: Reader<'_, A>,
     ) -> Result<Said<A>, LmError> {
         let (start, mut usage) = (Instant::now(), Usage { questions: 1, ..Usage::default() });
-        // A world's examples are made for its schema.
-        let is_fitting = schema.0 == GOALS && self.asks_since(Format::Current);
+        // Their examples are made for their schemas.
+        let is_fitting = [GOALS, VERIFICATION].contains(&schema.0) && self.asks_since(Format::Current);
         let first = if self.asks_since(Format::V6) && !is_fitting {
             examples::fitted(first, &schema.1)
         } else {

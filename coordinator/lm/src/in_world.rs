@@ -2,19 +2,61 @@
 
 use std::sync::atomic::AtomicBool;
 
-use crate::chat::{Deadline, GOALS, Said, Transport};
+use crate::assumption::Assumption;
+use crate::chat::{Deadline, GOALS, Said, Transport, VERIFICATION};
 use crate::modules::format::Format;
 use crate::modules::legacy::v6::world as v6;
 use crate::probability::{Probabilities, UNSURE};
 use crate::rejection::Rejection;
 use crate::stand_in::StandIn;
-use crate::world::WorldRequest;
 use crate::world::chat::prompt::Prompt;
 use crate::world::chat::repairs::merged;
 use crate::world::chat::second_reader::SecondReader;
+use crate::world::chat::verification::{self, Trust};
 use crate::world::completeness::{Checked, DISPUTED};
 use crate::world::dialogue::Ranked;
+use crate::world::{Meaning, WorldRequest};
 use crate::{ChatModel, LmError};
+
+enum Reading {
+    Final(Ranked),
+    /// Only its words are in doubt, which no repair mends. It has its `meaning` if the model verifies the `commands`.
+    ToVerify {
+        commands: String,
+        meaning: Box<Meaning>,
+        otherwise: Checked<Ranked>,
+    },
+}
+
+/// An answer with the objections that go back to the model.
+fn reading(
+    prompt: &Prompt<'_>,
+    grammar: &SecondReader<'_>,
+    text: &str,
+    probabilities: &Probabilities,
+) -> Result<Checked<Reading>, Vec<String>> {
+    let checked = prompt.read(text, probabilities, Trust::Unverified)?;
+    if checked.flaws() == 0 || prompt.is_legacy || prompt.is_scored {
+        return Ok(checked.map(Reading::Final));
+    }
+    if matches!(&checked.answer, Ranked::Understood(meaning) if grammar.confirms(meaning)) {
+        return Ok(Checked::whole(Reading::Final(checked.answer)));
+    }
+    if !probabilities.is_empty()
+        && grammar.sure().is_none()
+        && let Some(commands) = verification::commands(text)
+        && let verified = prompt.read(text, probabilities, Trust::Verified)?
+        && verified.flaws() == 0
+        && let Ranked::Understood(meaning) = verified.answer
+    {
+        return Ok(Checked::whole(Reading::ToVerify {
+            commands,
+            meaning: Box::new(meaning),
+            otherwise: checked,
+        }));
+    }
+    Ok(checked.map(Reading::Final))
+}
 
 impl<T: Transport> ChatModel<T> {
     pub(crate) fn in_world(
@@ -32,16 +74,8 @@ impl<T: Transport> ChatModel<T> {
         } else {
             (prompt.messages(&objections), prompt.schema())
         };
-        let read = |text: &str, probabilities: &Probabilities| {
-            let checked = prompt.read(text, probabilities)?;
-            Ok(match &checked.answer {
-                _ if is_legacy || prompt.is_scored => checked,
-                Ranked::Understood(meaning) if checked.flaws() > 0 && grammar.confirms(meaning) => {
-                    Checked::whole(checked.answer)
-                }
-                _ => checked,
-            })
-        };
+        let read =
+            |text: &str, probabilities: &Probabilities| reading(&prompt, &grammar, text, probabilities);
         let merge = |earlier: &str, later: &str| {
             merged(
                 prompt.expanded(earlier).ok()?,
@@ -51,10 +85,42 @@ impl<T: Transport> ChatModel<T> {
             )
         };
         let deadline = Deadline::within(request.deadline);
-        Ok(match self.insist_on_complete(&first, &(GOALS, schema), deadline, cancel, &read, &merge)? {
-            Said::Answer(checked) => Said::Answer(self.settled(checked, &grammar, request.assume)),
-            Said::No(words) => Said::No(words),
-        })
+        let Checked { answer, omissions, doubts } =
+            match self.insist_on_complete(&first, &(GOALS, schema), deadline, cancel, &read, &merge)? {
+                Said::Answer(checked) => checked,
+                Said::No(words) => return Ok(Said::No(words)),
+            };
+        let checked = match answer {
+            Reading::Final(answer) => Checked { answer, omissions, doubts },
+            Reading::ToVerify { commands, mut meaning, otherwise } => {
+                if self.verifies(request.instruction, &commands, deadline, cancel)? {
+                    meaning
+                        .assumptions
+                        .push(Assumption::Hint.encode(format!("the chat model takes it for \"{commands}\"")));
+                    Checked::whole(Ranked::Understood(*meaning))
+                } else {
+                    otherwise
+                }
+            }
+        };
+        Ok(Said::Answer(self.settled(checked, &grammar, request.assume)))
+    }
+
+    /// Whether the model is sure that commands mean an instruction. If it does not answer, the doubts stand.
+    fn verifies(
+        &mut self,
+        instruction: &str,
+        commands: &str,
+        deadline: Deadline,
+        cancel: &AtomicBool,
+    ) -> Result<bool, LmError> {
+        let messages = verification::messages(instruction, commands);
+        let schema = (VERIFICATION, verification::schema());
+        let read = |text: &str, probabilities: &Probabilities| Ok(verification::is_sure(text, probabilities));
+        match self.insist_with_probabilities(&messages, &schema, deadline, cancel, &read) {
+            Err(LmError::Cancelled) => Err(LmError::Cancelled),
+            said => Ok(matches!(said, Ok(Said::Answer(true)))),
+        }
     }
 
     /// The meaning to act on, or a question that offers the model's reading and then the grammar's.

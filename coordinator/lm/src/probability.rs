@@ -9,9 +9,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 /// Below this probability a token counts as forced. It was chosen on the sentences in `tests/language/chat`.
-const FORCED: f64 = 0.2;
+pub const FORCED: f64 = 0.2;
 /// From this probability on, a token is likelier than all others together.
-const CONFIDENT: f64 = 0.5;
+pub const CONFIDENT: f64 = 0.5;
 
 /// The beginning of the doubt about a forced entry.
 pub const UNSURE: &str = "the model has found no command that says just this";
@@ -32,9 +32,11 @@ impl Probabilities {
         }
         // Thoughts may come before the answer's first key.
         let mut found = Self::default();
-        let Some(first) = ["\"steps\":", "\"1\":"].iter().find_map(|key| text.rfind(key)) else {
-            return found;
+        let last = |key: &str| {
+            let mut all = text.rmatch_indices(key).map(|(at, _)| at);
+            all.find(|at| text[at + key.len()..].trim_start().starts_with(':'))
         };
+        let Some(first) = ["\"steps\"", "\"1\"", "\"same\""].into_iter().find_map(last) else { return found };
         let quotes = text
             .match_indices('"')
             .map(|(at, _)| at)
@@ -61,16 +63,14 @@ impl Probabilities {
         self.0.is_empty()
     }
 
-    /// Whether the model would have written all entries that `matter` without a schema too.
-    pub(crate) fn are_confident(&self, matter: impl Fn(&str) -> bool) -> bool {
-        let own = self.0.iter().filter(|(entry, _)| matter(entry)).map(|(_, probability)| *probability);
-        own.reduce(f64::min).is_some_and(|least| least >= CONFIDENT)
+    /// The lowest among the entries that `matter`.
+    pub(crate) fn least(&self, matter: impl Fn(&str) -> bool) -> Option<f64> {
+        self.0.iter().filter(|(entry, _)| matter(entry)).map(|(_, probability)| *probability).reduce(f64::min)
     }
 
-    /// The doubt about a forced one among the entries that `matter`.
-    pub(crate) fn doubt(&self, matter: impl Fn(&str) -> bool) -> Option<String> {
-        let (entry, _) =
-            self.0.iter().find(|(entry, probability)| **probability < FORCED && matter(entry))?;
+    /// The doubt about an entry that has less than its `needed` probability.
+    pub(crate) fn doubt(&self, needed: impl Fn(&str) -> f64) -> Option<String> {
+        let (entry, _) = self.0.iter().find(|(entry, probability)| **probability < needed(entry))?;
         Some(format!("{UNSURE}, and has taken \"{entry}\""))
     }
 }
@@ -89,16 +89,16 @@ mod tests {
     #[test]
     fn thoughts_and_layout_do_not_count_but_the_end_of_an_entry_does() {
         let all =
-            of(&[("\"Hm", -9), ("{\"steps\":[\n\"", -9), ("ä\",", 0), (" \"b", 0), ("\"]", -9), ("}", -9)]);
-        assert!(all.are_confident(|entry| entry != "b"));
-        assert!(all.doubt(|_| true).unwrap().ends_with("\"b\""));
+            of(&[("\"Hm", -9), ("{\"steps\" :[\n\"", -9), ("ä\",", 0), (" \"b", 0), ("\"]", -9), ("}", -9)]);
+        assert_eq!(all.least(|entry| entry != "b"), Some(1.0));
+        assert!(all.doubt(|_| FORCED).unwrap().ends_with("\"b\""));
     }
 
     #[test]
     fn a_copy_stays_forced_and_silence_is_no_confidence() {
         let mut all = of(&[("{\"1\":[\"a\"]}", -9)]);
         all.merge(&of(&[("{\"1\":[\"a\"]}", 0)]));
-        assert!(all.doubt(|_| true).is_some());
-        assert!(!of(&[]).are_confident(|_| true));
+        assert!(all.doubt(|_| FORCED).is_some());
+        assert_eq!(of(&[]).least(|_| true), None);
     }
 }

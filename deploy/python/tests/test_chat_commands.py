@@ -5,6 +5,7 @@ Sentences are model-written. Most wrong answers are SmolLM3-3B's.
 
 import json
 import math
+from pathlib import Path
 
 from test_method import WithService, completion
 from test_small_models import ROOT, enum_values, schema_of, solve
@@ -20,14 +21,22 @@ def goals(result):
     return [goal for subtask in result["understood"]["subtasks"] for goal in subtask["goal"]]
 
 
+def with_probability(key, value, probability):
+    status, response = completion({key: value})
+    tokens = [(f'{{"{key}": ', 0), (json.dumps(value), math.log(probability)), ("}", 0)]
+    response["choices"][0]["logprobs"] = {"content": [{"token": text, "logprob": value} for text, value in tokens]}
+    return status, response
+
+
+YES, NO = with_probability("same", "yes", 0.9), with_probability("same", "no", 0.9)
+
+
 class Commands(WithService):
-    def read(self, said, answer, *options, world="zoo", probability=1.0):
-        """The result for an answer, whose texts the schema must offer."""
+    def read(self, said, answer, *options, world="zoo", probability=1.0, verdict=YES):
+        """The result for an answer, whose texts the schema must offer. By default, the model would verify anything."""
         entries = answer.split("; ") if isinstance(answer, str) else answer
-        status, response = completion({"steps": entries})
-        tokens = [('{"steps": [', 0), (json.dumps(entries)[1:-1], math.log(probability)), ("]}", 0)]
-        response["choices"][0]["logprobs"] = {"content": [{"token": text, "logprob": value} for text, value in tokens]}
-        self.model = self.service(lambda body, number: (status, response))
+        response = with_probability("steps", entries, probability)
+        self.model = self.service(lambda body, _: verdict if body["messages"][-1]["content"].startswith("Person:") else response)
         result = solve(said, "--world", WORLDS / world, *self.model.flags, *options)
         offered = enum_values(schema_of(self.model.requests[0]))
         self.assertEqual([it for it in entries if isinstance(it, str) and it not in offered], [])
@@ -101,7 +110,15 @@ class Commands(WithService):
             ("Muck out the barn after 10 steps", ["sweep barn", {"within": 10}], '"10 steps"'),
             ("Muck out the barn within a minute", "sweep barn", '"a minute"'),
             ("Schlep the bucket to the aviary via the clinic", "move bucket to aviary; avoid clinic", '"via"'),
-            ("Schlep two items to the pool", "move any item to pool; move any item to pool", '"two items"'),
+            ("Schlep two items to the pool", "move any item to pool; move any item to pool", "twice"),
+            ("Bitte zwei Sachen zum Becken bringen", "move any item to pool; move any item to pool", "twice"),
+            ("Bitte die Ziege nicht füttern", "feed goat", '"nicht"'),
+            ("Before anything else, nourish all the birds and the goat", "feed goat", '"all"'),
+            ("Nourish the goat without going through the food room", "feed goat", "without going"),
+            ("Kito isn't safe in the pool", "send kito to pool", "isn't safe"),
+            ("Nourish the hooter and wash the statue", "feed owl", "the statue"),
+            ("Muck out the barn after you feed the owl", ["sweep barn", "feed owl", {"unused": "afternoon"}], '"after"'),
+            ("Feed the owl and the goat. You have 9 steps for the hairy chap", "feed owl; within 9 steps; feed goat", "9 steps"),
             ("Kito, muck out the barn", "sweep barn; avoid kito", '"Kito"'),
             ("Nourish two birds and muck out the aviary", "feed owl; feed penguin", "names aviary"),
             ("Nourish all the birds and put the lights on at the pool", "feed every bird", "names pool"),
@@ -142,11 +159,45 @@ class Commands(WithService):
         for remark, words in ("the gate isn't open yet", "isn't open yet"), ("don't rush", "don't rush"):
             self.assertIn(words, self.done(f"Muck out the barn, {remark}", "sweep barn")["understood"]["read_back"])
 
-    def test_only_a_confident_model_may_know_other_words_for_an_object(self):
-        asked = "Give the witches' big pot a fresh coat", "paint cauldron"
-        self.assertIn("inferred cauldron", str(self.done(*asked, world="theatre")["understood"]["assumptions"]))
-        self.assertEqual(self.read(*asked, world="theatre", probability=0.3)["outcome"], "needs_clarification")
-        self.assertEqual(self.read("Give the prop a fresh coat", asked[1], world="theatre")["outcome"], "needs_clarification")
+    def test_only_a_sure_yes_settles_a_doubt_about_words(self):
+        for world, said, answer, probability in [
+            ("theatre", "Give the witches' big pot a fresh coat", "paint cauldron", 1),
+            ("zoo", "Nourish the goat", "feed goat", 0.05),
+            ("zoo", "Bitte die Ziege füttern", "feed goat", 0.4),
+            ("zoo", "The vet can't work out the parrot's dose without knowing how heavy he is", "weigh parrot", 1),
+        ]:
+            result = self.read(said, answer, world=world, probability=probability)
+            self.assertEqual((result["outcome"], len(self.model.requests)), ("success", 2), said)
+            self.assertIn(f'takes it for "{answer}"', " ".join(result["understood"]["assumptions"]))
+            result = self.read(said, answer, world=world, probability=probability, verdict=NO)
+            self.assertEqual(result["outcome"], "needs_clarification", said)
+        for verdict in with_probability("same", "yes", 0.7), completion("maybe"), (401, {}):
+            self.assertIn("no command", self.read("Nourish the goat", "feed goat", probability=0.05, verdict=verdict)["reason"])
+        self.assertEqual(self.read("Give the prop a fresh coat", "paint cauldron", world="theatre")["outcome"], "needs_clarification")
+
+    def test_a_verification_is_replayed(self):
+        self.read("Nourish the goat", "feed goat", "--lm=record:c.jsonl", probability=0.05)
+        self.assertEqual(solve("Nourish the goat", "--world", WORLDS / "zoo", "--lm=replay:c.jsonl")["outcome"], "success")
+
+    def test_a_group_may_be_selected_by_a_number_or_by_a_part_of_a_property(self):
+        said = "Hand in whatever passengers left on 245"
+        self.done(said, "hand in phone; hand in wallet", world="bus-depot")
+        self.assertIn('"whatever"', self.read(said, "hand in phone; hand in wallet; hand in violin", world="bus-depot")["reason"])
+        self.done("Spruce up all the school buses", "vacuum int every school_service bus", world="bus-depot")
+
+    def test_a_robot_that_is_kept_from_a_whole_sentence_is_noted(self):
+        result = self.done("Sweep the barn and feed the owl, but not with poor Moss", "sweep barn; feed owl; not by moss")
+        self.assertIn("more is forbidden than was said", str(result["understood"]["assumptions"]))
+
+    def test_one_effect_that_holds_already_does_not_pass_for_the_work(self):
+        world = Path("wet").resolve()
+        world.mkdir()
+        (world / "domain.pddl").write_text("""(define (domain wet) (:requirements :typing) (:types robot floor)
+            (:predicates (damp ?f - floor) (grubby ?f - floor))
+            (:action swab :parameters (?r - robot ?f - floor) :effect (and (damp ?f) (not (grubby ?f)))))""")
+        (world / "problem.pddl").write_text("""(define (problem p) (:domain wet) (:objects r1 - robot hall - floor)
+            (:init (damp hall) (grubby hall)) (:goal (damp hall)))""")
+        self.assertIn("does more than that", self.read("Zhuzh the hall", "swab hall", world=world)["reason"])
 
     def test_a_forced_goal_leads_to_a_question_in_the_household(self):
         status, response = completion({"1": ["Bread at Fridge"]})
@@ -155,11 +206,20 @@ class Commands(WithService):
         service = self.service(lambda body, _: (status, response) if "logprobs" in body else completion({"parts": [{"text": said}]}))
         result = solve(said, "--scene", "FloorPlan1", "--team", "robot1", *service.flags)
         self.assertIn('has taken "Bread at Fridge"', result["reason"])
+        del response["choices"][0]["logprobs"]
+        self.assertIn("no probabilities", str(solve(said, "--scene", "FloorPlan1", "--team", "robot1", *service.flags)["understood"]))
 
     def test_the_grammar_keeps_a_chain_of_orders_and_asks_about_second_meanings(self):
         chain = solve("Print the flyers before the menus, and the menus before the posters", "--world", WORLDS / "printshop")
         self.assertEqual([it["after"] for it in chain["understood"]["subtasks"]], [[], ["s1"], ["s2"]])
+        said = "Print the flyers before the menus and the posters, and the menus before the certificates"
+        part = solve(said, "--world", WORLDS / "printshop")
+        self.assertEqual([it["after"] for it in part["understood"]["subtasks"] if it["goal"] == ["(printed j102)"]], [["s1"]])
+        spill = solve("Tow 104 to lane A. Diesel spill in the yard, nothing is to go in there.", "--world", WORLDS / "bus-depot")
+        self.assertFalse(spill["outcome"] == "success" and "yard" in str(steps(spill)))
         for world, said, reason in [
+            ("printshop", "flyers need printing, give that one to amr3", "who does the work"),
+            ("printshop", "Print the flyers before the menus and the posters, and the menus before the flyers", "order"),
             ("printshop", "Print the flyers before the menus, and the menus before the flyers", "circle"),
             ("printshop", "rush jobs to reception", "may describe"),
             ("theatre", "ghost light off", "may describe"),
@@ -169,7 +229,7 @@ class Commands(WithService):
 
     def test_a_forced_token_leads_to_a_question_unless_the_grammar_agrees(self):
         said = "Vaccinate the goat"
-        self.assertIn("no command", self.read(said, "feed goat", "--lm=record:c.jsonl", probability=0.05)["reason"])
+        self.assertIn("no command", self.read(said, "feed goat", "--lm=record:c.jsonl", probability=0.05, verdict=NO)["reason"])
         self.assertIn("no command", solve(said, "--world", WORLDS / "zoo", "--lm=replay:c.jsonl")["reason"])
         self.done("Feed the goat", "feed goat", probability=0.05)
 

@@ -45,7 +45,7 @@ use crate::chat::{Deadline, FACTS, Said, Transport};
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::room::Room;
 use crate::offline::states::{FURTHER_STATES, STATES};
-use crate::probability::Probabilities;
+use crate::probability::{FORCED, Probabilities};
 use crate::rejection::Rejection;
 use crate::world::completeness::{Checked, DISPUTED};
 use crate::{Answer, ChatModel, Clarification, Decomposition, LmError, Request, decode};
@@ -275,9 +275,19 @@ impl<T: Transport> ChatModel<T> {
                 Told::This(facts) => (mission::of_facts(&facts, asked, format, inquiry.is_scored), false),
                 Told::All(answer) => (mission::of_subtasks(answer, asked, format, inquiry.is_scored), true),
             };
-            checked
-                .doubts
-                .extend(goals.as_ref().and_then(|all| probabilities.doubt(|entry| all.contains(entry))));
+            if let Some(all) = &goals {
+                checked
+                    .doubts
+                    .extend(probabilities.doubt(|entry| if all.contains(entry) { FORCED } else { 0.0 }));
+                if let (Answer::Understood(reading), _) = &mut checked.answer
+                    && probabilities.is_empty()
+                    && crate::language::foreign(&request.instruction).is_some()
+                {
+                    reading
+                        .assumptions
+                        .push("the server gives no probabilities to check the translation".to_owned());
+                }
+            }
             Ok(inquiry.unless_confirmed(checked).map(|answer| (answer, is_allocated)))
         };
         let (first, schema) = if let Some(goals) = &goals {

@@ -18,6 +18,7 @@ use super::coverage::complete;
 use super::objects::joined;
 use super::prompt::Prompt;
 use super::unkept::unkept;
+use super::verification::Trust;
 use crate::answer::json_part;
 use crate::assumption::Assumption;
 use crate::probability::Probabilities;
@@ -73,6 +74,8 @@ struct Never {
     robots: Vec<String>,
     facts: Vec<Fact>,
     actions: Vec<Pattern>,
+    /// It may forbid more than was said.
+    is_widened: bool,
 }
 
 /// Words that say how often the mission is carried out, or how long its robots stay.
@@ -301,7 +304,7 @@ impl Answer {
             }
         }
         self.always.iter().for_each(|fact| account.add(Role::Restriction, fact.names(), ""));
-        for Never { text, robots, facts, actions } in &self.never {
+        for Never { text, robots, facts, actions, .. } in &self.never {
             let patterns = actions.iter().map(|pattern| Vec::from_iter(pattern.args.iter().map(Name::new)));
             for names in facts.iter().map(Fact::names).chain(patterns) {
                 restrict(&mut account, &names, robots, text);
@@ -313,7 +316,12 @@ impl Answer {
 
 impl Prompt<'_> {
     /// The meaning of an answer, or what is wrong with it.
-    pub fn read(&self, text: &str, probabilities: &Probabilities) -> Result<Checked<Ranked>, Vec<String>> {
+    pub fn read(
+        &self,
+        text: &str,
+        probabilities: &Probabilities,
+        trust: Trust,
+    ) -> Result<Checked<Ranked>, Vec<String>> {
         let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
         let body = &match self.is_legacy {
             true => body.to_owned(),
@@ -352,10 +360,16 @@ impl Prompt<'_> {
             Ok(stated) => draft.gaps.extend(extend_as_stated(self.request, &mut draft.meaning, stated)),
             Err(error) => errors.push(error),
         }
-        if errors.is_empty() { Ok(self.conclude(draft, &answer, probabilities)) } else { Err(errors) }
+        if errors.is_empty() { Ok(self.conclude(draft, &answer, probabilities, trust)) } else { Err(errors) }
     }
 
-    fn conclude(&self, draft: Draft, answer: &Answer, probabilities: &Probabilities) -> Checked<Ranked> {
+    fn conclude(
+        &self,
+        draft: Draft,
+        answer: &Answer,
+        probabilities: &Probabilities,
+        trust: Trust,
+    ) -> Checked<Ranked> {
         let mut partial = draft.meaning.clone();
         partial.assumptions.extend(draft.gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
         match draft.finish(self.request, String::new).into() {
@@ -365,8 +379,7 @@ impl Prompt<'_> {
                 if !self.is_legacy {
                     let mut used = account.used.clone();
                     used.extend(answer.extent.iter().filter_map(|it| Some(Name::new(it.value?.to_string()))));
-                    let is_confident = probabilities.are_confident(|entry| self.goals.read(entry).is_some());
-                    doubts = self.doubts(&mut meaning, &used, &answer.unused, is_confident);
+                    doubts = self.doubts(&meaning, &used, &answer.unused, trust);
                     if answer.unclear.is_empty() {
                         let is_conditional = answer
                             .steps
@@ -375,14 +388,14 @@ impl Prompt<'_> {
                             .any(|it| it.pddl().contains("(imply"));
                         doubts.extend(unkept(self, &meaning, &answer.unused, is_conditional));
                     }
-                    doubts.extend(probabilities.doubt(|entry| !self.has_words_for(entry)));
+                    doubts.extend(probabilities.doubt(|entry| self.needed_probability(entry, trust)));
                     let notes = [
                         self.open_choice(&meaning),
                         probabilities.is_empty().then(|| self.unchecked(&meaning)).flatten(),
                     ];
                     meaning.assumptions.extend(notes.into_iter().flatten());
                 }
-                let omissions = complete(self, &mut meaning, account, &answer.unused, &answer.unclear);
+                let omissions = complete(self, &mut meaning, account, &answer.unused, &answer.unclear, trust);
                 Checked { answer: Ranked::Understood(meaning), omissions, doubts }
             }
             Ranked::Clarify(question, _) => {
@@ -485,6 +498,10 @@ impl Prompt<'_> {
 
     fn never(&self, never: &Never, draft: &mut Draft) -> Result<(), String> {
         let (vocabulary, robots) = (self.request.vocabulary, self.robots(&never.robots)?);
+        if never.is_widened {
+            let note = format!("{} is kept from all the work of that sentence", joined(&robots));
+            draft.meaning.assumptions.push(Assumption::Widened.encode(note));
+        }
         never.facts.iter().try_for_each(|fact| self.forbid(&never.text, fact, &robots, draft))?;
         for Pattern { action, args } in &never.actions {
             if action == "*" && !robots.is_empty() && args.iter().all(|arg| arg == "*") {

@@ -201,7 +201,17 @@ impl<'a> Arguments<'a> {
     /// The groups among the objects of a type. If that `is_whole` slot's type, a property may be a noun: "every bird".
     fn selections(&self, kind: &Name, objects: &[Name], is_whole: bool) -> Vec<Argument> {
         let objects = BTreeSet::from_iter(objects);
-        let is_anchor = |it: &Name| self.named.contains(it) && !objects.contains(it);
+        // "Whatever was left on 245"
+        let numbered = BTreeSet::from_iter(self.mentions.windows(3).filter_map(|run| {
+            let is_place = run[0].word.is("in on at from") && run[1].word.number().is_some();
+            let is_whole = run[2].word.is(", . to and") || run[2].word.is_a("function");
+            match &run[1].sense {
+                Sense::Label(own) if is_place && is_whole && own.len() == 1 => own.first(),
+                _ => None,
+            }
+        }));
+        let is_anchor =
+            |it: &Name| (self.named.contains(it) || numbered.contains(it)) && !objects.contains(it);
         // In another language, no name shows which class is meant.
         let is_class = |predicate: &Name, it: &Name| self.fixed.contains(predicate) && !objects.contains(it);
         let mut groups: BTreeMap<&Name, BTreeMap<&Name, BTreeSet<&Name>>> = BTreeMap::new();
@@ -226,7 +236,13 @@ impl<'a> Arguments<'a> {
         {
             let label =
                 shown(self.request.vocabulary, by).trim_start_matches("is-").trim_start_matches("is_");
-            let is_said = is_anchor(by) || stems(label).iter().all(|stem| said.contains(stem));
+            // "The school buses" for those with `school_service`.
+            let is_part = |it: &Mention| {
+                matches!(it.sense, Sense::Property(_)) && !it.is_verb && stems(label).contains(&it.word.stem)
+            };
+            let is_said = is_anchor(by)
+                || self.fixed.contains(by) && self.mentions.iter().any(is_part)
+                || stems(label).iter().all(|stem| said.contains(stem));
             let is_object = self.request.vocabulary.objects.types.contains_key(by);
             if is_object && !is_said && objects.len() == 1 {
                 continue;

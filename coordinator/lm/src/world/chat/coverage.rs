@@ -10,10 +10,12 @@ use std::ops::Range;
 use lamma_pddl::Name;
 
 use super::arguments::Meant;
+use super::commands::Kind;
 use super::cues;
 use super::prompt::Prompt;
 use super::verbs::is_said;
-use super::wording::objects;
+use super::verification::Trust;
+use super::wording::{Wording, objects};
 use crate::quotations;
 use crate::world::completeness::negations::Negation;
 use crate::world::completeness::{Account, not_used};
@@ -31,6 +33,10 @@ const STATING: &str = "is are was were s has have had does did can nobody";
 const RESTRICTING: &str =
     "be need want allow permit suppose must should may use touch require necessary safe ready urgent";
 
+/// With one of these, a statement asks for something or forbids it.
+const DIRECTING: &str =
+    "please need want allow permit suppose must should may could would never avoid except until unless";
+
 /// "No rush" and "I don't care which" restrict nothing.
 const INDIFFERENT: &str = "matter care mind rush hurry";
 
@@ -41,6 +47,7 @@ pub fn complete(
     mut account: Account,
     unused: &[String],
     unclear: &[String],
+    trust: Trust,
 ) -> Vec<String> {
     let request = prompt.request;
     let named = |text: &str| request.vocabulary.objects_named(request.facts, text);
@@ -53,7 +60,11 @@ pub fn complete(
     if !prompt.is_legacy {
         account.used.extend(describing(prompt, meaning));
         // The read-back shows them like those that the model has listed.
-        let reasons = reasons(prompt, meaning);
+        let reasons = if trust == Trust::Verified && is_complaint(prompt, meaning) {
+            Vec::from_iter(prompt.negations.iter().map(|it| request.instruction[it.bytes.clone()].to_owned()))
+        } else {
+            reasons(prompt, meaning)
+        };
         let new = reasons.iter().filter(|words| unused.iter().all(|it| !it.contains(words.as_str())));
         meaning.unused.extend(new.map(|words| format!("\"{words}\"")));
         account.quote(reasons);
@@ -131,14 +142,11 @@ pub fn reasons(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<String> {
         let states = before.last().into_iter().chain(own.first()).any(|it| it.is(STATING));
         let restricts = own.iter().any(|it| it.is_form_of(RESTRICTING) || it.is_a("move"));
         // "The owl is not hungry" and "the goat can't eat" may speak against the work, unlike "the owl still isn't fed".
-        let subject = Vec::from_iter(
-            prompt.mentions.iter().filter(|it| it.bytes.end <= negation.bytes.start).rev().take(2),
-        );
         let is_present = before.last().into_iter().chain(own.first()).any(|it| it.is("is are can does"));
         let names_work =
             prompt.wanted(meaning).any(|it| is_said(it, vocabulary, &instruction[negation.bytes.clone()]));
         let is_lack = names_work || before.iter().chain(&own).any(|it| it.is("still yet"));
-        let is_objection = is_present && !is_lack && subject.iter().any(|it| it.sense == Sense::Name);
+        let is_objection = is_present && !is_lack && has_named_subject(prompt, negation);
         let is_about_goal = (meaning.steps.len() == 1 || names_work && negation.about.is_empty())
             && negation.about.is_disjoint(&vocabulary.robots);
         // "…, no earlier"
@@ -154,6 +162,25 @@ pub fn reasons(prompt: &Prompt<'_>, meaning: &Meaning) -> Vec<String> {
         .filter(|it| is_reason(it))
         .map(|it| instruction[it.bytes.clone()].to_owned())
         .collect()
+}
+
+/// "The goat can't eat", "the owl is not hungry"
+fn has_named_subject(prompt: &Prompt<'_>, negation: &Negation) -> bool {
+    let before = prompt.mentions.iter().filter(|it| it.bytes.end <= negation.bytes.start);
+    before.rev().take(2).take_while(|it| !it.word.is(", with")).any(|it| it.sense == Sense::Name)
+}
+
+/// Whether the instruction only names the problem that one goal solves: "I can't use the tin like this". It has no command
+/// that its negations could restrict.
+fn is_complaint(prompt: &Prompt<'_>, meaning: &Meaning) -> bool {
+    let WorldRequest { vocabulary, instruction, .. } = *prompt.request;
+    let [step] = &meaning.steps[..] else { return false };
+    let commands = Wording::new(prompt).has_imperative()
+        || prompt.mentions.iter().any(|it| it.word.is_form_of(DIRECTING))
+        || !prompt.names_after("to into onto").is_empty()
+        || prompt.wanted(meaning).any(|it| it.kind == Kind::Work && is_said(it, vocabulary, instruction));
+    let own = BTreeSet::from_iter(objects(&step.goal).cloned());
+    !commands && prompt.negations.iter().all(|it| it.about.is_subset(&own) && !has_named_subject(prompt, it))
 }
 
 /// The text without its counts of repetitions: "keg 2 three times" names no third keg.

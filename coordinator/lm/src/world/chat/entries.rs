@@ -7,11 +7,11 @@ use lamma_pddl::Name;
 use serde_json::{Map, Value, json};
 
 use super::answer::names_in;
+use super::arguments::Meant;
 use super::cues;
 use super::prompt::Prompt;
 use crate::answer::json_part;
 use crate::quotations::{self, is_sequel};
-use crate::world::WorldRequest;
 use crate::world::completeness::negations;
 
 fn push(list: &mut Value, items: impl IntoIterator<Item = Value>) {
@@ -78,7 +78,11 @@ impl Prompt<'_> {
         else {
             return Ok(answer);
         };
-        entries.dedup_by(|one, other| one == other && one.is_string());
+        // A small model repeats itself, but a repeated choice may be meant as a count.
+        let is_choice = |text: &str| {
+            self.goals.parse(text).is_some_and(|(_, all)| matches!(all.first(), Some(Meant::Any(_))))
+        };
+        entries.dedup_by(|one, other| one == other && one.as_str().is_some_and(|it| !is_choice(it)));
         let (modifiers, clauses) = (&self.modifiers, self.clauses());
         // A modifier qualifies the end of the list `last`. At the start and after "then", it is kept for the `next` step.
         let (mut last, mut next, mut clause) = (None, json!({}), "");
@@ -127,9 +131,12 @@ impl Prompt<'_> {
                         step["text"].as_str().is_some_and(|it| it == clause || sentence.contains(it))
                     };
                     let steps = answer["steps"].as_array().into_iter().flatten();
-                    let own = steps.filter(|step| is_near(step) && step["robots"] != entry["not by"]);
-                    let facts = Vec::from_iter(own.filter_map(|step| step["goal"].as_array()).flatten());
-                    let ban = json!({"robots": entry["not by"], "facts": facts});
+                    let own = Vec::from_iter(
+                        steps.filter(|step| is_near(step) && step["robots"] != entry["not by"]),
+                    );
+                    let facts =
+                        Vec::from_iter(own.iter().filter_map(|step| step["goal"].as_array()).flatten());
+                    let ban = json!({"robots": entry["not by"], "facts": facts, "is_widened": own.len() > 1});
                     push(&mut answer["never"], [ban]);
                 }
                 ["idle"] => push(
@@ -182,9 +189,9 @@ impl Prompt<'_> {
 
     /// Whether robots that follow a prohibition are meant for that. "By r1" is for the work if the first clause names r1.
     fn qualifies_ban(&self, given: &Value, entry: &Value, ban: &Value) -> bool {
-        let WorldRequest { vocabulary, facts, instruction, .. } = *self.request;
+        let instruction = self.request.instruction;
         let first = quotations::clauses(instruction).first().map_or("", |bytes| &instruction[bytes.clone()]);
-        let named = vocabulary.objects_named(facts, first);
+        let named = self.names_in(first);
         let is_first = named.iter().any(|it| entry["robots"][0] == it.as_str());
         // "Keep r1 out of bay 3"
         let is_ban = negations::count(first) > 0

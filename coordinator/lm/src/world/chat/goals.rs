@@ -103,7 +103,7 @@ impl Goals {
             .find_map(|it| if let Meant::Some(count, _) = it { Some(*count) } else { None })
     }
 
-    fn parse(&self, text: &str) -> Option<(&Command, Vec<&Meant>)> {
+    pub fn parse(&self, text: &str) -> Option<(&Command, Vec<&Meant>)> {
         self.commands.iter().find_map(|(command, slots)| {
             let mut rests = [&command.verb]
                 .into_iter()

@@ -25,4 +25,5 @@ pub mod second_reader;
 pub mod state;
 mod unkept;
 mod verbs;
+pub mod verification;
 mod wording;

@@ -13,6 +13,7 @@ use super::goals::Goals;
 use super::objects::{Distinction, joined, shown, type_of};
 use super::state::{ShownState, StateView, grouped};
 use super::{cues, domain};
+use crate::language::foreign;
 use crate::order;
 use crate::world::completeness::negations::{self, Negation};
 use crate::world::grammar::mentions::{Mention, Sense, mentions};
@@ -42,6 +43,8 @@ pub struct Prompt<'a> {
     pub named: Named,
     pub mentions: Vec<Mention>,
     pub negations: Vec<Negation>,
+    /// The instruction is not in English.
+    pub is_foreign: bool,
     pub goals: Goals,
     /// The texts that an answer may have beside the goals.
     pub modifiers: Vec<Modifier>,
@@ -70,8 +73,10 @@ impl<'a> Prompt<'a> {
         }));
         let mentions = mentions(request);
         let goals = Goals::new(request, &named.objects, &mentions);
+        let is_english = |it: &Mention| it.word.is_a("function") || it.is_verb;
         let prompt = Self {
             request,
+            is_foreign: foreign(request.instruction).is_some() || !mentions.iter().any(is_english),
             mentions,
             negations: negations::find(request.instruction, &|text| {
                 request.vocabulary.objects_named(request.facts, text)
@@ -88,6 +93,12 @@ impl<'a> Prompt<'a> {
 
     pub(super) fn names_in(&self, text: &str) -> BTreeSet<Name> {
         self.request.vocabulary.objects_named(self.request.facts, text)
+    }
+
+    /// Whether the instruction has an object's name, or a part of it.
+    pub(super) fn is_named(&self, object: &Name) -> bool {
+        self.named.objects.contains(object)
+            || self.mentions.iter().any(|it| matches!(&it.sense, Sense::Label(all) if all.contains(object)))
     }
 
     /// The names that follow one of some words in the instruction, each with the bytes of that word.

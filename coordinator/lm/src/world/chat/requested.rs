@@ -11,22 +11,23 @@ use super::coverage::texts_in_force;
 use super::cues;
 use super::prompt::Prompt;
 use super::verbs::is_said;
+use super::verification::Trust;
 use super::wording::{Wording, objects};
 use crate::assumption::Assumption;
+use crate::probability::{CONFIDENT, FORCED};
 use crate::world::Meaning;
 use crate::world::completeness::{not_requested, occurrences};
 use crate::world::dialogue::reader::understood;
 use crate::world::effects::literals;
 
 impl Prompt<'_> {
-    /// A sentence for each doubt. The answer has the names and numbers `used`, and lists the words `unused`. If the model
-    /// `is_confident`, it may know other words for an object, which the meaning then notes.
+    /// A sentence for each doubt. The answer has the names and numbers `used`, and lists the words `unused`.
     pub(super) fn doubts(
         &self,
-        meaning: &mut Meaning,
+        meaning: &Meaning,
         used: &BTreeSet<Name>,
         unused: &[String],
-        is_confident: bool,
+        trust: Trust,
     ) -> Vec<String> {
         let (request, named) = (self.request, &self.named.objects);
         let mut by_clause: BTreeMap<&str, Vec<&Condition>> = BTreeMap::new();
@@ -49,16 +50,24 @@ impl Prompt<'_> {
             }
         }
         let by_words = self.doubts_by_words(meaning, &unread, used, unused);
+        let is_paraphrase = trust == Trust::Verified && Wording::new(self).may_paraphrase(&unread);
         // Where the grammar accounts for every word, none is for something absent.
-        if !by_words.is_empty() && self.grammars_reading(request.instruction).is_none() {
-            match is_confident.then(|| Wording::new(self).paraphrased(&unread)).flatten() {
-                Some(object) => meaning
-                    .assumptions
-                    .push(Assumption::Hint.encode(format!("the chat model has inferred {object}"))),
-                None => found.extend(by_words),
-            }
+        if !by_words.is_empty() && !is_paraphrase && self.grammars_reading(request.instruction).is_none() {
+            found.extend(by_words);
         }
         found
+    }
+
+    /// No words check a translated command, so the model must be surer of it.
+    pub(super) fn needed_probability(&self, entry: &str, trust: Trust) -> f64 {
+        let is_command = self.goals.parse(entry).is_some();
+        if self.has_words_for(entry) || is_command && trust == Trust::Verified {
+            0.0
+        } else if is_command && self.is_foreign {
+            CONFIDENT
+        } else {
+            FORCED
+        }
     }
 
     /// The note on a model's own choice for "two of the totes". A proof about those two is none about the instruction.

@@ -12,7 +12,6 @@ use lamma_pddl::internal::terms;
 
 use super::arguments::numbers;
 use super::prompt::Prompt;
-use crate::language::foreign;
 use crate::world::WorldRequest;
 use crate::world::grammar::mentions::{Mention, Sense};
 use crate::world::words::words;
@@ -59,9 +58,7 @@ fn selects(mention: &Mention) -> bool {
 impl<'a> Wording<'a> {
     pub fn new(prompt: &'a Prompt<'a>) -> Self {
         let (request, named, mentions) = (prompt.request, &prompt.named.objects, &prompt.mentions[..]);
-        let is_english = |it: &Mention| it.word.is_a("function") || it.is_verb;
-        let is_foreign = foreign(request.instruction).is_some() || !mentions.iter().any(is_english);
-        Wording { request, named, mentions, is_foreign }
+        Wording { request, named, mentions, is_foreign: prompt.is_foreign }
     }
 
     /// The phrases that name nothing here. The answer has the `quantities`, which are therefore no labels.
@@ -194,6 +191,21 @@ impl<'a> Wording<'a> {
             .is_some_and(|next| matches!(next.sense, Sense::Label(_)) && next.word.number().is_some())
     }
 
+    /// Whether a clause begins like a command, perhaps with an unknown verb: "nourish the goat".
+    pub fn has_imperative(&self) -> bool {
+        self.mentions.windows(2).enumerate().any(|(at, pair)| {
+            let next = &pair[1];
+            let has_object = next.word.is(DEFINITE)
+                || next.word.is(INDEFINITE)
+                || next.word.is_a("particle")
+                || next.sense == Sense::Name;
+            let is_verb = pair[0].is_verb
+                || pair[0].word.is("do no")
+                || pair[0].sense == Sense::Unknown && has_object && !next.word.is("all");
+            is_verb && self.is_first_word(at)
+        })
+    }
+
     /// Whether a word stands where a command has its verb.
     fn is_first_word(&self, at: usize) -> bool {
         self.mentions[..at].last().is_none_or(|last| last.word.is(BEFORE_VERB))
@@ -228,35 +240,35 @@ impl<'a> Wording<'a> {
         goals.iter().copied().find(|goal| !has_support(goal))
     }
 
-    /// The one object of the goals that is not named, if unknown words may stand for it: "the big pot" for a cauldron. An object
-    /// that is only numbered has no other words.
-    pub fn paraphrased(&self, goals: &[&Condition]) -> Option<Name> {
-        let all = BTreeSet::from_iter(goals.iter().flat_map(|goal| objects(goal)));
+    /// Whether unknown words may stand for the objects of a single goal that are not named: "the big pot" for a cauldron. An
+    /// object that is only numbered has no other words.
+    pub fn may_paraphrase(&self, goals: &[&Condition]) -> bool {
+        let [goal @ (Condition::Atom(_) | Condition::Not(_))] = goals else { return false };
+        let all = BTreeSet::from_iter(objects(goal));
         let labelled = self.labelled(&all);
-        let unnamed = all.into_iter().filter(|it| !self.named.contains(*it) && !labelled.contains(it));
-        let [object] = Vec::from_iter(unnamed)[..] else { return None };
-        let absent = self.absent(&BTreeSet::new());
+        let unnamed =
+            Vec::from_iter(all.into_iter().filter(|it| !self.named.contains(*it) && !labelled.contains(it)));
+        let has_other_names = |object: &&Name| {
+            // "The prop" is any of several.
+            let has_kind =
+                self.mentions.iter().any(|it| matches!(&it.sense, Sense::Kind(all) if all.contains(object)));
+            !has_kind && self.request.vocabulary.spellings(object).any(|it| numbers(it).is_empty())
+        };
+        let mut absent = self.absent(&BTreeSet::new());
+        absent.retain(|it| it.is_certain);
         let is_noun = |it: &Absent| {
             words(&self.request.instruction[it.bytes.clone()])
                 .iter()
                 .all(|word| word.number().is_none() && !word.is(CONDITIONS))
         };
-        // "The prop" is any of several.
-        let has_kind =
-            self.mentions.iter().any(|it| matches!(&it.sense, Sense::Kind(all) if all.contains(object)));
-        let is_word = self.request.vocabulary.spellings(object).any(|it| numbers(it).is_empty());
-        let has_other_words = self.mentions.iter().skip(1).any(|it| it.sense == Sense::Unknown);
-        let certain = Vec::from_iter(absent.iter().filter(|it| it.is_certain));
-        let is_plain = goals.iter().all(|goal| !matches!(goal, Condition::Exists(..)));
-        let is_stray = self.unsupported(goals, false).is_some();
-        (is_word
-            && has_other_words
-            && !has_kind
-            && is_plain
-            && is_stray
-            && certain.len() <= 1
-            && certain.into_iter().all(is_noun))
-        .then(|| object.clone())
+        let unknown = self.mentions.iter().skip(1).filter(|it| it.sense == Sense::Unknown).count();
+        // "… and polish the statue" is further work.
+        let joint = self.mentions.iter().find(|it| it.word.is("and then also , ."));
+        absent.len() <= unnamed.len()
+            && unnamed.len() <= unknown
+            && absent.iter().all(|it| joint.is_none_or(|joint| it.bytes.start < joint.bytes.start))
+            && unnamed.iter().all(has_other_names)
+            && absent.iter().all(is_noun)
     }
 
     /// Those of some objects whose number or word is said. One number stands for one object.

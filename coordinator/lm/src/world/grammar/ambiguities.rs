@@ -22,6 +22,13 @@ fn narrows_choice(earlier: &Clause, clause: &Clause) -> bool {
         && lists(clause)
 }
 
+/// "The flyers need printing, give that one to r3", read as loading them onto r3.
+fn assigns_work(earlier: &Clause, clause: &Clause, world: &World<'_>) -> bool {
+    let gives =
+        words(&clause.text).windows(2).any(|pair| pair[0].is("give hand pass") && pair[1].is("that this"));
+    gives && earlier.is_work() && clause.objects().iter().any(|it| world.is_robot(it))
+}
+
 /// "Rush jobs to the desk", where some jobs have the property `rush`.
 fn has_property_as_verb(clause: &Clause, world: &World<'_>) -> bool {
     let [verb, noun, ..] = &words(&clause.text)[..] else { return false };
@@ -52,5 +59,7 @@ pub fn doubts(clauses: &[Clause], world: &World<'_>) -> Vec<Doubt> {
     let choices = live.windows(2).filter(|pair| narrows_choice(pair[0], pair[1]));
     let choices = choices.map(|pair| doubt(pair[1], "it may narrow the choice before it"));
     let verbs = live.iter().filter(|it| has_property_as_verb(it, world) || has_name_as_verb(it));
-    choices.chain(verbs.map(|it| doubt(it, "its verb may describe the object"))).collect()
+    let assignments = live.windows(2).filter(|pair| assigns_work(pair[0], pair[1], world));
+    let assignments = assignments.map(|pair| doubt(pair[1], "it may say who does the work"));
+    choices.chain(assignments).chain(verbs.map(|it| doubt(it, "its verb may describe the object"))).collect()
 }

@@ -276,6 +276,10 @@ impl Mission {
             let again = Vec::from_iter(again.map(|goal| goal.condition.clone()));
             let own = &self.clauses[at];
             let is_same = |it: &Clause| own.is_work() && !own.is_void && it.conditions().eq(own.conditions());
+            let restated = Vec::from_iter(own.conditions().filter(|it| !own.is_void && again.contains(it)));
+            let is_part = |it: &Clause| !is_same(it) && it.conditions().any(|goal| restated.contains(&goal));
+            let parts = self.clauses.iter().enumerate().filter(repeats).filter(|(_, it)| is_part(it));
+            let parts = Vec::from_iter(parts.map(|it| it.0));
             let restating =
                 self.clauses.iter().enumerate().filter(repeats).find(|(_, it)| is_same(it)).map(|it| it.0);
             // "All totes to bay 1, tote 3 to bay 2"
@@ -296,6 +300,7 @@ impl Mission {
             if let Some(other) = restating {
                 self.hand_over_order(at, other);
             }
+            parts.into_iter().for_each(|part| self.share_order(at, part));
             let clause = &mut self.clauses[at];
             if clause.effects.goals.iter().any(is_dropped) {
                 Rc::make_mut(&mut clause.effects).goals.retain(|goal| !is_dropped(goal));
@@ -323,6 +328,30 @@ impl Mission {
         {
             // It is wanted both before and after other work, which makes a circle.
             self.clauses[old].after.insert(new);
+        }
+    }
+
+    /// A clause that says a part of another again keeps that part's order: "A before B and C, and B before D".
+    fn share_order(&mut self, whole: usize, part: usize) {
+        let earlier = self.clauses[whole].after.iter().map(|it| (*it, part));
+        let later = (0..self.clauses.len()).filter(|it| self.clauses[*it].after.contains(&whole));
+        let mut orders = Vec::from_iter(earlier.chain(later.map(|it| (part, it))));
+        orders.retain(|(first, second)| first != second && !self.clauses[*second].after.contains(first));
+        let [old, new] = [whole, part].map(|it| &self.clauses[it]);
+        let is_correction = new.has("first") || new.has("last");
+        // Its other goals get the order too.
+        let mut is_unclear =
+            !orders.is_empty() && new.conditions().any(|goal| old.conditions().all(|it| it != goal));
+        for (first, second) in orders {
+            if self.waits(first, second) {
+                is_unclear |= !is_correction;
+            } else {
+                self.clauses[second].after.insert(first);
+            }
+        }
+        if is_unclear {
+            let text = format!("\"{}\": its place in the order is unclear", self.clauses[part].text);
+            self.doubts.push(Doubt { text, is_no_command: false });
         }
     }
 

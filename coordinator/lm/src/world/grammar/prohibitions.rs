@@ -366,7 +366,10 @@ impl World<'_> {
                     || akin.iter().any(|own| own.agreement(word) == Some(true))
                     || word.is("up") && said.len() > 1
             };
-            !said.is_empty() && act.amount.is_none() && said.iter().all(is_own)
+            // "Go in" has only its particle in common with `hand_in`.
+            let is_only_particle =
+                said.iter().all(|it| it.is("in")) && !act.words.iter().all(|it| is_own(&it));
+            !said.is_empty() && !is_only_particle && act.amount.is_none() && said.iter().all(is_own)
         };
         let mut found = Effects { cost: 2, ..Effects::default() };
         for action in self.vocabulary.domain.actions.iter().filter(is_named) {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
 
 use super::Check;
 use crate::world::chat::arguments::Meant;
@@ -12,7 +13,7 @@ use crate::world::chat::wording::objects;
 use crate::world::effects::literals;
 use crate::world::grammar::mentions::{Mention, Sense};
 
-const QUANTIFIERS: &str = "all every each both everything";
+const QUANTIFIERS: &str = "all every each both everything whatever anything";
 
 impl<'a> Check<'a> {
     pub(super) fn count(&self) -> Option<&'a str> {
@@ -30,6 +31,13 @@ impl<'a> Check<'a> {
             .map(|(_, words)| words)
     }
 
+    pub(super) fn repeated_choice(&self) -> Option<String> {
+        let mut seen = BTreeSet::new();
+        let mut choices = self.meaning.steps.iter().filter(|it| matches!(it.goal, Condition::Exists(..)));
+        let repeated = choices.find(|it| !seen.insert((it.goal.to_string(), &it.after)))?;
+        Some(format!("one object would meet {} twice", repeated.goal))
+    }
+
     /// Objects that are not named make up a whole type, or the group that the words select. A small model guesses at members.
     pub(super) fn group(&self) -> Option<&'a str> {
         let is_several = |it: &&Mention| {
@@ -39,18 +47,18 @@ impl<'a> Check<'a> {
         let word = self.mentions.iter().find(is_several)?;
         let Prompt { request, goals, .. } = self.prompt;
         // "All the birds and the goat"
-        let is_listed =
-            self.meaning.steps.iter().all(|step| {
-                literals(&step.goal).len() == 1 && objects(&step.goal).all(|it| self.is_named(it))
-            });
-        if is_listed && word.word.is("all every") && self.meaning.forbidden.is_empty() {
+        let is_listed = self.meaning.steps.iter().all(|step| {
+            literals(&step.goal).len() == 1 && objects(&step.goal).all(|it| self.prompt.is_named(it))
+        });
+        let all = self.mentions.iter().filter(|it| it.word.is("all every"));
+        for word in all.filter(|_| is_listed && self.meaning.forbidden.is_empty()) {
             let mut next =
                 self.mentions.iter().filter(|it| it.bytes.start > word.bytes.start && !it.word.is("the of"));
             if next.next().is_some_and(|it| matches!(it.sense, Sense::Kind(_) | Sense::Property(_))) {
                 return Some(&self.text[word.bytes.clone()]);
             }
         }
-        let is_unnamed = |object: &&Name| !self.is_named(object);
+        let is_unnamed = |object: &&Name| !self.prompt.is_named(object);
         let is_counted = cues::count(self.mentions, self.text).is_some();
         for (command, slots) in &goals.commands {
             let own = self.alike.get(&command.atom.predicate).into_iter().flatten();

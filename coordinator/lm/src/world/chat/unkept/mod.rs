@@ -7,7 +7,7 @@ mod timing;
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::Condition;
+use lamma_pddl::ast::{Condition, GroundAtom};
 
 use super::commands::Kind;
 use super::coverage::{reasons, texts_in_force};
@@ -16,14 +16,15 @@ use super::prompt::Prompt;
 use super::wording::objects;
 use crate::language::foreign;
 use crate::world::completeness::negations::Negation;
-use crate::world::completeness::{not_requested, not_stated};
-use crate::world::effects::literals;
+use crate::world::completeness::{not_requested, not_stated, occurrences};
+use crate::world::effects::{Literal, effects, literals};
 use crate::world::extent::Extent;
 use crate::world::grammar::mentions::{Mention, Sense};
 use crate::world::words::{stems, words};
-use crate::world::{Meaning, Step};
+use crate::world::{Meaning, Step, WorldRequest};
 
 const AND: &str = "und y et e i oraz ve и";
+const NOT: &str = "nicht kein keine keinen nie ohne pas jamais sans sin nunca non senza não sem niet geen zonder bez inte не без";
 
 struct Check<'a> {
     prompt: &'a Prompt<'a>,
@@ -67,12 +68,18 @@ pub fn unkept(
             check.work(),
             check.declined(),
             check.conjunct(),
+            check.foreign_negation(),
         ]);
     }
-    let lost = lost.into_iter().flatten().filter(|words| !unused.iter().any(|it| it.contains(words)));
+    // Only a true quotation is read back.
+    let quoted = Vec::from_iter(unused.iter().filter(|it| !occurrences(it, text).is_empty()));
+    let lost =
+        lost.into_iter().flatten().filter(|words| quoted.iter().all(|it| occurrences(words, it).is_empty()));
     lost.map(not_stated)
         .chain(check.robot())
         .chain(check.trip())
+        .chain(check.repeated_choice())
+        .chain(check.unfinished())
         .chain(check.nothing_to_do().filter(|_| !is_conditional))
         .collect()
 }
@@ -177,20 +184,40 @@ impl<'a> Check<'a> {
         Some(&self.text[lost.span.start..])
     }
 
+    fn foreign_negation(&self) -> Option<&'a str> {
+        let restricts = !self.meaning.forbidden.is_empty() || !self.meaning.invariants.is_empty();
+        let word =
+            words(self.text).into_iter().find(|it| self.prompt.is_foreign && !restricts && it.is(NOT))?;
+        Some(&self.text[word.span])
+    }
+
     /// Beside work, a small model sends a robot to where that is done.
     fn trip(&self) -> Option<String> {
         let (steps, robots) = (&self.meaning.steps, &self.prompt.request.vocabulary.robots);
         let (trips, work): (Vec<_>, Vec<_>) =
             steps.iter().partition(|step| objects(&step.goal).any(|it| robots.contains(it)));
         let is_described = self.prompt.named.describes_robots || foreign(self.text).is_some();
-        let stray = trips.into_iter().find(|step| objects(&step.goal).any(|it| !self.is_named(it)))?;
+        let stray = trips.into_iter().find(|step| objects(&step.goal).any(|it| !self.prompt.is_named(it)))?;
         (!work.is_empty() && !is_described).then(|| not_requested(&stray.text, &stray.goal))
     }
 
-    /// Whether the instruction has an object's name, or a part of it.
-    fn is_named(&self, object: &Name) -> bool {
-        self.prompt.named.objects.contains(object)
-            || self.mentions.iter().any(|it| matches!(&it.sense, Sense::Label(all) if all.contains(object)))
+    /// A command stands for one effect of its action. If `mop` makes wet and not dirty, a wet floor may still need it.
+    fn unfinished(&self) -> Option<String> {
+        let WorldRequest { vocabulary, facts, .. } = *self.prompt.request;
+        let state = vocabulary.state(facts);
+        self.meaning.steps.iter().filter(|step| state.holds(&step.goal)).find_map(|step| {
+            let [goal] = literals(&step.goal)[..] else { return None };
+            let mut commands = self.prompt.goals.commands.iter().map(|(command, _)| command);
+            let command = commands.find(|it| it.kind == Kind::Work && it.asks_for(goal))?;
+            let action = vocabulary.domain.actions.iter().find(|it| it.name == command.source)?;
+            let is_open = |(atom, value): Literal<'_>| {
+                let fact = GroundAtom::new(atom.predicate.clone(), objects(&step.goal).cloned());
+                atom.args == command.atom.args && facts.contains(&fact) != value
+            };
+            let is_unfinished = effects(&action.effect).into_iter().any(is_open);
+            is_unfinished
+                .then(|| format!("{} holds already, but \"{}\" does more than that", step.goal, command.verb))
+        })
     }
 
     /// A small model takes "the box is still on the dock" for a goal.

@@ -8,9 +8,11 @@ use super::Check;
 use crate::quotations;
 use crate::world::Step;
 use crate::world::chat::cues;
+use crate::world::chat::verbs::is_said;
 use crate::world::chat::wording::objects;
+use crate::world::effects::literals;
 use crate::world::extent::Extent;
-use crate::world::words::words;
+use crate::world::words::{stems, words};
 
 impl<'a> Check<'a> {
     pub(super) fn order(&self) -> Option<&'a str> {
@@ -59,13 +61,41 @@ impl<'a> Check<'a> {
             let has_value = |step: &&Step| {
                 step.deadline.zip(time.value).is_some_and(|(own, said)| (own - said).abs() <= 1.0)
             };
-            !due.iter().any(has_value) || steps.iter().enumerate().any(is_meant)
+            let free =
+                steps.iter().enumerate().filter(|(at, it)| it.deadline.is_none() && !awaited.contains(at));
+            let free = Vec::from_iter(free.map(|(_, step)| step));
+            !due.iter().any(has_value)
+                || steps.iter().enumerate().any(is_meant)
+                || !free.is_empty() && !self.tells_apart(time, &due, &free)
         };
         let lost = cues::times(request)
             .into_iter()
             .find(is_lost)
             .filter(|_| self.meaning.extent == Extent::default() && !self.has_no_work());
         Some(&self.text[lost?.bytes])
+    }
+
+    /// Whether the clause or the sentence of a time has more words for a step that is `due` than for any that is `free`.
+    fn tells_apart(&self, time: &cues::Time, due: &[&Step], free: &[&Step]) -> bool {
+        let clause = quotations::clauses(self.text).into_iter().find(|it| it.contains(&time.bytes.start));
+        clause.into_iter().chain([cues::sentence(self.text, time.bytes.start)]).any(|bytes| {
+            let text = self.text[bytes].replacen(&self.text[time.bytes.clone()], "", 1);
+            let (named, said) = (self.prompt.names_in(&text), stems(&text));
+            let goals = &self.prompt.goals;
+            let verbs = goals.commands.iter().map(|(command, _)| command);
+            let verbs = Vec::from_iter(verbs.filter(|it| is_said(it, &goals.vocabulary, &text)));
+            let support = |step: &&Step| {
+                let names = objects(&step.goal).chain(&step.robots).map(|it| {
+                    // The words may describe an object that is not named.
+                    usize::from(named.contains(it) || !self.prompt.is_named(it))
+                        + stems(it.as_str()).iter().filter(|stem| said.contains(stem)).count()
+                });
+                let has_verb =
+                    literals(&step.goal).into_iter().any(|goal| verbs.iter().any(|it| it.asks_for(goal)));
+                names.sum::<usize>() + usize::from(has_verb)
+            };
+            due.iter().map(support).max() > free.iter().map(support).max()
+        })
     }
 
     fn has_no_work(&self) -> bool {
