@@ -163,6 +163,7 @@ class Commands(WithService):
         for world, said, answer, probability in [
             ("theatre", "Give the witches' big pot a fresh coat", "paint cauldron", 1),
             ("zoo", "Nourish the goat", "feed goat", 0.05),
+            ("zoo", "Size up the giraffe", "weigh giraffe", 0.4),
             ("zoo", "Bitte die Ziege füttern", "feed goat", 0.4),
             ("zoo", "The vet can't work out the parrot's dose without knowing how heavy he is", "weigh parrot", 1),
         ]:
@@ -208,6 +209,12 @@ class Commands(WithService):
         self.assertIn('has taken "Bread at Fridge"', result["reason"])
         del response["choices"][0]["logprobs"]
         self.assertIn("no probabilities", str(solve(said, "--scene", "FloorPlan1", "--team", "robot1", *service.flags)["understood"]))
+
+    def test_places_that_are_copied_from_the_prompt_are_no_success(self):
+        said, copied = "Send a robot to the sink", {"1": ["Spatula at SinkBasin", "Spoon at SinkBasin"]}
+        service = self.service(lambda body, _: completion(copied if "logprobs" in body else {"parts": [{"text": said}]}))
+        result = solve(said, "--scene", "FloorPlan1", "--team", "robot1", *service.flags)
+        self.assertIn("does not ask for Spatula", result.get("reason") or "")
 
     def test_the_grammar_keeps_a_chain_of_orders_and_asks_about_second_meanings(self):
         chain = solve("Print the flyers before the menus, and the menus before the posters", "--world", WORLDS / "printshop")

@@ -1,4 +1,4 @@
-//! Finds the goals of a chat model that a plain command does not ask for. A hint may lead to any goal.
+//! Finds the goals of a chat model that a plain command does not ask for. A hint may lead to any work.
 
 use std::collections::BTreeSet;
 
@@ -36,14 +36,21 @@ pub fn is_plain_text(text: &str) -> bool {
 pub fn doubts(wishes: &[Wish], part: &str, instruction: &str, room: &Room<'_>) -> Vec<String> {
     let all = commands(instruction);
     let own = if occurrences(part, instruction).is_empty() { Vec::new() } else { commands(part) };
+    let named = BTreeSet::from_iter(named_types(instruction, room).into_iter().map(|it| kind(it, room)));
     if !is_plain(&all) && !is_plain(&own) {
-        return Vec::new();
+        // A small model that finds no goal copies where things lie from the prompt.
+        let copied = |wish: &Wish| {
+            let place = wish.place.as_ref().filter(|_| wish.states.is_empty())?;
+            let is_there = room.all(&wish.kind).iter().all(|it| room.lies_in(it, place));
+            (is_there && !named.contains(&kind(&wish.kind, room)))
+                .then(|| not_requested(part, format!("{} at {place}", wish.kind)))
+        };
+        return wishes.iter().map(copied).collect::<Option<_>>().unwrap_or_default();
     }
     let asked = Vec::from_iter(all.into_iter().chain(own).flatten());
     let is_asked = |states: &'static str| states.split('|').any(|state| asked.contains(&Asked::State(state)));
     let means = MEANS.iter().filter(|(states, _)| is_asked(states)).flat_map(|(_, means)| means.split(' '));
     let means = BTreeSet::from_iter(means);
-    let named = BTreeSet::from_iter(named_types(instruction, room).into_iter().map(|it| kind(it, room)));
     let mut found = Vec::new();
     for wish in wishes.iter().filter(|wish| !means.contains(room.kind_of(&wish.kind))) {
         let mut check = |is_wanted: bool, predicate: String| {

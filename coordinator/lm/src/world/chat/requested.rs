@@ -58,16 +58,18 @@ impl Prompt<'_> {
         found
     }
 
-    /// No words check a translated command, so the model must be surer of it.
+    /// No words check a translation or an unknown verb, so the model must be surer of these.
     pub(super) fn needed_probability(&self, entry: &str, trust: Trust) -> f64 {
-        let is_command = self.goals.parse(entry).is_some();
-        if self.has_words_for(entry) || is_command && trust == Trust::Verified {
-            0.0
-        } else if is_command && self.is_foreign {
-            CONFIDENT
-        } else {
-            FORCED
+        match self.goals.parse(entry) {
+            Some(_) if trust == Trust::Verified => 0.0,
+            Some((command, _)) if self.is_foreign || self.is_unsaid_work(command) => CONFIDENT,
+            None if self.has_words_for(entry) => 0.0,
+            _ => FORCED,
         }
+    }
+
+    fn is_unsaid_work(&self, command: &Command) -> bool {
+        command.kind == Kind::Work && !is_said(command, &self.goals.vocabulary, self.request.instruction)
     }
 
     /// The note on a model's own choice for "two of the totes". A proof about those two is none about the instruction.
@@ -84,9 +86,7 @@ impl Prompt<'_> {
     /// The note on work for which the instruction has no known word, where no probabilities show whether the schema forced it.
     pub(super) fn unchecked(&self, meaning: &Meaning) -> Option<String> {
         let text = self.request.instruction;
-        let command = self
-            .wanted(meaning)
-            .find(|it| it.kind == Kind::Work && !is_said(it, &self.goals.vocabulary, text))?;
+        let command = self.wanted(meaning).find(|it| self.is_unsaid_work(it))?;
         let note = format!(
             "\"{}\" is the chat model's word, and the server gives no probabilities to check it",
             command.verb

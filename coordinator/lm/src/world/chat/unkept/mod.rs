@@ -205,7 +205,8 @@ impl<'a> Check<'a> {
     fn unfinished(&self) -> Option<String> {
         let WorldRequest { vocabulary, facts, .. } = *self.prompt.request;
         let state = vocabulary.state(facts);
-        self.meaning.steps.iter().filter(|step| state.holds(&step.goal)).find_map(|step| {
+        let ground = self.meaning.steps.iter().filter(|step| !matches!(step.goal, Condition::Exists(..)));
+        ground.filter(|step| state.holds(&step.goal)).find_map(|step| {
             let [goal] = literals(&step.goal)[..] else { return None };
             let mut commands = self.prompt.goals.commands.iter().map(|(command, _)| command);
             let command = commands.find(|it| it.kind == Kind::Work && it.asks_for(goal))?;
