@@ -94,6 +94,8 @@ class Commands(WithService):
         self.assertIn("sweep", steps(self.done("Weigh the owl, then muck out the barn", "weigh owl; then; sweep barn"))[-1])
         plan = steps(self.done("Schlep the bucket to the aviary, shunning the plaza", "move bucket to aviary; avoid plaza"))
         self.assertEqual([step for step in plan if step.endswith("plaza")], [])
+        self.done("Nourish the owl, but before that weigh the goat", "weigh goat; then; feed owl")
+        self.done("In this order: nourish the owl, weigh the goat", "feed owl; then; weigh goat")
         self.done("Muck out the aviary within 9 steps", "sweep aviary; within 9 steps")
         self.assertEqual(self.read("Muck out the aviary within 2 steps", "sweep aviary; within 2 steps")["outcome"], "gave_up")
 
@@ -112,6 +114,13 @@ class Commands(WithService):
             ("Schlep the bucket to the aviary via the clinic", "move bucket to aviary; avoid clinic", '"via"'),
             ("Schlep two items to the pool", "move any item to pool; move any item to pool", "twice"),
             ("Bitte zwei Sachen zum Becken bringen", "move any item to pool; move any item to pool", "twice"),
+            ("In this order: nourish the owl, weigh the goat", "feed owl; weigh goat", '"order"'),
+            ("Nourish the owl, the goat and the zebra, in that order", "feed owl; then; feed goat; feed zebra", '"order"'),
+            ("Nourish the owl, but before that weigh the goat", "feed owl; then; weigh goat", '"before"'),
+            ("Nourish the owl, but before that, weigh the goat", "feed owl; then; weigh goat", '"before"'),
+            ("Nourish every animal that we have borrowed", "feed every animal", "borrowed"),
+            ("Put the goat in a new harness", "weigh goat", "a new harness"),
+            ("Vaccinate the goat", "weigh goat; feed goat", "no words for"),
             ("Bitte die Ziege nicht füttern", "feed goat", '"nicht"'),
             ("Before anything else, nourish all the birds and the goat", "feed goat", '"all"'),
             ("Nourish the goat without going through the food room", "feed goat", "without going"),

@@ -10,6 +10,7 @@ use crate::world::grammar::mentions::{Mention, Sense};
 use crate::world::words::{Word, words};
 
 const ORDERS: &str = "then after afterwards before beforehand once first last lastly finally until till prior followed when \
+                      afterward subsequently thereafter firstly secondly \
                       dann danach zuerst bevor nachdem puis ensuite avant après luego después antes poi dopo prima depois";
 const EXCEPTIONS: &str =
     "except excluding but bar apart besides other save not skip außer sauf excepto menos tranne";
@@ -38,7 +39,29 @@ pub fn order(text: &str) -> Option<Word> {
         words[..at].last().is_some_and(|last| last.is("at the by"))
             || words[at].is("when") && words.get(at + 2).is_some_and(|it| it.is("can get"))
     };
-    (0..words.len()).find(|&at| words[at].is(ORDERS) && !is_idiom(at)).map(|at| words[at].clone())
+    (0..words.len())
+        .find(|&at| words[at].is(ORDERS) && !is_idiom(at))
+        .map(|at| words[at].clone())
+        .or_else(|| sequence(text))
+}
+
+/// The word that puts a whole list into an order: "in this order", "in turn".
+pub fn sequence(text: &str) -> Option<Word> {
+    let words = Vec::from_iter(
+        words(text).into_iter().filter(|it| !it.is("the this that following exact exactly given same")),
+    );
+    let is_sequence = |at: &usize| {
+        let is_purpose = words.get(at + 1).is_some_and(|next| next.is("to for"));
+        words[at - 1].is("in") && words[*at].is("order sequence turn succession") && !is_purpose
+    };
+    (1..words.len()).find(is_sequence).map(|at| words[at].clone())
+}
+
+/// Whether a clause is to be done before what was said earlier: "but before that, …", "handbooks first".
+pub fn comes_first(clause: &str) -> bool {
+    let words = words(clause);
+    words.iter().any(|it| it.is("first beforehand"))
+        || words.windows(2).any(|pair| pair[0].is("before") && pair[1].is("that this anything then"))
 }
 
 /// The words of a clause after the "once" or "not until" that begins it.

@@ -68,7 +68,7 @@ impl Prompt<'_> {
         }
     }
 
-    fn is_unsaid_work(&self, command: &Command) -> bool {
+    pub(super) fn is_unsaid_work(&self, command: &Command) -> bool {
         command.kind == Kind::Work && !is_said(command, &self.goals.vocabulary, self.request.instruction)
     }
 

@@ -179,6 +179,10 @@ impl<'a> Wording<'a> {
                 self.mentions.get(at + 1).is_some_and(|next| next.word.is(", . to")) && last.word.is("to")
             }
             [.., last] if last.word.is("to into onto") => true,
+            // "Put the owl in a cage"
+            [before @ .., thing, last] if last.word.is("in on") && is_thing(thing) => {
+                before.iter().rfind(|it| !it.word.is(DEFINITE)).is_some_and(|verb| verb.word.is_a("move"))
+            }
             [.., thing, and] if and.word.is("and") => is_thing(thing),
             [.., verb, particle] if particle.word.is("up out off") => verb.is_verb,
             [.., last] => last.is_verb || self.is_first_word(at - 1) && last.sense == Sense::Unknown,

@@ -9,6 +9,7 @@ use super::Check;
 use crate::world::chat::arguments::Meant;
 use crate::world::chat::cues;
 use crate::world::chat::prompt::Prompt;
+use crate::world::chat::verbs::is_said;
 use crate::world::chat::wording::objects;
 use crate::world::effects::literals;
 use crate::world::grammar::mentions::{Mention, Sense};
@@ -97,6 +98,15 @@ impl<'a> Check<'a> {
                     let others = types.iter().flat_map(|all| selected.iter().map(move |group| all - group));
                     selected.extend(Vec::from_iter(others));
                 }
+                if selected.is_empty()
+                    && !is_counted
+                    && taken.len() > 1
+                    && types.contains(&taken)
+                    && let Some(words) =
+                        self.restriction().filter(|it| !is_said(command, &goals.vocabulary, it))
+                {
+                    return Some(words);
+                }
                 let groups = if selected.is_empty() { types } else { selected };
                 let is_taken = |group: &BTreeSet<&Name>| {
                     taken.is_subset(group)
@@ -108,6 +118,15 @@ impl<'a> Check<'a> {
             }
         }
         None
+    }
+
+    /// The relative clause of "everything we have borrowed", which rules out some objects of the type.
+    fn restriction(&self) -> Option<&'a str> {
+        let is_head = |it: &Mention| matches!(it.sense, Sense::Kind(_) | Sense::Pronoun(_));
+        let begins = |it: &Mention| it.word.is("that which who whose i we they he she");
+        let at = self.mentions.windows(2).position(|pair| is_head(&pair[0]) && begins(&pair[1]))? + 1;
+        let last = self.mentions[at..].iter().take_while(|it| !it.word.is(", . : and")).last()?;
+        Some(&self.text[self.mentions[at].bytes.start..last.bytes.end])
     }
 
     /// "All the birds bar the owl"

@@ -15,6 +15,7 @@ use super::cues;
 use super::prompt::Prompt;
 use super::wording::objects;
 use crate::language::foreign;
+use crate::quotations;
 use crate::world::completeness::negations::Negation;
 use crate::world::completeness::{not_requested, not_stated, occurrences};
 use crate::world::effects::{Literal, effects, literals};
@@ -78,6 +79,7 @@ pub fn unkept(
     lost.map(not_stated)
         .chain(check.robot())
         .chain(check.trip())
+        .chain(check.surplus())
         .chain(check.repeated_choice())
         .chain(check.unfinished())
         .chain(check.nothing_to_do().filter(|_| !is_conditional))
@@ -189,6 +191,14 @@ impl<'a> Check<'a> {
         let word =
             words(self.text).into_iter().find(|it| self.prompt.is_foreign && !restricts && it.is(NOT))?;
         Some(&self.text[word.span])
+    }
+
+    /// An unknown verb stands for one kind of work. A small model pieces what the world lacks together from several.
+    fn surplus(&self) -> Option<String> {
+        let unsaid = self.prompt.wanted(self.meaning).filter(|it| self.prompt.is_unsaid_work(it));
+        let verbs = BTreeSet::from_iter(unsaid.map(|it| it.verb.as_str()));
+        let verb = verbs.into_iter().nth(quotations::clauses(self.text).len())?;
+        (!self.prompt.is_foreign).then(|| format!("the instruction has no words for \"{verb}\""))
     }
 
     /// Beside work, a small model sends a robot to where that is done.

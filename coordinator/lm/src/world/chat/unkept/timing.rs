@@ -27,8 +27,12 @@ impl<'a> Check<'a> {
                 _ if cues::is_prerequisite(&step.text) => {
                     !is_awaited(at) && steps.iter().all(|it| it.text != step.text || !it.after.is_empty())
                 }
-                [first, second, ..] if first.is(cues::LATER) && !second.is("that this anything") => {
-                    step.after.is_empty()
+                [first, _, ..] if first.is(cues::LATER) => {
+                    if cues::comes_first(&step.text) {
+                        !is_awaited(at)
+                    } else {
+                        step.after.is_empty()
+                    }
                 }
                 _ => false,
             }
@@ -39,8 +43,17 @@ impl<'a> Check<'a> {
             let is_meant = |step: &&Step| objects(&step.goal).any(|it| named.contains(it));
             !named.is_empty() && steps.iter().filter(is_meant).all(|step| !step.after.is_empty())
         };
-        let clauses = quotations::clauses(self.text).into_iter().map(|bytes| &self.text[bytes]);
-        let is_lost = clauses.filter(|it| words(it).iter().any(|word| word.is("first"))).any(is_not_first)
+        let all = quotations::clauses(self.text);
+        let clauses = all.iter().enumerate().map(|(at, bytes)| {
+            // "But before that, …" belongs to the next clause.
+            let is_bare = words(&self.text[bytes.clone()])
+                .iter()
+                .all(|it| it.is("but and before that this first beforehand ,"));
+            &self.text[bytes.start..all.get(at + 1).filter(|_| is_bare).unwrap_or(bytes).end]
+        });
+        let is_lost = clauses.filter(|it| cues::comes_first(it)).any(is_not_first)
+            || cues::sequence(self.text).is_some()
+                && steps.windows(2).any(|pair| pair[0].after == pair[1].after)
             || steps.iter().all(|step| step.after.is_empty())
             || steps.iter().enumerate().any(is_reversed);
         (steps.len() > 1 && is_lost).then(|| &self.text[word.span])
