@@ -95,6 +95,8 @@ class Commands(WithService):
         plan = steps(self.done("Schlep the bucket to the aviary, shunning the plaza", "move bucket to aviary; avoid plaza"))
         self.assertEqual([step for step in plan if step.endswith("plaza")], [])
         self.done("Nourish the owl, but before that weigh the goat", "weigh goat; then; feed owl")
+        self.done("Muck out the barn before that goat is fed", "sweep barn; then; feed goat")
+        self.done("Nourish all the animals we have", "feed every animal")
         self.done("In this order: nourish the owl, weigh the goat", "feed owl; then; weigh goat")
         self.done("Muck out the aviary within 9 steps", "sweep aviary; within 9 steps")
         self.assertEqual(self.read("Muck out the aviary within 2 steps", "sweep aviary; within 2 steps")["outcome"], "gave_up")
@@ -208,6 +210,7 @@ class Commands(WithService):
         (world / "problem.pddl").write_text("""(define (problem p) (:domain wet) (:objects r1 - robot hall - floor)
             (:init (damp hall) (grubby hall)) (:goal (damp hall)))""")
         self.assertIn("does more than that", self.read("Zhuzh the hall", "swab hall", world=world)["reason"])
+        self.assertEqual(steps(self.done("Zhuzh the hall", "swab hall; make not grubby hall", world=world)), ["swab r1 hall"])
 
     def test_a_forced_goal_leads_to_a_question_in_the_household(self):
         status, response = completion({"1": ["Bread at Fridge"]})

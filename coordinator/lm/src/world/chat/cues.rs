@@ -60,8 +60,12 @@ pub fn sequence(text: &str) -> Option<Word> {
 /// Whether a clause is to be done before what was said earlier: "but before that, …", "handbooks first".
 pub fn comes_first(clause: &str) -> bool {
     let words = words(clause);
-    words.iter().any(|it| it.is("first beforehand"))
-        || words.windows(2).any(|pair| pair[0].is("before") && pair[1].is("that this anything then"))
+    // In "before that goat is fed", "that" belongs to a subject.
+    let has_subject =
+        |at: usize| words[at..].iter().take_while(|it| !it.is(",")).take(5).any(|it| it.is_a("finite"));
+    let refers_back =
+        |at: usize| words[at - 1].is("before") && words[at].is("that this anything then") && !has_subject(at);
+    words.iter().any(|it| it.is("first beforehand")) || (1..words.len()).any(refers_back)
 }
 
 /// The words of a clause after the "once" or "not until" that begins it.

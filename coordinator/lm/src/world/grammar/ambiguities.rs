@@ -24,8 +24,9 @@ fn narrows_choice(earlier: &Clause, clause: &Clause) -> bool {
 
 /// "The flyers need printing, give that one to r3", read as loading them onto r3.
 fn assigns_work(earlier: &Clause, clause: &Clause, world: &World<'_>) -> bool {
-    let gives =
-        words(&clause.text).windows(2).any(|pair| pair[0].is("give hand pass") && pair[1].is("that this"));
+    let gives = words(&clause.text).windows(3).any(|run| {
+        run[0].is("give hand pass") && run[1].is("that this") && (run[2].is_one() || run[2].is("to job task"))
+    });
     gives && earlier.is_work() && clause.objects().iter().any(|it| world.is_robot(it))
 }
 

@@ -126,7 +126,7 @@ impl<'a> Check<'a> {
         let begins = |it: &Mention| it.word.is("that which who whose i we they he she");
         let at = self.mentions.windows(2).position(|pair| is_head(&pair[0]) && begins(&pair[1]))? + 1;
         let last = self.mentions[at..].iter().take_while(|it| !it.word.is(", . : and")).last()?;
-        Some(&self.text[self.mentions[at].bytes.start..last.bytes.end])
+        (!last.word.is("have got own")).then(|| &self.text[self.mentions[at].bytes.start..last.bytes.end])
     }
 
     /// "All the birds bar the owl"

@@ -223,7 +223,9 @@ impl<'a> Check<'a> {
             let action = vocabulary.domain.actions.iter().find(|it| it.name == command.source)?;
             let is_open = |(atom, value): Literal<'_>| {
                 let fact = GroundAtom::new(atom.predicate.clone(), objects(&step.goal).cloned());
-                atom.args == command.atom.args && facts.contains(&fact) != value
+                let mut others = self.alike.get(&atom.predicate).into_iter().flatten();
+                let is_wanted = others.any(|it| objects(it).eq(&fact.args));
+                !is_wanted && atom.args == command.atom.args && facts.contains(&fact) != value
             };
             let is_unfinished = effects(&action.effect).into_iter().any(is_open);
             is_unfinished
