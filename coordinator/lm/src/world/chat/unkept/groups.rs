@@ -14,7 +14,7 @@ use crate::world::chat::wording::objects;
 use crate::world::effects::literals;
 use crate::world::grammar::mentions::{Mention, Sense};
 
-const QUANTIFIERS: &str = "all every each both everything whatever anything";
+const QUANTIFIERS: &str = "all every each both everything";
 
 impl<'a> Check<'a> {
     pub(super) fn count(&self) -> Option<&'a str> {
@@ -45,7 +45,8 @@ impl<'a> Check<'a> {
             it.word.is(QUANTIFIERS)
                 || matches!(it.sense, Sense::Kind(_) | Sense::Property(_)) && it.word.is_plural()
         };
-        let word = self.mentions.iter().find(is_several)?;
+        let several = self.mentions.iter().find(is_several);
+        let word = several.or(self.mentions.iter().find(|it| it.word.is("whatever anything")))?;
         let Prompt { request, goals, .. } = self.prompt;
         // "All the birds and the goat"
         let is_listed = self.meaning.steps.iter().all(|step| {
@@ -107,7 +108,8 @@ impl<'a> Check<'a> {
                 {
                     return Some(words);
                 }
-                let groups = if selected.is_empty() { types } else { selected };
+                // "Whatever is about to expire" need not be a whole type.
+                let groups = if selected.is_empty() && several.is_some() { types } else { selected };
                 let is_taken = |group: &BTreeSet<&Name>| {
                     taken.is_subset(group)
                         && (is_counted || group.difference(&taken).copied().filter(is_unnamed).all(is_done))
