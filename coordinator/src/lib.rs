@@ -196,7 +196,7 @@ pub mod internal {
     pub use lamma_planning::auction::inspect::{Inspection, Recognised, Unrecognised, inspect};
     pub use lamma_planning::mission::reading::Choice;
     pub use lamma_planning::plan::own_methods::{
-        AllocatorRequest, OfferedRobot, OpenJob, OwnAllocator, OwnMethods, TravelTimes,
+        AllocatorRequest, Assignment, OfferedRobot, OpenJob, OwnAllocator, OwnMethods, TravelTimes,
     };
     pub use lamma_planning::plan::stages::{switch_off, who_planned};
     pub use lamma_planning::plan::team_plan::TeamPlan;

@@ -8,6 +8,7 @@
 //! table, is the list of facts that those bits refer to, and is published separately. To *say* a message is
 //! to publish it.
 
+mod continuity;
 pub(crate) mod edits;
 mod epochs;
 mod held;
@@ -66,8 +67,10 @@ use crate::trial::Trial;
 use crate::variables::Variables;
 use crate::vocabulary::FactTable;
 use crate::zones::Zones;
+use continuity::Continuing;
 use held::HeldRequests;
-use inputs::Injection;
+pub(crate) use inputs::Injection;
+pub use journal::LogEntry;
 use journal::{Recording, Version};
 use monitors::Watched;
 use objects::Declared;
@@ -121,6 +124,18 @@ struct StepState {
     /// The facts that may be restored, in lower case.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     withdrawn: BTreeSet<String>,
+    /// Present if simulated steps continue through arrivals and faults.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    continuing: Option<Continuing>,
+    /// The robots that faults at logical times have killed.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    killed: BTreeSet<AgentId>,
+    /// Those of them that the open epoch does not count as lost yet.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    dying: Vec<AgentId>,
+    /// When a rate last made a step of each robot fail.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    failed_at: BTreeMap<AgentId, f64>,
 }
 
 /// The world cannot be set up from its configuration or its journal.
@@ -310,7 +325,10 @@ impl Arbiter {
     }
 
     /// The logical time of the latest happening.
-    fn time(&self) -> Time {
+    pub(crate) fn time(&self) -> Time {
+        if self.steps_continue() {
+            return self.steps.time;
+        }
         self.wall_time().unwrap_or(self.steps.time.max(Time::from_units(self.clock.last())))
     }
 
@@ -322,24 +340,22 @@ impl Arbiter {
         result
     }
 
-    /// Applies the scripted events that are due before the agent's next step. True if one of them makes that
+    /// Applies the scripted events that are due before the agent's next step. Returns how many of them make that
     /// step fail.
-    fn happen(&mut self, recording: &Recording, agent: AgentId) -> bool {
-        let mut failed = false;
+    fn happen(&mut self, recording: &Recording, agent: AgentId) -> u32 {
+        let mut failures = 0;
         for happening in self.events.take(agent) {
             match happening {
-                Happening::Fail => {
-                    failed = true;
-                    self.write(record::happened(
-                        "fail".into(),
-                        Some(&self.agents[agent.index()].name),
-                        &Ok(Change::default()),
-                    ));
-                }
+                Happening::Fail => failures += 1,
                 Happening::Act(act) => self.befall(recording, &act, Some(agent)),
             }
         }
-        failed
+        failures
+    }
+
+    fn write_failure(&mut self, agent: AgentId) {
+        let name = &self.agents[agent.index()].name;
+        self.write(record::happened("fail".into(), Some(name), &Ok(Change::default())));
     }
 
     /// Applies an action that no robot has requested, if it is applicable. `before` is the robot whose step

@@ -2,7 +2,8 @@
 //!
 //! Processes run as fast as they can, so wall-clock time says nothing about a plan. The makespan that
 //! counts is the one of the applied steps under their own order: a step starts when its agent's previous
-//! step and all steps behind its gates have ended. A new epoch starts when everything before it has ended.
+//! step and all steps behind its gates have ended. Unless steps continue into a new epoch, it starts when
+//! everything before it has ended.
 
 use lamma_protocol::AgentId;
 use lamma_protocol::message::Gate;
@@ -60,7 +61,12 @@ impl LogicalClock {
     }
 
     pub fn new_epoch(&mut self) {
-        self.wait_until(self.last);
+        self.new_epoch_at(self.last);
+    }
+
+    /// Begins an epoch at a time at which steps may still be running.
+    pub fn new_epoch_at(&mut self, time: f64) {
+        self.wait_until(time);
         self.ends.iter_mut().for_each(Vec::clear);
     }
 

@@ -40,6 +40,7 @@ mod open_steps;
 mod publisher;
 mod record;
 mod reservation;
+mod sequencer;
 mod sight;
 mod trial;
 mod variables;
@@ -54,7 +55,8 @@ pub use events::{Event, Happening};
 /// What lamma's crates share among themselves. It is no stable interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::arbiter::after_open_steps;
     pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
+    pub use crate::arbiter::{LogEntry, after_open_steps};
     pub use crate::config::{Site, with_constraints, with_hidden, with_site, with_time_unit};
+    pub use crate::sequencer::{FailureTimes, OneOffFault, Sequencer, Sequencing, SlowSpell, TimedFaults};
 }

@@ -53,6 +53,9 @@ pub(crate) struct Begun {
     /// repetition.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub repetitions: Vec<(AgentId, StepIndex)>,
+    /// An injected failure aborts it at its end.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_doomed: bool,
 }
 
 impl OpenStep {
@@ -130,6 +133,10 @@ impl Undo {
     /// The facts and numbers that it takes back.
     pub fn texts(&self) -> impl Iterator<Item = &String> {
         self.facts.keys().chain(self.shifts.keys())
+    }
+
+    pub fn has_fact(&self, text: &str) -> bool {
+        self.facts.keys().any(|fact| fact.eq_ignore_ascii_case(text))
     }
 
     /// Leaves alone a fact or number that has been set by something else since.

@@ -20,7 +20,7 @@ class Job:
     goal: tuple[str, ...]
     """What shall hold, in PDDL."""
     bids: Mapping[str, float]
-    """For each robot that can do the job: how long it takes if it starts now. There is at least one."""
+    """For each robot that can do the job: the time from now until it would be done. There is at least one."""
     origin: str | None = None
     """The place at which it begins, in a world with a map."""
     destination: str | None = None
@@ -47,11 +47,14 @@ class Situation:
     time: float
     """The logical time now."""
     at: Mapping[str, str]
-    """The place of each robot that has one."""
+    """The place of each robot that has one, once it is free."""
+    free_at: Mapping[str, float]
+    """The logical time at which each robot's running step ends. Its bids include that wait."""
 
     def __init__(self, request: Mapping[str, Any], output: TextIO) -> None:
         self.seed, self.time = request["seed"], request["time"]
         self.at = {robot["name"]: robot["at"] for robot in request["robots"] if "at" in robot}
+        self.free_at = {robot["name"]: robot.get("free_at", self.time) for robot in request["robots"]}
         self._output = output
         places = {job[end] for job in request["jobs"] for end in ("from", "to") if end in job}
         self._index = {place: index for index, place in enumerate(sorted(places))}
@@ -66,10 +69,14 @@ class Situation:
     def duration(self, robot: str, job: Job, after: Job | None = None) -> float:
         """How long the robot takes for a job, with the way from the end of another or else from where it is.
 
-        It is infinite if the robot cannot do the job, and the bid in a world without a map.
+        It is infinite if the robot cannot do the job, and the bid in a world without a map. The wait for the robot's
+        running step counts only towards its first job.
         """
         bid = job.bids.get(robot, math.inf)
-        if after is None or after.destination is None or job.origin is None or robot not in self.at or bid == math.inf:
+        if after is None or bid == math.inf:
+            return bid
+        bid -= self.free_at[robot] - self.time
+        if after.destination is None or job.origin is None or robot not in self.at:
             return bid
         if robot not in self._times:
             self._times[robot] = self.travel_times(robot, [*self._index, self.at[robot]])

@@ -108,7 +108,10 @@ impl Rebid {
             "after" => task.goals.last_mut()?.after.push(first.parse().ok()?),
             "passing" => task.goals.last_mut()?.is_lasting = false,
             "by" => task.goals.last_mut()?.robots = Some(names(rest)),
-            "robot" => task.robots.push(Robot { name: Name::new(first), skills: names(others) }),
+            "robot" => {
+                task.robots.push(Robot { name: Name::new(first), skills: names(others), busy_for: 0.0 })
+            }
+            "busy-for" => task.robots.last_mut()?.busy_for = number()?,
             "kept" => *start = Start::Kept(Vec::new()),
             "rival" => *start = Start::Rival(Vec::new()),
             "step" => {
@@ -145,8 +148,11 @@ impl Rebid {
             writeln!(f, "; function-price {price} {function}")?;
         }
         task.goals.iter().try_for_each(|goal| write_goal(goal, f))?;
-        for Robot { name, skills } in &task.robots {
+        for Robot { name, skills, busy_for } in &task.robots {
             writeln!(f, "; robot {name} {}", words(skills))?;
+            if *busy_for > 0.0 {
+                writeln!(f, "; busy-for {busy_for}")?;
+            }
         }
         let (term, steps) = match start {
             Start::Empty => return Ok(()),
@@ -254,7 +260,7 @@ mod tests {
             domain: timed.domain,
             timing: Timing::new(timed.durative, parsed.literals),
             objects: parsed.problem.objects,
-            robots: vec![Robot { name: Name::new("ada"), skills: names("light") }],
+            robots: vec![Robot { name: Name::new("ada"), skills: names("light"), busy_for: 2.5 }],
             facts: Default::default(),
             values: [(used.clone(), 0.0)].into(),
             now: 1.5,

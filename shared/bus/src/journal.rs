@@ -29,6 +29,8 @@ pub struct Journal {
     sum: u32,
     head: Head,
     durable: bool,
+    /// A snapshot replaces everything before it.
+    compacts: bool,
     /// How many records were ever written, those that snapshots have replaced included.
     written: u64,
     /// Where that number is noted after each append.
@@ -48,6 +50,11 @@ pub mod internal {
         let journal = Journal { count: Some(count), ..journal };
         journal.note_count();
         journal
+    }
+
+    /// Lets a snapshot replace everything before it, as in a durable journal.
+    pub fn compacting(journal: Journal) -> Journal {
+        Journal { compacts: true, ..journal }
     }
 
     /// How many records snapshots have replaced, as the first line of a journal says.
@@ -110,7 +117,7 @@ impl Journal {
         let synced = journal.file.sync_all().and_then(|()| disk::sync_parent(path));
         synced.map_err(|source| journal.unwritable(source))?;
         disk::reserve(&journal.file, RESERVED_BYTES);
-        Ok((Journal { durable: true, ..journal }, records))
+        Ok((Journal { durable: true, compacts: true, ..journal }, records))
     }
 
     fn read(path: &Path, of: &str) -> Result<(Journal, Vec<String>), JournalError> {
@@ -154,6 +161,7 @@ impl Journal {
                     sum: contents.sum,
                     head: contents.head,
                     durable: false,
+                    compacts: false,
                     written,
                     count: None,
                 },
@@ -161,7 +169,8 @@ impl Journal {
             ));
         }
         let head = Head { version: JOURNAL_VERSION, of: of.into(), began_us: now_us() };
-        let mut journal = Journal { file, path, sum: 0, head, durable: false, written: 0, count: None };
+        let mut journal =
+            Journal { file, path, sum: 0, head, durable: false, compacts: false, written: 0, count: None };
         journal.write_records(&[journal.head_record(0)])?;
         Ok((journal, Vec::new()))
     }
@@ -184,10 +193,11 @@ impl Journal {
     }
 
     fn write_records(&mut self, records: &[String]) -> Result<(), JournalError> {
-        if self.durable
+        if self.compacts
             && let Some(at) = records.iter().rposition(|record| record.starts_with(SNAPSHOT))
         {
             match self.replace(self.written + at as u64, &records[at..]) {
+                Ok(()) if !self.durable => return Ok(()),
                 Ok(()) => return disk::sync_parent(&self.path).map_err(|source| self.unwritable(source)),
                 Err(error) => tracing::warn!("{} is not compacted: {error}", self.path.display()),
             }
@@ -205,10 +215,14 @@ impl Journal {
         let file = File::create(&new)?;
         file.try_lock()?;
         let sum = write(&file, write(&file, 0, &[self.head_record(replaced)])?, records)?;
-        file.sync_all()?;
+        if self.durable {
+            file.sync_all()?;
+        }
         std::fs::rename(&new, &self.path)?;
         (self.file, self.sum) = (file, sum);
-        disk::reserve(&self.file, RESERVED_BYTES);
+        if self.durable {
+            disk::reserve(&self.file, RESERVED_BYTES);
+        }
         Ok(())
     }
 

@@ -54,6 +54,7 @@ pub mod internal {
     pub use crate::timed::Improving;
     pub use crate::timed::footprint::clash;
     pub use crate::timed::halves::cut;
+    pub use crate::timed::running::{AfterRunning, Running};
     pub use crate::validator::{Invalid, Judgement, PlanSteps, Valid, Validator};
 }
 

@@ -23,7 +23,7 @@ const HEAD: usize = 10;
 const USUAL_BYTES: usize = 128;
 
 /// The version of the wire format. Both ends must agree.
-pub const WIRE_VERSION: u16 = 7;
+pub const WIRE_VERSION: u16 = 8;
 
 /// The largest message, in bytes; larger ones are refused on both sides. Only the simulator's list of facts may be larger.
 pub const MAX_MESSAGE_BYTES: usize = 8 << 20;
@@ -190,10 +190,24 @@ impl Status {
 }
 
 impl<'a> Frame<'a> {
-    /// Decodes the status. A frame without one has whole-numbered time and nothing else.
+    /// Decodes the status. A frame without a readable one has whole-numbered time and nothing else.
     pub fn status(&self) -> Status {
+        self.checked_status().unwrap_or_else(|_| self.plain_status())
+    }
+
+    /// Like [`Frame::status`], but a status that cannot be decoded is an error.
+    #[doc(hidden)]
+    pub fn checked_status(&self) -> Result<Status, CodecError> {
+        if self.trailer().is_empty() {
+            return Ok(self.plain_status());
+        }
+        let why = "the status of the world state cannot be decoded: use the same build on all ends";
+        self.decode_status(|_| true).ok_or_else(|| CodecError::Malformed(why.into()))
+    }
+
+    fn plain_status(&self) -> Status {
         let whole = self.makespan() as f64;
-        self.decode_status(|_| true).unwrap_or(Status { time: whole, makespan: whole, ..Status::default() })
+        Status { time: whole, makespan: whole, ..Status::default() }
     }
 
     /// A status with nothing but one robot's attempts, observations, readiness and hold.

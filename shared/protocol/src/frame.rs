@@ -22,15 +22,18 @@ use thiserror::Error;
 use crate::id::{AgentId, Epoch, StepIndex};
 use crate::message::Gate;
 
-/// "LAMMAF" and the layout version.
-const MAGIC: u64 = 0x4c41_4d4d_4146_0001;
+/// "LAMMAF" and the layout version, which covers the status too.
+const MAGIC: u64 = 0x4c41_4d4d_4146_0002;
 const FIXED: usize = 7;
 
 /// Bytes that are not a frame of this layout.
 #[derive(Debug, Error, PartialEq, Eq)]
 pub enum FrameError {
     /// The first word is wrong: foreign bytes, or another version of this software.
-    #[error("not a world frame of this version (first word {found:#018x}, expected {MAGIC:#018x})")]
+    #[error(
+        "not a world frame of this version (first word {found:#018x}, expected {MAGIC:#018x}): use the same build \
+         on all ends"
+    )]
     Foreign {
         /// The word found.
         found: u64,

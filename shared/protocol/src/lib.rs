@@ -38,6 +38,7 @@ mod prohibition;
 pub mod record;
 pub mod repeat;
 mod retime;
+mod running;
 mod shell;
 pub mod status;
 pub mod timing;
@@ -69,7 +70,8 @@ pub mod internal {
     pub use crate::payload::{AddedRobot, Object, ObjectChanges, ObjectEdit, OperatorInput, Packet, Payload};
     pub use crate::prohibition::{Argument, Prohibition};
     pub use crate::released_methods;
-    pub use crate::retime::{ScheduledStep, ScheduledSteps, StepId, retime};
+    pub use crate::retime::{Moment, ScheduledStep, ScheduledSteps, StepId, retime};
+    pub use crate::running::{Continuity, RunningStep, Setback};
     pub use crate::shell::{shell_operand, shell_word};
     pub use crate::typed::{Input, Output};
     pub use crate::view::{Interest, View, Views};

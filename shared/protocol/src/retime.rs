@@ -18,7 +18,7 @@ use crate::wire::Step;
 pub type StepId = (AgentId, StepIndex);
 
 /// What decides when a step starts.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct ScheduledStep {
     /// Its gates.
     pub gates: Vec<Gate>,
@@ -41,15 +41,19 @@ pub type ScheduledSteps = BTreeMap<u16, Vec<ScheduledStep>>;
 
 /// A start or an end.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Moment {
-    planned: Time,
-    actual: Time,
+pub struct Moment {
+    /// When the plan expects it.
+    pub planned: Time,
+    /// When it happens.
+    pub actual: Time,
 }
 
 /// The slots in which the steps really start, if each takes `factor(step, start)` times its planned duration. The
-/// slots' durations stay as planned. Dependent happenings stay `separation` apart.
+/// slots' durations stay as planned. Dependent happenings stay `separation` apart. `earlier` has the ends that
+/// [`Awaited::Earlier`] refers to.
 pub fn retime(
     plan: &ScheduledSteps,
+    earlier: &[Moment],
     separation: Time,
     factor: impl Fn(StepId, Time) -> f64,
 ) -> BTreeMap<StepId, Slot> {
@@ -65,7 +69,7 @@ pub fn retime(
     // The start and the end of each step so far, by the gate that it opens.
     let mut placed: BTreeMap<Gate, (Moment, Moment)> = BTreeMap::new();
     // Starts and ends that a later step may still have to wait for.
-    let mut pending: BTreeSet<Moment> = BTreeSet::new();
+    let mut pending: BTreeSet<Moment> = earlier.iter().copied().collect();
     for ((agent, index), slot) in &mut slots {
         let (planned, planned_end) = (slot.start, slot.start + slot.duration);
         slot.start = if slot.flexible {
@@ -74,6 +78,7 @@ pub fn retime(
                 Awaited::Begin(gate) => placed.get(&gate).map(|(start, _)| *start),
                 Awaited::End(gate) => placed.get(&gate).map(|(_, end)| *end),
                 Awaited::Literal(_) => None,
+                Awaited::Earlier(position) => earlier.get(position).copied(),
             };
             let gates = gates.iter().copied().chain([Gate { agent: *agent, done: *index }]).map(Awaited::End);
             let begin = gates.chain(waits.begin.iter().copied()).filter_map(moment);
@@ -81,10 +86,10 @@ pub fn retime(
             let by_end = end.map(|moment| release(moment, planned_end) - slot.duration);
             begin.map(|moment| release(moment, planned)).chain(by_end).fold(planned, Time::max)
         } else {
-            let earlier =
+            let before =
                 Vec::from_iter(pending.iter().copied().take_while(|moment| moment.planned <= planned));
             pending.retain(|moment| moment.planned > planned);
-            earlier.into_iter().map(|moment| release(moment, planned)).fold(planned, Time::max)
+            before.into_iter().map(|moment| release(moment, planned)).fold(planned, Time::max)
         };
         let duration = Time::from_units(slot.duration.units() * factor((*agent, *index), slot.start));
         let start = Moment { planned, actual: slot.start };
@@ -122,7 +127,7 @@ mod tests {
             (3, step(3, 4.5, vec![], vec![Awaited::End(gate(1))])),
         ];
         let factor = |(agent, _), _| if agent == AgentId(0) { 5.0 } else { 1.0 };
-        let slots = retime(&plan.into(), Time::from_units(0.001), factor);
+        let slots = retime(&plan.into(), &[], Time::from_units(0.001), factor);
         slots.values().map(|slot| (slot.rank, slot.start.units())).collect()
     }
 
@@ -130,5 +135,16 @@ mod tests {
     fn a_delay_reaches_only_dependent_steps_unless_the_plan_keeps_its_order() {
         assert_eq!(starts(true), [(0, 0.0), (2, 10.001), (1, 4.0), (3, 10.002)]);
         assert_eq!(starts(false), [(0, 0.0), (1, 10.001), (2, 10.002), (3, 10.003)]);
+    }
+
+    #[test]
+    fn a_step_waits_for_the_real_end_of_a_step_of_an_earlier_epoch() {
+        let [start, duration, planned, actual] = [3.001, 2.0, 3.0, 9.0].map(Time::from_units);
+        let slot = Slot { rank: 0, start, duration, next: None, overlapped: false, flexible: true };
+        let step =
+            |begin| ScheduledStep { gates: vec![], slot: Some(slot), waits: Waits { begin, end: vec![] } };
+        let plan = [(0, vec![step(vec![Awaited::Earlier(0)])]), (1, vec![step(vec![])])].into();
+        let slots = retime(&plan, &[Moment { planned, actual }], Time::from_units(0.001), |_, _| 1.0);
+        assert_eq!(Vec::from_iter(slots.values().map(|slot| slot.start.units())), [9.001, 3.001]);
     }
 }

@@ -13,6 +13,7 @@ use crate::look_ahead::{Readiness, Stage};
 use crate::message::{Act, Refusal};
 use crate::monitor::MonitorRecord;
 use crate::pace::Pace;
+use crate::running::Continuity;
 use crate::timing::Time;
 
 /// Time, numbers and open attempts, as of one frame.
@@ -98,6 +99,12 @@ pub struct Status {
     /// further than to one that has changed something else.
     #[doc(hidden)]
     pub differences: Vec<Vec<u32>>,
+    /// Present if simulated steps continue through arrivals and faults.
+    #[doc(hidden)]
+    pub continuity: Option<Continuity>,
+    /// The robots that a fault is killing. Logical time stands until an epoch opens in which all of them are lost.
+    #[doc(hidden)]
+    pub dying: Vec<AgentId>,
 }
 
 /// Identifies one start of a robot's process. Only the session that asked for a step may start it.
@@ -180,7 +187,9 @@ mod tests {
         let frame = Frame::new(&words).unwrap();
         assert_eq!((frame.status(), frame.status_of(AgentId(1))), (all, own));
         for cut in header..words.len() {
-            assert_eq!(Frame::new(&words[..cut]).unwrap().status(), Status::default());
+            let frame = Frame::new(&words[..cut]).unwrap();
+            assert_eq!(frame.status(), Status::default());
+            assert_eq!(frame.checked_status().is_ok(), cut == header);
         }
     }
 

@@ -18,6 +18,9 @@ pub enum Awaited {
     End(Gate),
     /// The timed literal with this index, in the order of time.
     Literal(usize),
+    /// The end of the step of an earlier epoch that has this position in
+    /// [`Continuity::running`](crate::internal::Continuity::running).
+    Earlier(usize),
 }
 
 /// What the two ends of a step wait for.

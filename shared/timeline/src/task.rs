@@ -46,6 +46,8 @@ pub struct Robot {
     pub name: Name,
     /// The actions of its own domain.
     pub skills: Vec<Name>,
+    /// For how long from the plan's start it is still busy with an earlier step.
+    pub busy_for: f64,
 }
 
 /// A condition that the plan is to reach.

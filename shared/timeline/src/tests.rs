@@ -200,7 +200,7 @@ impl Site {
             domain: timed.domain,
             robots: problem.objects[..self.robots]
                 .iter()
-                .map(|robot| Robot { name: robot.name.clone(), skills: skills.clone() })
+                .map(|robot| Robot { name: robot.name.clone(), skills: skills.clone(), busy_for: 0.0 })
                 .collect(),
             objects: problem.objects.clone(),
             facts: Default::default(),

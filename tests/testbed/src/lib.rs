@@ -28,7 +28,10 @@ pub mod schedules;
 mod sites;
 pub mod standing;
 mod stimulus;
+mod tap;
 pub mod testbed;
+#[doc(hidden)]
+mod timed_run;
 mod trace;
 #[doc(hidden)]
 mod written;
@@ -36,5 +39,6 @@ mod written;
 /// What the written scenarios in `tests/written` use. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::timed_run::{Finished, TimedRun};
     pub use crate::written::*;
 }

@@ -2,7 +2,7 @@
 //!
 //! The coordinator asks for an epoch with a *grant*, which lists the lost robots. The old epoch then
 //! *drains*: its running steps end before the new one opens, unless they are in doubt or are *carried over*
-//! into it.
+//! into it. Where steps [continue](super::continuity), all are carried over and no time passes.
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
@@ -32,7 +32,9 @@ impl Arbiter {
         }
         self.granted = Some(revision);
         self.intervene(inputs);
-        if grant.epoch > self.steps.draining.as_ref().map_or(self.epoch, |pending| pending.epoch) {
+        // The order in which simultaneous deaths are noticed is a race, so no epoch opens between them.
+        let has_all_deaths = self.steps.dying.iter().all(|agent| grant.lost.contains(agent));
+        if has_all_deaths && grant.epoch > self.steps.draining.as_ref().map_or(self.epoch, |it| it.epoch) {
             self.grant_epoch(grant, carry_over);
         }
     }
@@ -51,8 +53,8 @@ impl Arbiter {
         }
         self.steps.draining = Some(grant);
         self.end_finished();
-        if self.has_open_envelope() {
-            // Running the clock to the last end would use up the time in which the enclosed steps can be done.
+        if self.steps_continue() || self.has_open_envelope() {
+            // Running the clock to an envelope's end would use up the time in which the enclosed steps can be done.
             self.open_epoch(recording);
             self.steps.horizon = Some(self.steps.time);
         } else if carry_over {
@@ -93,15 +95,22 @@ impl Arbiter {
         for agent in before.difference(&self.lost).copied().collect::<Vec<_>>() {
             self.reset(agent);
         }
+        self.steps.dying.clear();
+        if self.steps_continue() {
+            self.carry_steps_over();
+        }
+        // The coordinator finishes the work inside an envelope if steps are listed as carried over.
+        let lists_carried_over = !self.steps_continue() || self.has_open_envelope();
         self.steps.refused = self.final_refusals();
         self.epoch = grant.epoch;
         self.closed = std::mem::replace(&mut self.progress, vec![StepIndex(0); self.agents.len()]);
         self.publisher.acks.forget();
-        let carried_over = self.open.iter().filter(|open| open.begun.awaited && !open.is_in_doubt());
+        let carried_over =
+            self.open.iter().filter(|open| lists_carried_over && open.begun.awaited && !open.is_in_doubt());
         self.steps.carried_over = carried_over.map(|open| open.begun.agent).collect();
         self.open.iter_mut().for_each(|open| open.begun.awaited = false);
         let ahead = self.time_ahead();
-        let keeps_time = self.open.iter().any(|open| open.begun.on_clock);
+        let keeps_time = self.steps_continue() || self.open.iter().any(|open| open.begun.on_clock);
         if self.temporal && !keeps_time && (self.closed.iter().any(|done| done.0 > 0) || ahead.is_some()) {
             // The next plan may depend on the last happening, so it may not share its time.
             self.run_until(Some(self.time().max(ahead.unwrap_or_default()) + Time::from_units(SEPARATION)));
@@ -111,7 +120,12 @@ impl Arbiter {
         self.paces.has_discovery = false;
         self.steps.time = self.wall_time().unwrap_or(self.steps.time);
         (self.steps.next_rank, self.steps.horizon, self.steps.halted) = (0, None, false);
-        self.clock.new_epoch();
+        if self.steps_continue() {
+            self.clock.new_epoch_at(self.steps.time.units());
+            self.paces.considered = self.steps.time;
+        } else {
+            self.clock.new_epoch();
+        }
         let lost = self.lost.iter().filter_map(|a| self.agents.get(a.index()));
         self.write(record::epoch(self.epoch, lost.map(|spec| spec.name.to_string()).collect()));
     }

@@ -1,6 +1,6 @@
 //! Fault injection at a logical time, for experiments that wrap the arbiter.
 //!
-//! The fault injector in `lamma-team` asks when a request would begin, and injects an action or a failure
+//! The [`Sequencer`](crate::sequencer::Sequencer) asks when a request would begin, and injects an action or a failure
 //! before it. Injections are journalled, so they survive a restart. A plan *keeps to the clock* if its steps
 //! begin in the order of their planned start times.
 
@@ -20,7 +20,9 @@ impl Arbiter {
     pub fn time_of(&self, agent: AgentId, request: &Request) -> f64 {
         match request.slot {
             Some(slot) => slot.start.units(),
-            None => self.after_past_windows(self.clock.start(agent, &request.gates), &request.act),
+            None => {
+                self.after_past_windows(self.start_after(agent, &request.gates, &request.waits), &request.act)
+            }
         }
     }
 
@@ -65,10 +67,50 @@ impl Arbiter {
         self.injected.iter().filter_map(|injection| match injection {
             Injection::Act(agent, act) => Some((*agent, Happening::Act(ground_act(act)))),
             Injection::Failure(agent) => Some((*agent, Happening::Fail)),
-            Injection::Slowdown(..) | Injection::Pause(_) | Injection::Arrival(_) | Injection::KeepClock => {
-                None
-            }
+            _ => None,
         })
+    }
+
+    /// Whether logical time stands until the coordinator has decided.
+    pub(crate) fn is_stopped(&self) -> bool {
+        self.steps.halted || self.paces.paused_at.is_some() || !self.steps.dying.is_empty()
+    }
+
+    pub(crate) fn is_draining(&self) -> bool {
+        self.steps.draining.is_some()
+    }
+
+    pub(crate) fn dying(&self) -> &[AgentId] {
+        &self.steps.dying
+    }
+
+    /// Whether a fault has killed the robot, also before a restart.
+    pub(crate) fn was_killed(&self, agent: AgentId) -> bool {
+        self.steps.killed.contains(&agent)
+    }
+
+    /// When a rate last made a step of the robot fail.
+    pub(crate) fn failed_at(&self, agent: AgentId) -> Option<f64> {
+        self.steps.failed_at.get(&agent).copied()
+    }
+
+    /// Whether the robot's next step is to fail.
+    pub(crate) fn is_to_fail(&self, agent: AgentId) -> bool {
+        self.events.failing.contains(&agent)
+    }
+
+    /// Whether the robot's progress waits for the end of an open step.
+    pub(crate) fn awaits_end(&self, agent: AgentId) -> bool {
+        self.steps_of(agent).any(|open| open.begun.awaited)
+    }
+
+    pub(crate) fn next_rank(&self) -> usize {
+        self.steps.next_rank as usize
+    }
+
+    /// How long after its request a simulated step is judged, in milliseconds.
+    pub(crate) fn step_ms(&self) -> u64 {
+        self.step_ms
     }
 
     pub(super) fn apply_injection(&mut self, recording: &Recording, injection: &Injection) {
@@ -98,6 +140,29 @@ impl Arbiter {
                 self.apply_injection(recording, &Injection::Pause(*time));
             }
             Injection::KeepClock => self.keeps_clock = true,
+            Injection::Continue => {
+                self.steps.continuing.get_or_insert_default();
+                self.changed(recording);
+            }
+            Injection::Advance(time) => {
+                self.run_to(*time);
+                self.changed(recording);
+            }
+            Injection::Reveal(request) => {
+                if let Some(key) = self.doomed_in_the_way(request) {
+                    self.end(key);
+                }
+                self.changed(recording);
+            }
+            Injection::FailureAtRate(agent, time) => {
+                self.events.failing.push(*agent);
+                self.steps.failed_at.insert(*agent, *time);
+            }
+            Injection::Kill(victims) => {
+                self.steps.killed.extend(victims);
+                self.steps.dying.extend(victims.iter().filter(|agent| !self.lost.contains(agent)));
+                self.changed(recording);
+            }
         }
     }
 }

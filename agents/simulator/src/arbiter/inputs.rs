@@ -2,7 +2,7 @@
 
 use lamma_protocol::AgentId;
 use lamma_protocol::attempt::AttemptState;
-use lamma_protocol::internal::{OperatorInput, Readiness};
+use lamma_protocol::internal::{OperatorInput, Readiness, Request};
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::Time;
@@ -37,7 +37,7 @@ pub(super) enum Outside {
 /// What an experiment does to the arbiter.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Injection {
+pub(crate) enum Injection {
     /// An action that is nobody's, before a step of this robot.
     Act(AgentId, Act),
     /// The robot's next step fails.
@@ -49,4 +49,14 @@ pub(super) enum Injection {
     /// The clock runs on to this time, at which a goal arrives, and pauses there.
     Arrival(Time),
     KeepClock,
+    /// Simulated steps continue through arrivals and faults from now on.
+    Continue,
+    /// In such a run, the clock runs on to this time.
+    Advance(Time),
+    /// A doomed step fails before its end, since this step would use its start effects.
+    Reveal(Request),
+    /// The robot's next step, which begins at this time, fails because of a rate.
+    FailureAtRate(AgentId, f64),
+    /// These robots die now.
+    Kill(Vec<AgentId>),
 }

@@ -28,6 +28,9 @@ const FACTS_PER_RECORD: usize = 8;
 /// How a snapshot's record begins.
 const WHOLE_HEAD: &str = "{\"whole\":";
 
+/// An entry of the event log, with the time at which it was made.
+pub type LogEntry = (Tick, Box<lamma_protocol::record::Entry>);
+
 /// Shows that a record is being applied. Only this module can make one, and a new version needs one.
 pub(super) struct Recording(());
 
@@ -103,7 +106,7 @@ impl Entry {
 /// Changes, each with its record.
 impl Arbiter {
     /// Begins or refuses the requested step, and journals that unless the refusal is transient.
-    pub(super) fn judge(&mut self, agent: AgentId, request: Request, session: Option<Session>) {
+    pub(crate) fn judge(&mut self, agent: AgentId, request: Request, session: Option<Session>) {
         let action = &request.act.action;
         let withheld = !self.has_skill(agent, action) && self.is_former_skill(action);
         self.transact(Entry::Judged { at: self.now, agent, request, version: 0, session, withheld });
@@ -122,7 +125,7 @@ impl Arbiter {
         self.transact(Entry::Outside { at: self.now, input, version: 0, completes: true });
     }
 
-    pub(super) fn submit_injection(&mut self, what: Injection) {
+    pub(crate) fn submit_injection(&mut self, what: Injection) {
         self.transact(Entry::Injected { at: self.now, what, version: 0 });
     }
 
@@ -217,22 +220,55 @@ impl Arbiter {
     /// Brings a new arbiter to the end of its journal. A restarted simulator calls this; [`Arbiter::resume`] is a
     /// shorthand for an arbiter without options.
     pub fn replay<'a>(self, records: impl IntoIterator<Item = &'a str>) -> Result<Self, ArbiterError> {
-        let mut arbiter = self;
+        Ok(self.replay_with_log(records)?.0)
+    }
+
+    /// Like [`Arbiter::replay`]. Also returns the event log's entries for the records after the last snapshot.
+    #[doc(hidden)]
+    pub fn replay_with_log<'a>(
+        mut self,
+        records: impl IntoIterator<Item = &'a str>,
+    ) -> Result<(Self, Vec<LogEntry>), ArbiterError> {
         let records: Vec<&str> = records.into_iter().collect();
-        let first = records.iter().rposition(|record| record.starts_with(WHOLE_HEAD)).unwrap_or_default();
-        for (index, record) in records.iter().enumerate().skip(first) {
+        let first = records.iter().rposition(|record| Arbiter::is_snapshot(record)).unwrap_or_default();
+        let log = self.replay_records(records.iter().copied().enumerate().skip(first))?;
+        self.completes_observations = true;
+        if !records.is_empty() {
+            self.say_vocabulary();
+            self.say_frame();
+        }
+        self.since_whole = Some((records.len() - first) as u32);
+        Ok((self, log))
+    }
+
+    /// The event log's entries for all records of a journal from which no snapshot has removed any.
+    #[doc(hidden)]
+    pub fn whole_log<'a>(
+        mut self,
+        records: impl IntoIterator<Item = &'a str>,
+    ) -> Result<Vec<LogEntry>, ArbiterError> {
+        self.replay_records(
+            records.into_iter().enumerate().filter(|(_, record)| !Arbiter::is_snapshot(record)),
+        )
+    }
+
+    fn replay_records<'a>(
+        &mut self,
+        records: impl Iterator<Item = (usize, &'a str)>,
+    ) -> Result<Vec<LogEntry>, ArbiterError> {
+        let mut log = Vec::new();
+        for (index, record) in records {
             let fail = |why: String| ArbiterError(format!("record {} of its journal: {why}", index + 1));
             let entry = serde_json::from_str(record).map_err(|e| fail(e.to_string()))?;
-            arbiter.again(entry).map_err(fail)?;
-            arbiter.outputs.clear();
+            self.again(entry).map_err(fail)?;
+            for output in self.outputs.drain(..) {
+                match output {
+                    Output::Record(entry) if !Arbiter::is_snapshot(record) => log.push((self.now, entry)),
+                    _ => {}
+                }
+            }
         }
-        arbiter.completes_observations = true;
-        if !records.is_empty() {
-            arbiter.say_vocabulary();
-            arbiter.say_frame();
-        }
-        arbiter.since_whole = Some((records.len() - first) as u32);
-        Ok(arbiter)
+        Ok(log)
     }
 
     /// Whether this journal record makes all earlier ones unnecessary.

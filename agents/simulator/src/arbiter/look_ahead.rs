@@ -72,7 +72,7 @@ impl Arbiter {
             Awaited::Literal(index) => {
                 index < self.steps.literals || self.steps.literals_ahead.contains(&index)
             }
-            Awaited::Begin(_) | Awaited::End(_) => true,
+            Awaited::Begin(_) | Awaited::End(_) | Awaited::Earlier(_) => true,
         };
         self.clocked_slot(request).is_none()
             && ends_by_itself(request)
@@ -139,6 +139,7 @@ impl Arbiter {
             stage: Stage::Queued,
             is_disturbed: false,
             repetitions: Vec::new(),
+            is_doomed: false,
         };
         Some(OpenStep { begun, action, reserved })
     }

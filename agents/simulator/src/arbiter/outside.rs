@@ -98,7 +98,7 @@ impl Arbiter {
     }
 
     /// Takes the time of an input. The time in which this process did not run, as on a suspended host, is nobody's silence.
-    pub(super) fn set_now(&mut self, now: Tick) {
+    pub(crate) fn set_now(&mut self, now: Tick) {
         let stall_us = now.since_us(self.now.max(self.repeat_at));
         if stall_us > OWN_STALL_US {
             self.reported_at.values_mut().for_each(|at| *at = at.after_us(stall_us));

@@ -2,7 +2,7 @@
 //!
 //! A fault experiment injects a slowdown; a *pace* is the factor on a robot's durations from one of its steps
 //! on. When the first step at a new, slow pace has ended, or a hidden fact was discovered, `pauses_at` has
-//! `lamma-team` hold back further steps until the coordinator has decided whether to replan.
+//! the sequencer hold back further steps until the coordinator has decided whether to replan.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ pub(super) struct Paces {
     pub changes: Vec<Pace>,
     pub paused_at: Option<Time>,
     /// The coordinator has considered the paces that were known by then.
-    considered: Time,
+    pub considered: Time,
     /// The team has seen something that the coordinator has not considered.
     pub has_discovery: bool,
 }
@@ -37,7 +37,7 @@ impl Paces {
         planned * self.factor(agent)
     }
 
-    fn factor(&self, agent: AgentId) -> f64 {
+    pub fn factor(&self, agent: AgentId) -> f64 {
         self.injected.get(&agent).copied().unwrap_or(1.0)
     }
 
@@ -65,6 +65,13 @@ impl Arbiter {
         if self.paces.factor(agent) != factor {
             self.submit_injection(Injection::Slowdown(agent, factor));
         }
+    }
+
+    /// When the coordinator next has something to consider: a discovery, or the first step of a slow robot.
+    pub(crate) fn next_news(&self) -> Option<Time> {
+        let paces = &self.paces;
+        let slow = paces.changes.iter().filter(|pace| pace.factor > 1.0 && pace.known_at > paces.considered);
+        slow.map(|pace| pace.known_at).chain(paces.has_discovery.then(|| self.time())).min()
     }
 
     /// Whether steps that begin at this logical time must wait, because a robot has turned out to be slow by

@@ -121,6 +121,8 @@ impl Arbiter {
         status.next_literal = self.next_wall_literal().map(Time::units);
         status.paces.clone_from(&self.paces.changes);
         status.paused_at = self.paces.paused_at;
+        status.continuity = self.continuity();
+        status.dying.clone_from(&self.steps.dying);
         status.monitors = self.monitor_records();
         status.carried_over.clone_from(&self.steps.carried_over);
         let waiting = self.open.iter().map(|open| &open.begun).filter(|begun| begun.stage != Stage::Running);

@@ -18,7 +18,7 @@ use lamma_protocol::{AgentId, Revision};
 use super::Arbiter;
 use super::held::Held;
 use super::journal::Recording;
-use super::steps::BeginError;
+use super::steps::{BY_CHANCE, BeginError};
 use crate::open_step::{Begun, OpenStep, ground_act};
 use crate::record;
 use crate::reservation::Reservation;
@@ -210,25 +210,56 @@ impl Arbiter {
             return self.refuse(agent, request, Cause::TooEarly, &reason);
         }
         self.requested += 1;
-        let failed = self.happen(recording, agent);
+        let failures = self.happen(recording, agent);
         self.events.judged(agent);
-        if failed && self.grants_repetition(agent, request) {
-            // Without an answer the robot asks again.
-            let refusal = Refusal::new(request, Cause::Failed, "by no fault of the plan; it is repeated");
-            self.write(record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal));
-        } else if failed {
-            self.refuse(agent, request, Cause::Failed, "by no fault of the plan");
-        } else if let Some(reason) = self.objection(agent, request, session) {
-            self.refuse(agent, request, Cause::NotAllowed, &reason);
-        } else if let Err(error) = self.begin(agent, request, session) {
+        // The equipment cannot wait for a failure to take its time.
+        let is_doomed = failures > 0 && self.steps_continue() && !self.has_open_envelope();
+        let refusal = if failures > 0 && !is_doomed {
+            (0..failures).for_each(|_| self.write_failure(agent));
+            self.fail_at_once(agent, request)
+        } else {
+            self.try_to_begin(agent, request, session, is_doomed).err()
+        };
+        if let Some((cause, details)) = refusal {
+            if is_doomed {
+                self.write_failure(agent);
+            }
+            self.note_setback(agent, request, cause, &details);
+            self.refuse(agent, request, cause, &details);
+        }
+        self.changed(recording);
+    }
+
+    /// The refusal of a step that fails without taking time. `None` if its robot may ask for it again.
+    fn fail_at_once(&mut self, agent: AgentId, request: &Request) -> Option<(Cause, String)> {
+        self.steps.continuing.iter_mut().for_each(|continuing| continuing.instant_failures += 1);
+        if !self.grants_repetition(agent, request) {
+            return Some((Cause::Failed, BY_CHANCE.into()));
+        }
+        // Without an answer the robot asks again.
+        let refusal = Refusal::new(request, Cause::Failed, &format!("{BY_CHANCE}; it is repeated"));
+        self.write(record::refused(&self.agents[agent.index()].name, request.epoch.0, &refusal));
+        None
+    }
+
+    fn try_to_begin(
+        &mut self,
+        agent: AgentId,
+        request: &Request,
+        session: Option<Session>,
+        is_doomed: bool,
+    ) -> Result<(), (Cause, String)> {
+        if let Some(reason) = self.objection(agent, request, session) {
+            return Err((Cause::NotAllowed, reason));
+        }
+        self.begin(agent, request, session, is_doomed).map_err(|error| {
             let cause = match error {
                 BeginError::Unseen(_) => Cause::Unseen,
                 _ if self.reveal_conditions(&ground_act(&request.act)) => Cause::Assumption,
                 _ => Cause::Precondition,
             };
-            self.refuse(agent, request, cause, &error.to_string());
-        }
-        self.changed(recording);
+            (cause, error.to_string())
+        })
     }
 
     /// Why the agent may not do this in any state.
@@ -274,6 +305,15 @@ impl Arbiter {
         due.any(|literal| used.uses.iter().any(|(target, _)| *target.atom() == literal.atom))
     }
 
+    /// Whether the requested step of the open epoch has begun, or was refused for good.
+    pub(crate) fn has_judged(&self, agent: AgentId, request: &Request) -> bool {
+        let is_same =
+            |begun: &Begun| (begun.request.epoch, begun.request.step) == (request.epoch, request.step);
+        self.progress.get(agent.index()).is_none_or(|next| request.step < *next)
+            || self.is_answered(agent, request)
+            || self.steps_of(agent).any(|open| is_same(&open.begun))
+    }
+
     /// Whether this very request got its final answer before.
     pub(super) fn is_answered(&self, agent: AgentId, request: &Request) -> bool {
         let is_this = |ack: &&Ack| (ack.epoch, ack.step) == (request.epoch, request.step);
@@ -295,7 +335,7 @@ impl Arbiter {
         (0..self.agents.len() as u16).map(AgentId).filter_map(refusal).collect()
     }
 
-    pub(super) fn is_open(&self, gate: Gate) -> bool {
+    pub(crate) fn is_open(&self, gate: Gate) -> bool {
         self.progress.get(gate.agent.index()).is_some_and(|done| *done >= gate.done)
     }
 

@@ -32,7 +32,8 @@ impl Arbiter {
     /// Moves on to the next rank after the step of `slot` has begun, and runs the clock up to the next begin.
     pub(super) fn took_turn(&mut self, slot: Slot) {
         self.steps.next_rank += 1;
-        self.run_until(slot.next);
+        // Where steps continue, an arrival or a fault may come before the next begin.
+        self.run_until(if self.steps_continue() { Some(slot.start) } else { slot.next });
     }
 
     /// Advances the clock to `horizon`, or to the last end. It stops at the end of a step whose executor is not done.
@@ -60,7 +61,7 @@ impl Arbiter {
         }
     }
 
-    fn next_end(&self) -> Option<(Time, StepKey)> {
+    pub(super) fn next_end(&self) -> Option<(Time, StepKey)> {
         self.open.on_clock().map(|key| (self.open[key].begun.end, key)).min()
     }
 

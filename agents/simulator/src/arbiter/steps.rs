@@ -12,7 +12,7 @@ use lamma_planner::internal::Breach;
 use lamma_planner::interpreter::{ActError, Change, Violation, WorldState};
 use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Ack, Cause, Request, Stage, UNRANKED, Verdict};
+use lamma_protocol::internal::{Ack, Cause, Refusal, Request, Stage, UNRANKED, Verdict};
 use lamma_protocol::record::{Entry, StepEntry};
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
@@ -24,6 +24,9 @@ use crate::open_steps::StepKey;
 use crate::record;
 use crate::reservation::Reservation;
 use crate::trial::{self, Trial};
+
+/// The details of an injected failure.
+pub(super) const BY_CHANCE: &str = "by no fault of the plan";
 
 /// Why a step cannot begin.
 #[derive(Debug, Error)]
@@ -49,9 +52,10 @@ impl Arbiter {
         agent: AgentId,
         request: &Request,
         session: Option<Session>,
+        is_doomed: bool,
     ) -> Result<(), BeginError> {
         let slot = request.slot;
-        if !self.temporal && slot.is_none() && session.is_none() {
+        if !self.temporal && slot.is_none() && session.is_none() && !is_doomed {
             return self.apply_at_once(agent, request);
         }
         let clocked = self.clocked_slot(request);
@@ -91,7 +95,7 @@ impl Arbiter {
             start,
             end,
             reached: start,
-            on_clock: clocked.is_some(),
+            on_clock: clocked.is_some() || is_doomed,
             awaited: !clocked.is_some_and(|slot| slot.overlapped),
             undo: Undo::of(&self.state, &change),
             attempt: session.map(|session| self.new_attempt(agent, request, session, duration)),
@@ -99,10 +103,11 @@ impl Arbiter {
             stage: Stage::Running,
             is_disturbed: false,
             repetitions: Vec::new(),
+            is_doomed,
         };
         trial::apply(&mut self.state, &change);
         self.paces.note(agent, request, start, end);
-        if action.is_durative() || begun.attempt.is_some() {
+        if action.is_durative() || begun.attempt.is_some() || is_doomed {
             self.write_begun(&begun, &change);
         }
         self.follow(start, start, &change);
@@ -119,12 +124,19 @@ impl Arbiter {
         self.open.push(OpenStep { begun, action, reserved });
         match clocked {
             Some(slot) => self.took_turn(slot),
+            // Its duration may be 0.
+            None if is_doomed => self.run_until(Some(start)),
             None => {
                 self.note_last_slot(request);
                 self.end_finished();
             }
         }
         Ok(())
+    }
+
+    /// How long the agent's step would take if it began now.
+    pub(crate) fn duration_of(&self, agent: AgentId, request: &Request) -> f64 {
+        self.paces.duration(agent, self.planned_duration(&self.state, request).unwrap_or(0.0))
     }
 
     pub(super) fn planned_duration(&self, state: &WorldState, request: &Request) -> Result<f64, BeginError> {
@@ -197,7 +209,7 @@ impl Arbiter {
             self.keeps_constraints(&after, &change, self.time(), true)?;
         }
         let change = self.interpreter.apply(&mut self.state, &action)?;
-        let start = self.clock.start(agent, &request.gates);
+        let start = self.start_after(agent, &request.gates, &request.waits);
         self.paces.note(agent, request, Time::from_units(start), Time::from_units(start + duration));
         self.commit(agent, request, (start, start + duration), &change);
         self.learn_effects(Some(&action));
@@ -239,6 +251,11 @@ impl Arbiter {
             return self.abort(key, Cause::Precondition, &broken.to_string());
         }
         let open = &self.open[key];
+        if open.begun.is_doomed {
+            self.clock.reach(end.units());
+            self.abort(key, Cause::Failed, BY_CHANCE);
+            return self.write_failure(agent);
+        }
         if !real && let Err(broken) = self.may_end_now(open) {
             return self.abort(key, Cause::Precondition, &broken.to_string());
         }
@@ -255,7 +272,11 @@ impl Arbiter {
         self.commit(agent, &begun.request, (begun.start.units(), end.units()), &change);
         self.learn_effects(action.half(moment));
         if begun.awaited {
-            let running = self.open.of_agent(agent).find(|&own| self.open[own].is_running_for(Some(agent)));
+            let is_overlapped = |open: &OpenStep| {
+                open.is_running_for(Some(agent))
+                    && (!self.steps_continue() || open.begun.request.epoch == begun.request.epoch)
+            };
+            let running = self.open.of_agent(agent).find(|&own| is_overlapped(&self.open[own]));
             match running {
                 Some(earlier) => self.open[earlier].begun.awaited = true,
                 None => self.complete(agent, end.units()),
@@ -288,12 +309,17 @@ impl Arbiter {
         if is_repeated {
             return;
         }
+        self.note_closed(agent, &begun.request, (begun.start, begun.reached));
+        self.note_setback(agent, &begun.request, cause, details);
         if begun.request.epoch == self.epoch {
             self.steps.halted = true;
             let own = self.open.iter_mut().filter(|open| open.begun.agent == agent);
             own.for_each(|open| open.begun.awaited = false);
             let current = Request { step: self.progress[agent.index()], ..begun.request };
             self.refuse(agent, &current, cause, details);
+        } else if self.steps_continue() {
+            let refusal = Refusal::new(&begun.request, cause, details);
+            self.write(record::refused(&self.agents[agent.index()].name, begun.request.epoch.0, &refusal));
         } else {
             self.steps.disturbances += 1;
             if self.executors.is_empty() && self.declared.is_none() {
@@ -316,6 +342,7 @@ impl Arbiter {
         self.clock.reach(times.1);
         self.write(Entry::Applied(record::step(&self.agents[agent.index()].name, request, times, change)));
         let end = Time::from_units(times.1);
+        self.note_closed(agent, request, (Time::from_units(times.0), end));
         self.follow(end, end, change);
     }
 

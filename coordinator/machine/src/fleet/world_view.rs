@@ -11,6 +11,7 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::{Literal, WorldState};
 use lamma_planning::team::Team;
+use lamma_protocol::codec::CodecError;
 use lamma_protocol::internal::{Awaited, ObjectChanges, Refusal, Step, UNRANKED};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Slot;
@@ -72,15 +73,15 @@ impl WorldView {
     }
 
     /// Takes a frame, unless it is older than the one known. True if it is newer.
-    pub fn see(&mut self, frame: &Frame<'_>) -> bool {
+    pub fn see(&mut self, frame: &Frame<'_>) -> Result<bool, CodecError> {
         if self.frame().is_some_and(|known| frame.version() <= known.version()) {
-            return false;
+            return Ok(false);
         }
+        self.status = frame.checked_status()?;
         self.words.clear();
         self.words.extend_from_slice(frame.words());
-        self.status = frame.status();
         self.follow_frame();
-        true
+        Ok(true)
     }
 
     fn follow_frame(&mut self) {
@@ -193,7 +194,7 @@ impl WorldView {
                     |a: &Attempt| (a.epoch, a.agent, a.step.next()) == (frame.epoch(), gate.agent, gate.done);
                 frame.open(gate) || self.status.attempts.iter().any(is_it)
             }
-            Awaited::Literal(_) => true,
+            Awaited::Literal(_) | Awaited::Earlier(_) => true,
         };
         let is_due = |slot: Slot| match slot.flexible && self.status.has_executors || slot.rank == UNRANKED {
             true => step.waits.begin.iter().all(has_happened),
@@ -229,7 +230,7 @@ mod tests {
         let mut status = Status::default();
         status.new_facts = new_facts.iter().map(ToString::to_string).collect();
         status.append_to(&mut words);
-        assert!(view.see(&Frame::new(&words).unwrap()));
+        assert!(view.see(&Frame::new(&words).unwrap()).unwrap());
     }
 
     fn holding(view: &WorldView) -> Option<Vec<String>> {

@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::auction::{Planned, Request};
-use lamma_planning::mission::result::DeviationCode;
 use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::team_plan::TeamPlan;
 use lamma_protocol::message::EventKind;
@@ -26,8 +25,6 @@ pub(crate) struct Arrivals {
     /// The sub-goals of the last auction, ascending. Those that are reached are left out, so that a repair costs no more
     /// as they add up.
     auctioned: Vec<usize>,
-    /// Reached sub-goals that are auctioned all the same, since a plan would have undone them.
-    protected: BTreeSet<usize>,
 }
 
 impl Coordinator {
@@ -37,7 +34,7 @@ impl Coordinator {
     pub fn with_arrivals(mut self, times: Vec<Time>) -> Self {
         let subgoals = self.subgoals().iter().take(times.len());
         let goals = subgoals.map(|subgoal| self.interpreter.ground_condition(&subgoal.goal).ok()).collect();
-        self.arrivals = Arrivals { times, goals, ..Arrivals::default() };
+        self.arrivals = Arrivals { times, goals, auctioned: Vec::new() };
         self
     }
 
@@ -56,8 +53,7 @@ impl Coordinator {
 
     /// Whether a team without a plan tries again at the next arrival. A user's method that has failed ends the run.
     pub(crate) fn may_wait_for_arrival(&self) -> bool {
-        let deviations = &self.mission.details.deviations;
-        self.next_arrival().is_some() && deviations.iter().all(|it| it.code != DeviationCode::MethodFailed)
+        self.next_arrival().is_some() && !self.has_method_failed()
     }
 
     /// Whether the simulator has paused at the next arrival.
@@ -98,7 +94,7 @@ impl Coordinator {
         if open.is_empty() {
             return self.stand_by();
         }
-        let auctioned = Vec::from_iter(&open | &self.arrivals.protected);
+        let auctioned = Vec::from_iter(&open | &self.mission.protected);
         request.subgoals = auctioned.iter().map(|&subgoal| self.subgoals()[subgoal].clone()).collect();
         for step in &mut request.kept {
             step.subgoals = step.subgoals.iter().filter_map(|it| auctioned.binary_search(it).ok()).collect();
@@ -112,19 +108,24 @@ impl Coordinator {
     /// then includes.
     pub(crate) fn adopt_arrivals(&mut self, planned: &mut Planned) -> bool {
         let mut undone = self.open_arrivals(&planned.end);
-        let Arrivals { auctioned, protected, .. } = &mut self.arrivals;
+        let auctioned = &self.arrivals.auctioned;
         undone.retain(|subgoal| auctioned.binary_search(subgoal).is_err());
-        protected.extend(&undone);
+        self.mission.protected.extend(&undone);
         let of_ends = planned.plan.ends.iter_mut().flat_map(|end| &mut end.subgoals);
         let of_packages = planned.allocation.packages.iter_mut().flat_map(|package| &mut package.subgoals);
         of_ends.chain(of_packages).for_each(|subgoal| *subgoal = auctioned[*subgoal]);
         undone.is_empty()
     }
 
-    /// Hands out an empty plan.
+    /// Drops what is left of the last plan, and hands out an empty one.
     pub(crate) fn stand_by(&mut self) {
         self.mission.kept.clear();
         self.mission.left_out.clear();
+        self.mission.carried.waits = None;
+        self.execute_nothing();
+    }
+
+    pub(crate) fn execute_nothing(&mut self) {
         self.mission.plan_epoch = self.fleet.epoch;
         let steps = vec![Vec::new(); self.config.team.members.len()];
         self.execute(TeamPlan { steps, timeline: Vec::new(), ends: Vec::new(), makespan: 0.0 });

@@ -23,6 +23,9 @@ use crate::machine::phase::Phase;
 const FAILURES_TO_AVOID: u32 = 3;
 /// If no plan avoids a failing action, it is tried this many times in all before the coordinator gives up.
 const FAILURES_TO_GIVE_UP: u32 = 8;
+/// Where steps fail at a rate, a long one fails often, and so would any detour. No action is then avoided, and the run
+/// gives up after this many failures in a row.
+const FAILURES_AT_A_RATE: u32 = 100;
 
 impl Coordinator {
     /// The attempts that are not in doubt: those that run, and those that are granted ahead.
@@ -38,6 +41,7 @@ impl Coordinator {
             // An attempt that an observation has invalidated is being stopped, so a failure to apply it is ignored.
             self.conclude(&mut state, attempt);
         }
+        self.conclude_carried_steps(&mut state);
         Some(state)
     }
 
@@ -119,13 +123,27 @@ impl Coordinator {
     }
 
     pub(crate) fn count_failure(&mut self, act: Act, reason: &str) {
+        let is_at_rate = self.fails_at_rate();
         for act in self.config.team.equivalents(&act) {
             let failures = self.mission.failures.entry(act.to_string()).or_default();
             *failures = (*failures + 1).max(if is_obstructed(reason) { FAILURES_TO_AVOID } else { 0 });
-            if *failures >= FAILURES_TO_AVOID {
+            if *failures >= FAILURES_TO_AVOID && !is_at_rate {
                 self.mission.forbidden.insert(act);
             }
         }
+    }
+
+    fn fails_at_rate(&self) -> bool {
+        self.options.has_failure_rate && self.continuity().is_some()
+    }
+
+    /// Why the run gives up, if steps fail at too high a rate.
+    pub(crate) fn hopeless_step(&self) -> Option<String> {
+        let mut failures = self.mission.failures.iter().filter(|_| self.fails_at_rate());
+        let (act, count) = failures.find(|(_, count)| **count >= FAILURES_AT_A_RATE)?;
+        Some(format!(
+            "{act} has failed {count} times in a row: the rate of failures is too high for its duration"
+        ))
     }
 
     /// An action has worked, so its failures are no longer in a row.
@@ -139,7 +157,10 @@ impl Coordinator {
 
     /// Where the equipment's next steps can go.
     pub(crate) fn channels(&self) -> Channels {
-        let is_busy = |channel: &usize| self.running_attempts().any(|it| it.agent.index() == *channel);
+        let is_busy = |channel: &usize| {
+            self.running_attempts().any(|it| it.agent.index() == *channel)
+                || self.open_carried_steps().any(|it| it.agent.index() == *channel)
+        };
         let (busy, idle) = self.fleet.roster.available_channels().into_iter().partition(is_busy);
         Channels { idle, busy, have_executor: self.fleet.view.status().has_executors }
     }

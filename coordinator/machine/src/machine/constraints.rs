@@ -70,7 +70,7 @@ impl Coordinator {
     pub(crate) fn monitors(&self, state: &WorldState) -> Monitors {
         let mut monitors = Monitors::default();
         monitors.extend(self.fleet.view.status().monitors.iter().filter_map(|record| self.monitor(record)));
-        if self.running_attempts().next().is_some() {
+        if self.running_attempts().next().is_some() || self.open_carried_steps().next().is_some() {
             // The arbiter has looked at as many objects, so the limit is not reached.
             let _ = monitors.reread(self.snapshot_of(state));
         }

@@ -133,19 +133,45 @@ impl Coordinator {
 
     /// Those of `stuck` that have stopped reporting, or else any that have: a robot may be killed while it has no step.
     fn silent_members(&self, stuck: &[AgentId]) -> Vec<AgentId> {
-        let silent_ms = self.config.patience.stall_ms.max(SILENT_MS).max(self.repeat_pause_ms() * 5 / 4);
-        let is_silent = |agent: &AgentId| {
-            self.fleet.heard_at.get(agent).is_none_or(|heard| heard.after_ms(silent_ms) <= self.now)
-        };
-        let (ready, others): (Vec<_>, Vec<_>) =
-            self.fleet.roster.alive().filter(is_silent).partition(|agent| stuck.contains(agent));
+        let silent = self.fleet.roster.alive().filter(|agent| self.is_silent(*agent));
+        let (ready, others): (Vec<_>, Vec<_>) = silent.partition(|agent| stuck.contains(agent));
         if ready.is_empty() { others } else { ready }
+    }
+
+    fn is_silent(&self, agent: AgentId) -> bool {
+        let silent_ms = self.config.patience.stall_ms.max(SILENT_MS).max(self.repeat_pause_ms() * 5 / 4);
+        self.fleet.heard_at.get(&agent).is_none_or(|heard| heard.after_ms(silent_ms) <= self.now)
+    }
+
+    /// The robots that a fault has killed, and of whose death no supervisor has told.
+    fn silent_victims(&self) -> Vec<AgentId> {
+        let is_unnoticed =
+            |agent: &AgentId| self.fleet.roster.lost_reason(*agent).is_none() && self.is_silent(*agent);
+        self.fleet.view.status().dying.iter().copied().filter(is_unnoticed).collect()
+    }
+
+    /// All robots report, so it is the simulator that holds their steps back.
+    fn wait_for_simulator(&mut self, last_progress: Tick) {
+        if self.now < last_progress.after_ms(HELD_MS + 2 * self.config.step_ms) {
+            self.fleet.active_at = self.now;
+            return;
+        }
+        let seconds = HELD_MS / 1_000;
+        let why =
+            format!("the simulator has held every step back for {seconds} s, although all robots report");
+        self.finish_without_simulator(&why);
     }
 
     pub(crate) fn overdue(&mut self) {
         let late: Vec<AgentId> = match &self.phase {
             Phase::Waiting => return self.give_up_absent(),
-            Phase::Granting => return self.finish_without_simulator("the simulator does not answer"),
+            Phase::Granting => {
+                let victims = self.silent_victims();
+                if victims.is_empty() {
+                    return self.finish_without_simulator("the simulator does not answer");
+                }
+                victims
+            }
             Phase::Joining => {
                 if self.fleet.view.state().is_none() {
                     return self.finish_without_simulator("no world: the simulator has not joined");
@@ -160,13 +186,12 @@ impl Coordinator {
                 return self.finish(OutcomeKind::GaveUp, self.doubt(|_| true));
             }
             Phase::Executing(following) if self.options.is_sequenced => {
-                let stuck = self.stuck(&following.plan.steps);
-                let silent = self.silent_members(&stuck);
-                if silent.is_empty() && self.now < following.last_progress.after_ms(HELD_MS) {
-                    self.fleet.active_at = self.now;
-                    return;
+                let mut silent = self.silent_members(&self.stuck(&following.plan.steps));
+                silent.extend(self.silent_victims());
+                if silent.is_empty() {
+                    return self.wait_for_simulator(following.last_progress);
                 }
-                if silent.is_empty() { stuck } else { silent }
+                silent
             }
             Phase::Executing(following) => self.silent_or_all(self.stuck(&following.plan.steps)),
             Phase::Dispatching(handed_out) => self.stuck(&handed_out.steps),

@@ -48,7 +48,10 @@ impl Coordinator {
     /// others are expected to be so too: a new plan would gain nothing.
     fn paces(&self) -> Vec<Paces> {
         let status = self.fleet.view.status();
+        // Steps that continue may be slow without anybody knowing it yet.
+        let now = self.continuity().map(|_| Time::from_units(status.time));
         let measured = |agent: AgentId, by: Option<Time>| {
+            let by = by.or(now);
             let is_known = |pace: &&Pace| pace.agent == agent && by.is_none_or(|now| pace.known_at <= now);
             let last = status.paces.iter().rfind(is_known);
             let pace = last.map_or(self.fleet.tempo.pace(agent), |pace| pace.factor);
@@ -134,14 +137,14 @@ impl Coordinator {
     }
 
     /// The robots that have become slow, if that makes any robot finish much later. A new plan must gain more than it
-    /// costs to wait for the steps that are running.
+    /// costs to wait for the steps that are running, unless they continue.
     fn slow(&self, Following { plan, told, .. }: &Following) -> Option<String> {
         let (paces, status) = (self.paces(), self.fleet.view.status());
         let has_slowed = |agent: &AgentId| paces.get(agent.index()).is_some_and(|own| own.has_slowed());
         let slowed: Vec<AgentId> = self.fleet.roster.alive().filter(has_slowed).collect();
         let first = *slowed.first()?;
         let timeline = |pace: fn(Paces) -> f64| {
-            retimed(plan, |step @ (agent, index)| {
+            self.retimed(plan, |step @ (agent, index)| {
                 if index < told[agent.index()] { self.pace_of(step) } else { pace(paces[agent.index()]) }
             })
         };
@@ -153,7 +156,8 @@ impl Coordinator {
 
         let left = expected.iter().filter(|step| step.index >= told[step.member]);
         let now = status.paused_at.map(|now| now.units() - self.mission.plan_start);
-        let running = projected.iter().filter(|step| Some(step.start) < now).map(end).fold(0.0, f64::max);
+        let awaited = projected.iter().filter(|step| self.continuity().is_none() && Some(step.start) < now);
+        let running = awaited.map(end).fold(0.0, f64::max);
         let now = now.unwrap_or_else(|| left.map(|step| step.start).fold(f64::INFINITY, f64::min));
         let mean = plan.timeline.iter().map(|step| step.duration).sum::<f64>() / plan.timeline.len() as f64;
         let rest = expected.iter().map(end).fold(0.0, f64::max) - now;
@@ -208,7 +212,11 @@ impl Coordinator {
     pub(crate) fn as_carried_out<'a>(&self, plan: &'a TeamPlan) -> Cow<'a, [TimedStep]> {
         match self.fleet.view.status().paces.is_empty() {
             true => Cow::Borrowed(&plan.timeline),
-            false => Cow::Owned(retimed(plan, |step| self.pace_of(step))),
+            false => Cow::Owned(self.retimed(plan, |step| self.pace_of(step))),
         }
+    }
+
+    fn retimed(&self, plan: &TeamPlan, factor: impl Fn(StepId) -> f64) -> Vec<TimedStep> {
+        retimed(plan, Time::from_units(self.mission.plan_start), &self.earlier_ends(), factor)
     }
 }

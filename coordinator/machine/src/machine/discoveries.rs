@@ -46,7 +46,8 @@ impl Coordinator {
             hidden: self.hidden.clone(),
             unknown: self.fleet.view.unknown().clone(),
             not_found: self.fleet.view.status().not_found.clone(),
-            may_prove: !self.fleet.policy.keeps_history || self.mission.history.is_empty(),
+            may_prove: !self.fleet.policy.keeps_history
+                || self.mission.history.is_empty() && self.mission.carried.steps.is_empty(),
             may_search: !self.config.solve_only,
         };
         self.has_hidden_state().then(uncertainty).map(Arc::new)

@@ -35,7 +35,8 @@ impl Coordinator {
         if matches!(self.phase, Phase::Finished) || self.nobody_left() {
             return;
         }
-        if self.phase.has_plan() || matches!(self.phase, Phase::Granting) {
+        // In a sequenced run, the epoch that is being granted takes up further losses when it opens.
+        if self.phase.has_plan() || matches!(self.phase, Phase::Granting) && !self.options.is_sequenced {
             self.replan("the team has changed");
         }
     }

@@ -6,6 +6,9 @@
 //!
 //! A run with arrivals has a few records for each goal. So that its journal grows no faster than the run, those records
 //! leave out the given mission, and the steps that earlier records have.
+//!
+//! Each repair adds records with a whole plan. Now and then a record is therefore marked as *whole*, and the journal drops
+//! all before it.
 
 use std::collections::BTreeMap;
 
@@ -22,6 +25,10 @@ use crate::machine::phase::{Following, Phase};
 use crate::machine::state::MissionState;
 use crate::machine::{Coordinator, CoordinatorConfig};
 
+/// A record is whole once those since the last whole one have this many bytes, and this multiple of its own.
+const LEAST_DROPPED_BYTES: usize = 1 << 20;
+const LEAST_DROPPED_RECORDS: usize = 4;
+
 /// The state of the journal.
 #[derive(Debug, Default)]
 pub(crate) struct Journalling {
@@ -32,6 +39,9 @@ pub(crate) struct Journalling {
     pub resumed: bool,
     /// So many steps of the history are left to earlier records.
     pub steps: usize,
+    /// The size of the last whole record, and that of the records after it.
+    whole_bytes: usize,
+    later_bytes: usize,
 }
 
 /// A record. Its halves are read one by one, since serde cannot read integer keys through `flatten`.
@@ -106,6 +116,7 @@ impl Coordinator {
         let records = Vec::from_iter(records);
         if let Some(last) = records.last() {
             coordinator.now = now;
+            coordinator.journal.later_bytes = records.iter().map(|record| record.len()).sum();
             coordinator.remember(last, &records)?;
         }
         Ok(coordinator)
@@ -116,7 +127,17 @@ impl Coordinator {
         if !std::mem::take(&mut self.journal.dirty) || !self.journal.enabled {
             return;
         }
-        let record = if self.has_arrivals() { self.increment() } else { self.snapshot() };
+        let Journalling { whole_bytes, later_bytes, .. } = self.journal;
+        let is_whole = later_bytes >= LEAST_DROPPED_BYTES.max(LEAST_DROPPED_RECORDS * whole_bytes);
+        if is_whole {
+            self.journal.steps = 0;
+        }
+        let mut record = if self.has_arrivals() { self.increment() } else { self.snapshot() };
+        self.journal.later_bytes += record.len();
+        if is_whole {
+            record.replace_range(..1, "{\"whole\":true,");
+            (self.journal.whole_bytes, self.journal.later_bytes) = (record.len(), 0);
+        }
         self.outbox.outputs.push_back(Output::Persist(record));
     }
 

@@ -23,6 +23,7 @@ mod phases;
 mod publish;
 mod record;
 mod returning;
+mod running;
 pub mod service;
 pub(crate) mod state;
 mod stopwatch;
@@ -344,7 +345,11 @@ impl Coordinator {
             Input::Message(_, packet) => self.message(packet.revision, packet.payload),
             Input::Frame(frame) => {
                 let generation = self.fleet.view.generation();
-                if self.fleet.view.see(&frame) {
+                let is_new = self.fleet.view.see(&frame).unwrap_or_else(|error| {
+                    self.reject_frame(&error.to_string());
+                    false
+                });
+                if is_new {
                     if self.fleet.view.generation() != generation {
                         self.follow_objects();
                     }

@@ -81,6 +81,11 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip)]
     pub is_sequenced: bool,
+    /// Simulated steps continue through arrivals and faults at logical times, and a failed step uses up its duration.
+    /// Otherwise the team waits for all running steps, and failures take no time. Stored runs without it mean the latter.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub steps_continue: bool,
 }
 
 fn is_normal(effort: &Effort) -> bool {
@@ -130,6 +135,7 @@ impl Default for Options {
             falls_back: false,
             is_model_alone: false,
             is_sequenced: false,
+            steps_continue: true,
         }
     }
 }

@@ -10,6 +10,7 @@ use lamma_planning::auction::{KeptStep, LeftOut};
 use lamma_planning::mission::result::{ActionResult, Details, FaultResult};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::team_plan::TeamPlan;
+use lamma_protocol::internal::RunningStep;
 use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{Epoch, Tick};
@@ -40,6 +41,40 @@ pub(crate) struct Allowance {
     pub paces: Vec<(usize, f64)>,
 }
 
+/// What the coordinator still has to account for of a step that has begun.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Work {
+    /// The step as it is kept if it fails, with its start in logical time.
+    pub kept: Option<KeptStep>,
+    /// Its action and its entry for the history, until it has ended.
+    pub result: Option<(Act, ActionResult)>,
+    /// It was aborted before its end.
+    pub is_cut_short: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct CarriedStep {
+    pub step: RunningStep,
+    pub work: Work,
+}
+
+/// The simulated steps that have continued into this epoch.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Carried {
+    /// In the arbiter's order.
+    pub steps: Vec<CarriedStep>,
+    /// Whether any of them had not ended yet.
+    pub was_busy: bool,
+    /// The last epoch in which the team has waited for them, and the reason.
+    pub waits: Option<(Epoch, String)>,
+}
+
+impl Carried {
+    fn is_empty(&self) -> bool {
+        self.steps.is_empty() && self.waits.is_none()
+    }
+}
+
 /// Goal, budget and progress of what the team works on. The fields are keys of the journal: a new one needs
 /// `#[serde(default)]`.
 #[derive(Debug, Serialize, Deserialize)]
@@ -61,6 +96,8 @@ pub(crate) struct MissionState {
     /// The last epoch whose plan only finishes the work inside open envelopes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub envelopes_epoch: Option<Epoch>,
+    #[serde(default, skip_serializing_if = "Carried::is_empty")]
+    pub carried: Carried,
     #[serde(default)]
     pub allowance: Allowance,
     pub faults: Vec<FaultResult>,
@@ -69,6 +106,9 @@ pub(crate) struct MissionState {
     /// The time of the last sub-goal that has arrived.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub arrived_by: Option<Time>,
+    /// Sub-goals that have arrived and are reached, and are auctioned all the same, since a plan would have undone them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub protected: BTreeSet<usize>,
     /// Intermediate sub-goals that have been reached.
     pub reached_on_the_way: BTreeSet<usize>,
     /// What is left of the last plan, until there is a new one.
@@ -83,7 +123,7 @@ pub(crate) struct MissionState {
     /// What is left of a plan that a model wrote.
     pub written: Option<Written>,
     pub replans: u32,
-    /// Those of them that a rate of failures has caused.
+    /// Those of them that injected failures have caused, where their number says nothing about the plans.
     #[serde(default)]
     pub expected_replans: u32,
     /// How often in a row each ground action has failed.
@@ -137,6 +177,8 @@ impl MissionState {
             recoveries: Vec::new(),
             stopwatch: Stopwatch::default(),
             arrived_by: None,
+            protected: BTreeSet::new(),
+            carried: Carried::default(),
             reached_on_the_way: BTreeSet::new(),
             kept: Vec::new(),
             left_out: Vec::new(),

@@ -84,8 +84,10 @@ pub(super) async fn hold(
     let (lots, goals) = jobs(market, &analysis, lots);
     let mut tender = Tender::new(market, &analysis, &goals);
     tender.collect(kept).await?;
-    let frame = tender.frame(&lots, ending);
+    let mut frame = tender.frame(&lots, ending);
     tender.market.assign_jobs(&mut tender.catalogue, &lots, &frame.deadlines);
+    frame.turns =
+        lots.iter().map(|&lot| market.turn(lot).zip(analysis.robot_of(market.assignee(lot)?))).collect();
     market.exchange.enter(Stage::Planning).await;
     let mut budget = Budget::new(request, countdown, market.task.cancel);
     if !kept.is_empty() {
@@ -506,6 +508,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             deadlines: lots.iter().map(deadline).collect(),
             kept_first: market.request.scope == Scope::Everything,
             is_assigned: request.allocator.is_some(),
+            turns: Vec::new(),
         }
     }
 

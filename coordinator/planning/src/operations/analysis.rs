@@ -21,6 +21,7 @@ use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
 use crate::plan::request::{Delay, Request};
+use crate::plan::running::occupying;
 
 /// The structure of a world in one state. Robots are the available members, in traffic in the order of their places.
 pub(crate) struct Analysis<'a> {
@@ -31,6 +32,8 @@ pub(crate) struct Analysis<'a> {
     pub members: Vec<usize>,
     /// By member.
     pub delays: &'a BTreeMap<usize, Delay>,
+    /// By robot.
+    running: Vec<Option<(&'a GroundAct, Time)>>,
     robots: BTreeMap<Name, RobotId>,
     /// The objects that name places.
     pub places: BTreeSet<Name>,
@@ -191,7 +194,14 @@ impl<'a> Analysis<'a> {
         let map = &structure.map;
         world.clock = map.clock;
         world.robots = members.iter().map(robot).collect();
+        let running = |member: &usize| {
+            let overdue = request.delays.get(member).and_then(|delay| delay.overdue.as_ref());
+            let steps = occupying(model, *member).chain(overdue.map(|step| (&step.act, step.left)));
+            let (act, left) = steps.max_by(|a, b| a.1.total_cmp(&b.1))?;
+            (left > 0.0 || overdue.is_some()).then(|| (act, map.clock.ticks(left).max(1)))
+        };
         let mut analysis = Analysis {
+            running: members.iter().map(running).collect(),
             robots: RobotId::each(&world.robots).map(|(at, robot)| (robot.name.clone(), at)).collect(),
             places: map.all_places().flat_map(|place| map.objects(place)).cloned().collect(),
             owners: BTreeMap::new(),
@@ -302,9 +312,8 @@ impl<'a> Analysis<'a> {
     }
 
     /// A robot's step that still runs, and the ticks for which it is expected to.
-    pub fn overdue(&self, robot: RobotId) -> Option<(&GroundAct, Time)> {
-        let overdue = self.delays.get(&self.members[robot])?.overdue.as_ref()?;
-        Some((&overdue.act, self.map.clock.ticks(overdue.left).max(1)))
+    pub fn running(&self, robot: RobotId) -> Option<(&GroundAct, Time)> {
+        self.running[robot]
     }
 
     /// Whether an object is neither a place nor a member of the team.

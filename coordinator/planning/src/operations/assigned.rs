@@ -35,7 +35,7 @@ impl Catalogue<'_> {
         let Catalogue { analysis, recipes, paths, .. } = self;
         let shortest = |robot: RobotId| {
             let ticks = quickest(analysis, paths, &recipes[job], robot)?.total();
-            let running = analysis.overdue(robot).map_or(0, |(_, left)| left);
+            let running = analysis.running(robot).map_or(0, |(_, left)| left);
             Some((robot, analysis.map.clock.units(running + ticks)))
         };
         analysis.all_robots().filter_map(shortest).collect()

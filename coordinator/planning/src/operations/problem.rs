@@ -47,6 +47,8 @@ pub(crate) struct Frame {
     pub kept_first: bool,
     /// Whether the jobs have their robots, so that the router may not choose others.
     pub is_assigned: bool,
+    /// For each job whose place in its robot's order is given: that place, and the robot.
+    pub turns: Vec<Option<(usize, RobotId)>>,
     pub reserves: Reserves,
 }
 
@@ -115,6 +117,7 @@ pub(super) fn translate<'a>(
     if settings.keeps_routes {
         keep_routes(jobs, &translation, &mut robots);
     }
+    keep_turns(frame, &translation, &mut robots);
     let vehicles = analysis.map.vehicles.iter().map(|vehicle| {
         let count = vehicle.states.len();
         let row = |from: usize| {
@@ -370,7 +373,7 @@ impl<'a> Translator<'a> {
             end: self.site(frame.ends[robot]),
             ready: frame.ready[robot]
                 .max(shift.from)
-                .max(analysis.overdue(robot).map_or(0, |(_, left)| left)),
+                .max(analysis.running(robot).map_or(0, |(_, left)| left)),
             horizon: shift.until.min(NEVER),
             load: self.load(|counter| match counter {
                 Counter::Number(function) => {
@@ -398,6 +401,22 @@ impl<'a> Translator<'a> {
                     .sum()
             };
             robots[subjob.robot].load = robots[subjob.robot].load - self.load(given);
+        }
+    }
+}
+
+/// Makes the jobs with a given order the robots' initial routes. A job of several parts is left to the scheduler.
+fn keep_turns(frame: &Frame, translation: &Translation<'_>, robots: &mut [schedule::Robot]) {
+    let mut turns = Vec::from_iter(JobId::each(&frame.turns).filter_map(|(job, turn)| Some(((*turn)?, job))));
+    turns.sort_unstable();
+    for ((_, robot), job) in turns {
+        let ways = translation.modes[job].iter().enumerate().filter(|(_, subjobs)| subjobs.len() == 1);
+        let mut modes =
+            ways.flat_map(|(recipe, subjobs)| subjobs[0].iter().enumerate().map(move |it| (recipe, it)));
+        if let Some((recipe, (mode, spec))) = modes.find(|(_, (_, spec))| spec.robots.contains(&robot)) {
+            let operations =
+                (0..spec.operations.len()).map(|index| OperationId { job, recipe, subjob: 0, mode, index });
+            robots[robot].initial.extend(operations);
         }
     }
 }

@@ -45,7 +45,7 @@ impl<'a> Traffic<'a> {
         let routed = RobotId::each(robots).map(|(robot, spec)| this.robot(robot, spec, &stops[robot], frame));
         this.problem.robots = routed.collect();
         for robot in analysis.all_robots() {
-            this.block_overdue_move(robot);
+            this.block_running_move(robot);
         }
         this
     }
@@ -192,11 +192,12 @@ impl<'a> Traffic<'a> {
         }
     }
 
-    fn block_overdue_move(&mut self, robot: RobotId) {
+    fn block_running_move(&mut self, robot: RobotId) {
         let analysis = self.analysis;
-        let Some((act, left)) = analysis.overdue(robot) else { return };
+        let Some((act, left)) = analysis.running(robot) else { return };
         let is_it = |edge: &&Edge| analysis.by(&edge.act, robot) == *act;
-        if let Some(edge) = analysis.map.graph(robot).edges.iter().find(is_it) {
+        let (graph, Some(here)) = (analysis.map.graph(robot), analysis.map.starts[robot]) else { return };
+        if let Some(edge) = graph.incoming[here].iter().map(|&edge| &graph.edges[edge]).find(is_it) {
             let origin = self.cell(Some(edge.from));
             block(&mut self.problem, origin, edge.lane, left);
         }

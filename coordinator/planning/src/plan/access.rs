@@ -1,44 +1,12 @@
 //! What steps read and write.
 
-use std::collections::BTreeSet;
-
-use lamma_pddl::ast::{AssignOp, GroundAtom};
+use lamma_pddl::ast::AssignOp;
 use lamma_planner::interpreter::{GroundExpr, Outcome};
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundCondition, WorldState};
 
 use super::model::Model;
-
-/// What steps can contend for.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Resource {
-    /// A fact or a number.
-    Atom(GroundAtom),
-    Robot(usize),
-    /// All derived facts together.
-    Derived,
-}
-
-/// How a step uses a resource.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Mode {
-    Read,
-    Add,
-    Delete,
-    /// Increases and decreases commute.
-    Shift,
-    Exclusive,
-}
-
-impl Mode {
-    pub const ALL: [Mode; 5] = [Mode::Read, Mode::Add, Mode::Delete, Mode::Shift, Mode::Exclusive];
-
-    pub fn conflicts(self, other: Mode) -> bool {
-        self != other || self == Mode::Exclusive
-    }
-}
-
-pub(crate) type Accesses = BTreeSet<(Resource, Mode)>;
+pub(crate) use super::resource::{Accesses, Mode, Resource};
 
 /// The members that a step keeps busy. One of the equipment keeps none until it has its channel.
 pub(crate) fn occupied(model: &Model, step: &TeamStep) -> Accesses {

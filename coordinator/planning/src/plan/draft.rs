@@ -7,6 +7,7 @@ use lamma_planner::{GroundAct, GroundAction, WorldState};
 
 use super::access::{Accesses, Mode, Resource, accesses};
 use super::model::Model;
+use super::running::occupations;
 
 /// A plan, or a tentative continuation of one.
 #[derive(Clone)]
@@ -35,9 +36,25 @@ impl Draft {
         }
     }
 
+    /// The start of a plan, at which running steps keep their robots and facts busy.
+    pub fn start(model: &Model) -> Self {
+        let mut draft = Draft::at(&model.start);
+        for occupation in occupations(model) {
+            draft.occupy(occupation.accesses.clone(), occupation.left);
+        }
+        draft
+    }
+
+    fn occupy(&mut self, accesses: Accesses, until: f64) {
+        for (resource, mode) in accesses {
+            let busy = &mut self.busy.entry(resource).or_default()[mode as usize];
+            *busy = busy.max(until);
+        }
+    }
+
     /// The plan of these acts from the start, if it is valid.
     pub fn of<'a>(model: &Model, acts: impl IntoIterator<Item = &'a GroundAct>) -> Option<Draft> {
-        Draft::at(&model.start).trial(model, acts)
+        Draft::start(model).extended(model, &Draft::at(&WorldState::default()), acts)
     }
 
     /// The acts as a continuation of this plan, if they are valid there.
@@ -63,10 +80,7 @@ impl Draft {
                 Ok(_) | Err(_) => continue,
             }
             let end = base.ready(&accesses).max(self.ready(&accesses)) + duration;
-            for (resource, mode) in accesses {
-                let busy = &mut self.busy.entry(resource).or_default()[mode as usize];
-                *busy = busy.max(end);
-            }
+            self.occupy(accesses, end);
             self.end = self.end.max(end);
             self.cost += model.objective.cost(&step.action);
             self.steps.push(step);

@@ -45,7 +45,7 @@ pub(crate) fn kept_plan(request: &Request, model: &Model, lots: &[Lot], given_up
         }
         if dropped.is_empty() {
             return Draft::of(model, steps.iter().map(|step| &step.action.act))
-                .unwrap_or_else(|| Draft::at(&model.start));
+                .unwrap_or_else(|| Draft::start(model));
         }
         kept.retain(|step| !dropped.contains(&step.job));
     }

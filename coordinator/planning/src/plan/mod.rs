@@ -25,7 +25,9 @@ pub mod model;
 pub mod order;
 pub mod own_methods;
 pub mod request;
+mod resource;
 pub mod retime;
+pub(crate) mod running;
 pub(crate) mod side_effects;
 pub mod stages;
 pub mod task;
@@ -39,6 +41,7 @@ pub mod uncertainty;
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planner::partial_order::TeamStep;
+use lamma_planner::timed::Constraints;
 use lamma_planner::{GroundAct, WorldState};
 
 use crate::mission::result::Origin;
@@ -46,7 +49,7 @@ use draft::Draft;
 use model::Model;
 use order::{Demands, order};
 use task::DecomposedTask;
-use team_plan::{TeamPlan, ground_act, team_plan};
+use team_plan::{TeamPlan, ground_act, team_plan_after};
 use timed::{ScheduleError, TimedTask};
 use trace::Trace;
 
@@ -85,16 +88,21 @@ impl Plan {
         let trace = task.trace(&draft.steps, &draft.state);
         let trace = trace.ok_or_else(|| invalid("the sub-tasks undo each other's goals".into()))?;
         let mut end = model.whole(&draft.state);
+        let after_running = running::orderings(model, &request.subgoals, &task.lots, &trace);
         let schedule = if model.timing.is_empty() {
             let demands =
                 Demands { goal: &goal.ground, orderings: &trace.orderings, relied_on: &trace.relied_on };
             let order = order(model, &model.start, &on_channels(task, &draft.steps), &demands);
-            team_plan(&model.team, &order.map_err(|violation| invalid(violation.to_string()))?, Vec::new())
+            let order = order.map_err(|violation| invalid(violation.to_string()))?;
+            let awaited = running::awaited(model, &draft.steps, &after_running);
+            let ends = Vec::from_iter(running::occupations(model).iter().map(|it| it.left));
+            team_plan_after(&model.team, &order, &awaited, &ends)
         } else {
             // PDDL 2.1 orders the starts and ends of steps, so the validator's own rules give the times.
             let (team, timing, start) = (&model.team, &model.timing, &request.state);
+            let orderings = Constraints::default().orderings(&trace.orderings).after_running(&after_running);
             let schedule = TimedTask::of(task)
-                .and_then(|timed| timed::earliest(&timed, &draft.steps, &trace.orderings, &goal.goal));
+                .and_then(|timed| timed::earliest_under(&timed, &draft.steps, orderings, &goal.goal));
             let schedule = schedule.map_err(|error| match &error {
                 ScheduleError::Step(fault) => Invalid {
                     why: error.to_string(),

@@ -5,7 +5,7 @@
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use lamma_bidding::schema::{atoms, conjuncts, destinations, fluents, named_objects, objects_in};
 use lamma_pddl::ast::{Action, Condition, Domain, GroundAtom, Problem};
@@ -16,7 +16,8 @@ use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
 use lamma_structure::{Objective, Statics, fillers};
 
 use super::derived::inline_in_moves;
-use super::request::Request;
+use super::request::{Request, RunningStep};
+use super::resource::Occupation;
 use super::time_limit::TimeLimit;
 use crate::mission::bans::{Ban, restrict};
 use crate::mission::patterns::among;
@@ -50,6 +51,11 @@ pub struct Model {
     pub has_absent: bool,
     /// See [`Request::has_closures`].
     pub has_closures: bool,
+    /// The logical time at which the plan starts, and [`Request::running`].
+    pub now: f64,
+    pub running: Vec<RunningStep>,
+    /// Computed on demand; see [`occupations`](super::running::occupations).
+    pub(super) occupations: OnceLock<Vec<Occupation>>,
     pub time_limit: TimeLimit,
     /// What is minimised, and why the metric is not, if there is one.
     pub objective: Objective,
@@ -126,6 +132,9 @@ impl Model {
             partners_are_busy: !request.ma_pddl,
             has_absent: request.available.len() < team.robot_count(),
             has_closures: request.has_closures,
+            now: request.now,
+            running: request.running.clone(),
+            occupations: OnceLock::new(),
             time_limit: TimeLimit::start(request.is_online.then_some(request.time)),
             actions: Mutex::default(),
             unused_metric: objective.as_ref().err().map(ToString::to_string),

@@ -45,7 +45,7 @@ pub struct OpenJob {
     pub id: String,
     /// What shall hold, in PDDL.
     pub goal: Vec<String>,
-    /// By robot: how long it takes if it starts now. There is at least one.
+    /// By robot: the time from now until it would be done, with the wait for its running step. There is at least one.
     pub bids: BTreeMap<String, f64>,
     /// Only the scheduler knows these.
     #[serde(flatten)]
@@ -76,6 +76,8 @@ pub struct OfferedRobot {
     /// Its place on the map.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at: Option<String>,
+    /// The logical time at which its running step ends, and it is at that place.
+    pub free_at: f64,
 }
 
 /// What an [`OwnAllocator`] is asked.
@@ -87,6 +89,15 @@ pub struct AllocatorRequest {
     pub robots: Vec<OfferedRobot>,
     /// Each needs a robot.
     pub jobs: Vec<OpenJob>,
+}
+
+/// What an [`OwnAllocator`] answers.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Assignment {
+    /// For each job: one of the robots that have a bid for it, and the job's position in that robot's list.
+    pub jobs: Vec<(String, usize)>,
+    /// Whether each robot has to start its jobs in the order of its list.
+    pub is_ordered: bool,
 }
 
 /// Travel times by origin and then by target. `None` where there is no way.
@@ -102,12 +113,12 @@ pub(crate) fn thousandths(time: f64) -> f64 {
 
 /// An allocator outside the coordinator. Only the auction calls it, and so only a worker.
 pub trait OwnAllocator: Debug + Send + Sync + RefUnwindSafe {
-    /// For each job, one of the robots that have a bid for it. An error is a message that names the allocator.
+    /// An error is a message that names the allocator.
     fn assign(
         &self,
         request: &AllocatorRequest,
         travel: &mut TravelTimes<'_>,
         limit: Duration,
         cancel: &AtomicBool,
-    ) -> Result<Vec<String>, String>;
+    ) -> Result<Assignment, String>;
 }

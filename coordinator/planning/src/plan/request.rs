@@ -59,6 +59,11 @@ pub struct Request {
     /// By member of a standing team: the logical time that it still needs for its running or committed steps, which
     /// count as done in `state`. Unlike [`Overdue::left`], it also covers steps that are on time.
     pub busy_for: BTreeMap<usize, f64>,
+    /// In a run whose simulated steps continue: those of earlier plans that new steps may have to wait for. They count as
+    /// done in `state`.
+    pub running: Vec<RunningStep>,
+    /// The kept steps' starts count from `now`, and they keep their times if they still reach the goal.
+    pub may_resume: bool,
     pub scope: Scope,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
@@ -109,6 +114,8 @@ impl Request {
             kept: Vec::new(),
             delays: BTreeMap::new(),
             busy_for: BTreeMap::new(),
+            running: Vec::new(),
+            may_resume: false,
             scope: Scope::Everything,
             is_online: false,
             has_closures: false,
@@ -194,6 +201,18 @@ pub struct Delay {
     pub overdue: Option<Overdue>,
     /// Whether the last plan was made without this delay.
     pub is_new: bool,
+}
+
+/// A step of an earlier plan that is running, or has only just ended.
+#[derive(Clone, Debug)]
+pub struct RunningStep {
+    pub act: GroundAct,
+    /// When it began, in logical time.
+    pub start: f64,
+    /// When it is expected to end.
+    pub end: f64,
+    /// The sub-goals that it serves.
+    pub subgoals: Vec<usize>,
 }
 
 /// A step that still runs, and counts as done in the request's state.

@@ -3,12 +3,12 @@
 //! A *gate* is a precedence constraint: a step waits until another robot has done so many steps. A *package* is a run
 //! of one member's steps that serve the same parts of the goal.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_planner::partial_order::PartialOrder;
-use lamma_protocol::internal::Step;
+use lamma_protocol::internal::{Awaited, Step, Waits};
 use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::{AgentId, StepIndex};
 use serde::{Deserialize, Serialize};
@@ -26,6 +26,24 @@ pub struct TeamPlan {
     pub ends: Vec<PackageEnd>,
     /// The logical time at which the last step ends if everybody acts as soon as the order allows.
     pub makespan: f64,
+}
+
+/// The packages of a plan that have steps, by their ends.
+pub struct Jobs(BTreeMap<(usize, StepIndex), usize>);
+
+impl TeamPlan {
+    #[doc(hidden)]
+    pub fn jobs(&self) -> Jobs {
+        let ends = self.ends.iter().enumerate().filter(|(_, end)| !end.idle);
+        Jobs(ends.map(|(job, end)| ((end.member, end.done), job)).collect())
+    }
+}
+
+impl Jobs {
+    /// The position in [`TeamPlan::ends`] of the package that has this step.
+    pub fn of(&self, member: usize, step: StepIndex) -> Option<usize> {
+        Some(*self.0.range((member, step.next())..(member + 1, StepIndex(0))).next()?.1)
+    }
 }
 
 /// A package is done when its member has done so many steps.
@@ -58,8 +76,23 @@ pub struct TimedStep {
 
 /// The order as steps with gates, for each member.
 pub fn team_plan(team: &Team, order: &PartialOrder, ends: Vec<PackageEnd>) -> TeamPlan {
+    TeamPlan { ends, ..team_plan_after(team, order, &vec![BTreeSet::new(); order.steps.len()], &[]) }
+}
+
+/// Like [`team_plan`], after steps that are still running. `awaited` has those that each step waits for, as indices
+/// into their `ends`.
+pub(crate) fn team_plan_after(
+    team: &Team,
+    order: &PartialOrder,
+    awaited: &[BTreeSet<usize>],
+    ends: &[f64],
+) -> TeamPlan {
     let gates = order.gates();
-    let starts = order.earliest_starts();
+    let mut starts: Vec<f64> = Vec::with_capacity(order.steps.len());
+    for (before, awaited) in order.before.iter().zip(awaited) {
+        let own = before.iter().map(|&earlier| starts[earlier] + order.durations[earlier]);
+        starts.push(own.chain(awaited.iter().map(|&running| ends[running])).fold(0.0, f64::max));
+    }
     let mut steps: Vec<Vec<Step>> = vec![Vec::new(); team.members.len()];
     let mut timeline = Vec::with_capacity(order.steps.len());
     for (i, step) in order.steps.iter().enumerate() {
@@ -71,10 +104,13 @@ pub fn team_plan(team: &Team, order: &PartialOrder, ends: Vec<PackageEnd>) -> Te
         let index = StepIndex(steps[step.agent].len() as u32);
         let (start, duration) = (starts[i], order.durations[i]);
         timeline.push(TimedStep { start, duration, member: step.agent, index, act: act.clone() });
-        steps[step.agent].push(Step::new(act, gates.collect()));
+        let waits =
+            Waits { begin: awaited[i].iter().copied().map(Awaited::Earlier).collect(), end: Vec::new() };
+        steps[step.agent].push(Step { waits, ..Step::new(act, gates.collect()) });
     }
     timeline.sort_by(|a, b| a.start.total_cmp(&b.start).then(a.member.cmp(&b.member)));
-    TeamPlan { steps, timeline, ends, makespan: order.makespan() }
+    let makespan = timeline.iter().map(|step| step.start + step.duration).fold(0.0, f64::max);
+    TeamPlan { steps, timeline, ends: Vec::new(), makespan }
 }
 
 /// The act as the planner knows it.

@@ -14,6 +14,7 @@ use super::Plan;
 use super::draft::Draft;
 use super::lots::Lot;
 use super::request::LeftOut;
+use super::running;
 use super::task::DecomposedTask;
 use super::timed::{TimedTask, dispatch};
 use super::trace::Trace;
@@ -27,6 +28,7 @@ impl DecomposedTask<'_> {
         let robot = |&member: &usize| Robot {
             name: model.name(member).clone(),
             skills: model.skills(member).map(|action| action.name.clone()).collect(),
+            busy_for: running::occupying(model, member).map(|(_, left)| left).fold(0.0, f64::max),
         };
         lamma_timeline::Task {
             domain: Domain::clone(&model.team.domain),
@@ -152,7 +154,9 @@ impl DecomposedTask<'_> {
         if orderings.iter().any(|&(earlier, later)| end_of(&steps[earlier]) > steps[later].start) {
             return Err(OUT_OF_ORDER.into());
         }
-        let constraints = Constraints::default().actors(&actors).orderings(&orderings);
+        let after_running = self.after_running(&steps);
+        let constraints =
+            Constraints::default().actors(&actors).orderings(&orderings).after_running(&after_running);
         let (schedule, end) =
             dispatch(&timed, &steps, &constraints, required).map_err(|error| error.to_string())?;
         self.leave_out_missed(&end);
@@ -182,6 +186,16 @@ impl DecomposedTask<'_> {
             }
         }
         Ok(trace.orderings)
+    }
+
+    /// The pairs of a running step and one of these steps whose order the mission asks for.
+    fn after_running(&self, steps: &[TimedStep]) -> Vec<(usize, usize)> {
+        let (model, subgoals) = (self.model, &self.request.subgoals);
+        if model.running.is_empty() || !self.has_demands() {
+            return Vec::new();
+        }
+        let steps = Vec::from_iter(steps.iter().filter_map(|step| model.step(&step.act)));
+        running::orderings(model, subgoals, &self.lots, &Trace::new(model, subgoals, &self.lots, &steps))
     }
 
     fn leave_out_missed(&mut self, end: &WorldState) {

@@ -16,6 +16,7 @@ pub(crate) mod measures;
 mod monitor;
 pub(crate) mod observation;
 pub mod output;
+mod overlap;
 mod pictures;
 mod proof;
 mod ranking;

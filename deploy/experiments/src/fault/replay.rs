@@ -5,12 +5,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, GroundAtom, Init, TypedName};
 use lamma_pddl::multi_agent::TeamTask;
+use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
+use lamma_protocol::attempt::FAILED;
 use lamma_protocol::internal::is_channel;
 use lamma_protocol::record::{Applied, Change, Entry, Happened, Line, StepEntry};
 use lamma_team::fault::capability;
@@ -20,12 +21,14 @@ use lamma_team::run::equipment::recorded_act;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
+use super::overlap::{Overlaps, needed_facts};
 use super::running::{CarriedOut, Running, Snapshot, impose};
 
 /// The world of a run, to be gone through again.
 pub struct Replay<'a> {
     interpreter: Interpreter,
     running: Running,
+    overlaps: Overlaps,
     start: BTreeSet<GroundAtom>,
     state: WorldState,
     /// None in the household.
@@ -64,6 +67,7 @@ impl<'a> Replay<'a> {
         Ok(Replay {
             interpreter,
             running: Running::new(timed),
+            overlaps: Overlaps::default(),
             start: state.facts.clone(),
             state,
             task,
@@ -142,7 +146,10 @@ impl<'a> Replay<'a> {
                 Some(StepEntry::Begun { step, attempt }) => {
                     self.step(&step, Some(attempt.map_or(CarriedOut::Simulated, |_| CarriedOut::ByExecutor)))
                 }
-                Some(StepEntry::Aborted { step, .. }) => {
+                Some(StepEntry::Aborted { step, reason }) => {
+                    if reason.starts_with(FAILED) {
+                        self.running.reach_failure(&step);
+                    }
                     self.aborted.insert((step.robot.clone(), step.epoch, step.step));
                     self.running.abort(&mut self.state, &step)
                 }
@@ -187,6 +194,9 @@ impl<'a> Replay<'a> {
             Some((action, args)) => GroundAct { action, args },
             None => GroundAct::new(action.as_str(), std::iter::once(robot).chain(args).map(String::as_str)),
         };
+        if begun.is_none() && !unrecorded {
+            self.check_overlap(&act, applied).map_err(|why| format!("NO-OVERLAP: {what}: {why}"))?;
+        }
         let done = if let Some(by) = begun {
             self.running.begin(&mut self.state, &act, applied, by)
         } else {
@@ -201,6 +211,14 @@ impl<'a> Replay<'a> {
             }
             done => done.map_err(|why| format!("PRE-HOLDS: {what}: {why}")),
         }
+    }
+
+    fn check_overlap(&mut self, act: &GroundAct, applied: &Applied) -> Result<(), String> {
+        // An action that does not exist is reported when it is applied.
+        let Ok(action) = self.interpreter.instantiate_in(&self.state, act) else { return Ok(()) };
+        let needs = needed_facts(&action.precondition);
+        let changed = applied.change.added.iter().chain(&applied.change.deleted);
+        self.overlaps.add(applied, needs, changed.filter_map(|fact| parse_ground_atom(fact).ok()).collect())
     }
 
     /// The member of a step. For the equipment, a robot that still has the action, if an `unable` fault names it.

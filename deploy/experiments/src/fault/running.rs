@@ -147,6 +147,14 @@ impl Running {
         Some(ended.map(drop).map_err(|why| format!("PRE-HOLDS: the end of {act}: {why}")))
     }
 
+    /// A simulated step that fails uses up its duration.
+    pub fn reach_failure(&mut self, recorded: &Applied) {
+        let is_it = |step: &Step| step.by == CarriedOut::Simulated && step.recorded.robot == recorded.robot;
+        if self.steps.iter().any(is_it) {
+            self.now = self.now.max(recorded.end);
+        }
+    }
+
     /// An abort may take back only what the step's start has changed.
     pub fn abort(&mut self, state: &mut WorldState, recorded: &Applied) -> Result<(), String> {
         let Applied { robot, action, change, .. } = recorded;

@@ -24,6 +24,9 @@ pub struct Provenance {
     pub environment: BTreeMap<String, String>,
     /// Each program that the run's options name, with a hash of its content.
     programs: Vec<(String, u64)>,
+    /// Whether its steps continued through arrivals and faults, as they do from release 0.1.8 on.
+    #[serde(default)]
+    pub steps_continue: bool,
 }
 
 /// The hashes of programs, by their paths and the times of their last changes.
@@ -66,6 +69,7 @@ impl Provenance {
             lamma: env!("CARGO_PKG_VERSION").into(),
             environment: VARIABLES.into_iter().filter_map(variable).collect(),
             programs: words.filter_map(|word| Some((word.to_string(), hashes.of(word, folder)?))).collect(),
+            steps_continue: true,
         }
     }
 }
@@ -99,6 +103,7 @@ mod tests {
             lamma: "9".into(),
             environment: BTreeMap::new(),
             programs: vec![(program.into(), hash)],
+            steps_continue: true,
         };
         let (first, other, edited) = (run("a.py", 1), run("b.py", 2), run("a.py", 3));
         assert!(differences(&[Some(&first), Some(&other), Some(&first)]).is_empty());

@@ -72,11 +72,15 @@ fn campaign(args: &CampaignArgs) -> Result<u8, Failure> {
 
 fn rank(args: &RankArgs) -> Result<u8, Failure> {
     let (campaign, arms) = Campaign::load(&args.file)?;
-    let request = Request { campaign, arms, allocators: args.allocator.clone(), deadline: args.deadline };
+    let (allocators, deadline) = (args.allocator.clone(), args.deadline);
+    let request = Request { campaign, arms, allocators, deadline, is_frozen: false };
     super::rank::rank(&request, args.out.as_deref(), jobs(args.jobs), args.format, &command_line())
 }
 
 fn frozen(args: &SuiteArgs) -> Result<u8, Failure> {
+    if args.number > 1 {
+        eprintln!("note: {}", suite::HALTING_NOTE);
+    }
     if args.number == 3 {
         let request = suite::suite_3(args)?;
         return super::rank::rank(

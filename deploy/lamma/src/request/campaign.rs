@@ -76,6 +76,13 @@ pub fn resolve(campaign: &Campaign) -> Result<Tasks, Failure> {
     }
 }
 
+/// As [`resolve`], for the frozen suites 2 and 3, whose figures are defined with a team that waits after each fault.
+pub fn resolve_frozen(campaign: &Campaign) -> Result<Tasks, Failure> {
+    let mut tasks = resolve(campaign)?;
+    tasks.subjects.iter_mut().for_each(|subject| subject.spec.options.steps_continue = false);
+    Ok(tasks)
+}
+
 /// How many of the keys are given that say where the task is.
 fn sources(campaign: &Campaign) -> usize {
     [&campaign.scene, &campaign.world, &campaign.codmap].into_iter().flatten().count()

@@ -3,13 +3,13 @@
 use std::path::Path;
 
 use lamma_coordinator::Recovery;
-use lamma_experiments::fault::campaign::Campaign;
+use lamma_experiments::fault::campaign::{Campaign, Tasks};
 use lamma_experiments::fault::experiment::Plan;
 use lamma_experiments::fault::internal::{Contest, Method, write_examples};
 use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 
-use super::campaign::{program, resolve};
+use super::campaign::{program, resolve, resolve_frozen};
 
 /// The options that a ranking sets itself, and what to do instead of having them in the campaign.
 const RESERVED: [(&str, &str); 2] =
@@ -23,6 +23,8 @@ pub struct Request {
     /// The user's own, as `--allocator` takes them.
     pub allocators: Vec<String>,
     pub deadline: Option<f64>,
+    /// Whether it is suite 3.
+    pub is_frozen: bool,
 }
 
 impl Request {
@@ -41,7 +43,7 @@ impl Request {
                 methods.push(self.method(allocator, format!("--allocator={allocator}"))?);
             }
         }
-        let plan = Plan { subjects: resolve(&self.revealed())?.subjects, ..program.plan };
+        let plan = Plan { subjects: self.resolve(&self.revealed())?.subjects, ..program.plan };
         Ok((Contest { plan, methods, deadline: self.deadline }, program.text))
     }
 
@@ -67,10 +69,14 @@ impl Request {
         Ok(())
     }
 
+    fn resolve(&self, campaign: &Campaign) -> Result<Tasks, Failure> {
+        if self.is_frozen { resolve_frozen(campaign) } else { resolve(campaign) }
+    }
+
     fn method(&self, name: &str, option: String) -> Result<Method, Failure> {
         let mut campaign = self.campaign.clone();
         campaign.options.push(option);
-        let specs = resolve(&campaign)?.subjects.into_iter().map(|subject| subject.spec).collect();
+        let specs = self.resolve(&campaign)?.subjects.into_iter().map(|subject| subject.spec).collect();
         Ok(Method { name: name.into(), specs })
     }
 

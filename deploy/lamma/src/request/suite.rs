@@ -9,9 +9,13 @@ use lamma_experiments::fault::frozen::{FAULTS_1, FAULTS_2, SEEDS_2};
 use lamma_experiments::fault::internal::{DEADLINE_3, FrozenCase, OPTIONS_3};
 use lamma_team::error::Failure;
 
-use super::campaign::resolve;
+use super::campaign::{resolve, resolve_frozen};
 use super::ranking::Request;
 use crate::cli::SuiteArgs;
+
+/// How suites 2 and 3 differ from other runs.
+pub const HALTING_NOTE: &str = "this suite is frozen with the stored option `steps_continue` off: after a fault the whole team \
+    waits for its running steps, and a failed step takes no time";
 
 /// Suite 1 or 2 as a campaign.
 pub fn program(args: &SuiteArgs) -> Result<Program, Failure> {
@@ -39,7 +43,13 @@ pub fn suite_3(args: &SuiteArgs) -> Result<Request, Failure> {
         ..Campaign::default()
     };
     let arms = FrozenCase::named(args.only.as_deref())?.iter().map(FrozenCase::faults).collect();
-    Ok(Request { campaign, arms, allocators: args.allocator.clone(), deadline: Some(DEADLINE_3) })
+    Ok(Request {
+        campaign,
+        arms,
+        allocators: args.allocator.clone(),
+        deadline: Some(DEADLINE_3),
+        is_frozen: true,
+    })
 }
 
 fn suite_2(args: &SuiteArgs) -> Result<Program, Failure> {
@@ -57,7 +67,7 @@ fn suite_2(args: &SuiteArgs) -> Result<Program, Failure> {
         ..Campaign::default()
     };
     let arms = FAULTS_2.iter().map(|lines| lines.iter().map(ToString::to_string).collect());
-    campaign.program(arms.collect(), resolve)
+    campaign.program(arms.collect(), resolve_frozen)
 }
 
 fn suite_1(args: &SuiteArgs) -> Result<Program, Failure> {

@@ -34,7 +34,7 @@ impl fmt::Display for FailureRate {
 /// Events at independent times. They depend only on the rate and the seed.
 pub(crate) struct PoissonProcess {
     /// The time of the next event. At the rate 0 it is infinite.
-    pub next: f64,
+    next: f64,
     rate: f64,
     random: Seed,
 }
@@ -42,26 +42,25 @@ pub(crate) struct PoissonProcess {
 impl PoissonProcess {
     pub fn new(rate: f64, random: Seed) -> Self {
         let mut process = PoissonProcess { next: 0.0, rate: rate.abs(), random };
-        process.take();
+        process.draw();
         process
     }
 
     /// Gives the next event's time, and draws the one after it.
-    pub fn take(&mut self) -> f64 {
+    pub fn draw(&mut self) -> f64 {
         // Neither 0 nor 1.
         let uniform = ((self.random.next_u64() >> 12) as f64 + 0.5) / (1u64 << 52) as f64;
         let time = self.next;
         self.next -= uniform.ln() / self.rate;
         time
     }
+}
 
-    /// Takes all events up to this time, and says whether there was one.
-    pub fn take_until(&mut self, time: f64) -> bool {
-        let is_due = self.next <= time;
-        while self.next <= time {
-            self.take();
-        }
-        is_due
+impl Iterator for PoissonProcess {
+    type Item = f64;
+
+    fn next(&mut self) -> Option<f64> {
+        Some(self.draw()).filter(|time| time.is_finite())
     }
 }
 
@@ -72,8 +71,8 @@ mod tests {
     #[test]
     fn events_come_at_the_rate() {
         let units_with_events = |rate: f64| {
-            let mut process = PoissonProcess::new(rate, Seed::from(1));
-            (1..=10_000).filter(|time| process.take_until(f64::from(*time))).count()
+            let times = PoissonProcess::new(rate, Seed::from(1)).take_while(|time| *time < 10_000.0);
+            std::collections::BTreeSet::from_iter(times.map(|time| time as u32)).len()
         };
         // 10,000 (1 - exp(-0.5)) is 3,935, with a standard deviation of 49.
         assert!((3_780..4_090).contains(&units_with_events(0.5)));

@@ -35,8 +35,13 @@ pub enum Injection {
 impl Slowdown {
     /// Whether a step that starts at this logical time is slow.
     pub fn covers(&self, start: f64) -> bool {
+        self.starts().contains(&start)
+    }
+
+    /// The logical times at which slow steps start.
+    pub(crate) fn starts(&self) -> std::ops::Range<f64> {
         let from = self.from as f64;
-        start >= from && self.length.is_none_or(|length| start < from + length as f64)
+        from..self.length.map_or(f64::INFINITY, |length| from + length as f64)
     }
 
     /// The slow robots.

@@ -82,7 +82,7 @@ impl Arrivals {
         for (rank, (_, goal)) in order.into_iter().enumerate() {
             times[goal] = match self {
                 Arrivals::AllAt(time) => time,
-                Arrivals::Poisson(rate) => process.take() / rate,
+                Arrivals::Poisson(rate) => process.draw() / rate,
                 Arrivals::Batches(size, period) => (rank / size) as f64 * period,
             };
         }

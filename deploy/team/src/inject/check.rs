@@ -40,12 +40,11 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
     }
     for fault in &faults {
         place.check(&fault.to_string(), fault, faults.len()).map_err(Failure::bad_input)?;
-        let stops_time = matches!(
-            fault,
-            Fault::Process(_, Blow::Pause(_), _)
-                | Fault::Process(Whom::Simulator, ..)
-                | Fault::Link(_, Weather::Cut, ..)
-        );
+        let stops_time = match fault {
+            Fault::Process(_, Blow::Pause(_), _) | Fault::Link(_, Weather::Cut, ..) => true,
+            Fault::Process(Whom::Simulator, ..) => !spec.options.steps_continue,
+            _ => false,
+        };
         if let Some(timed) = timed.as_ref().filter(|_| stops_time) {
             let remedy = if spec.options.arrivals.is_some() {
                 "leave one of them out"
@@ -54,6 +53,12 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
             };
             return Err(Failure::bad_input(format!(
                 "`{fault}` would stop the logical clock that `{timed}` waits for: {remedy}"
+            )));
+        }
+        if spec.back_ms.is_some() && matches!(fault, Fault::Process(_, Blow::Kill(_), Point::Time(_))) {
+            return Err(Failure::bad_input(format!(
+                "`{fault}` cannot be combined with --back, which counts seconds while the logical clock stands: \
+                 leave --back out, or tie the kill to a step"
             )));
         }
         if matches!((fault, &spec.source), (Fault::World(_, _, Mishap::Unable(_)), WorldSource::Factored(_)))

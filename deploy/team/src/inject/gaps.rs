@@ -1,5 +1,6 @@
 //! Restores the steps and epochs that a killed simulator did not write to the event log. Its journal has them, since it
-//! is written before anything is published. This lets a fault experiment replay the whole run.
+//! is written before anything is published. A restarted simulator completes the log itself, so this is needed only where
+//! none was started, and for runs of earlier releases.
 
 use std::collections::BTreeSet;
 use std::path::Path;

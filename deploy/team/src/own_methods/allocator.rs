@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use std::{fmt, thread};
 
-use lamma_coordinator::internal::{AllocatorRequest, OwnAllocator, OwnMethods, TravelTimes};
+use lamma_coordinator::internal::{AllocatorRequest, Assignment, OwnAllocator, OwnMethods, TravelTimes};
 use thiserror::Error;
 
 use super::assignment::{self, Nonsense};
@@ -67,7 +67,7 @@ impl OwnAllocator for CommandAllocator {
         travel: &mut TravelTimes<'_>,
         limit: Duration,
         cancel: &AtomicBool,
-    ) -> Result<Vec<String>, String> {
+    ) -> Result<Assignment, String> {
         // An earlier auction that still holds the lock is cancelled, and lets go at its next poll.
         let mut session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
         let line = assignment::request(request, self.seed);
@@ -196,11 +196,11 @@ mod tests {
     const ANSWER: &str = r#"echo '{"type": "assignment", "robots": {"r1": ["j1"]}}'"#;
 
     /// What one allocator makes of two requests in a row.
-    fn twice(line: &str) -> [Result<Vec<String>, String>; 2] {
+    fn twice(line: &str) -> [Result<Assignment, String>; 2] {
         let allocator =
             allocator(&OwnMethods { allocator: Some(line.into()), ..OwnMethods::default() }, 0).unwrap();
         let jobs = vec![OpenJob { id: "j1".into(), bids: [("r1".into(), 1.0)].into(), ..OpenJob::default() }];
-        let robots = vec![OfferedRobot { name: "r1".into(), at: None }];
+        let robots = vec![OfferedRobot { name: "r1".into(), at: None, free_at: 0.0 }];
         let request = AllocatorRequest { time: 0.0, robots, jobs };
         [(); 2].map(|()| {
             allocator.assign(&request, &mut |_, _| Ok(Vec::new()), Duration::from_secs(60), &false.into())
@@ -209,7 +209,8 @@ mod tests {
 
     #[test]
     fn a_program_is_kept_and_one_that_has_ended_well_is_started_again() {
-        assert_eq!(twice(&format!("read x; {ANSWER}")), [Ok(vec!["r1".into()]), Ok(vec!["r1".into()])]);
+        let expected = Ok(Assignment { jobs: vec![("r1".into(), 0)], is_ordered: false });
+        assert_eq!(twice(&format!("read x; {ANSWER}")), [expected.clone(), expected]);
         let [first, second] = twice(&format!("read x; {ANSWER}; read x; echo tired >&2; exit 3"));
         assert!(first.is_ok());
         assert!(second.unwrap_err().ends_with("status 3 without an answer; its last message: tired"));

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use lamma_coordinator::internal::{AllocatorRequest, OpenJob, TravelTimes};
+use lamma_coordinator::internal::{AllocatorRequest, Assignment, OpenJob, TravelTimes};
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
@@ -53,6 +53,8 @@ enum Answer {
     Assignment {
         #[serde(deserialize_with = "entries")]
         robots: Vec<(String, Vec<String>)>,
+        #[serde(default)]
+        ordered: bool,
     },
 }
 
@@ -77,6 +79,7 @@ fn entries<'de, D: Deserializer<'de>>(object: D) -> Result<Vec<(String, Vec<Stri
 pub(super) fn request(request: &AllocatorRequest, seed: u64) -> String {
     let AllocatorRequest { time, robots, jobs } = request;
     let mut line = json!({ "type": "allocate", "seed": seed, "time": time, "robots": robots, "jobs": jobs });
+    line["accepts"] = json!(["ordered"]);
     // A question that cannot be answered ends the run, so a program has to know whether it may ask.
     if robots.iter().any(|robot| robot.at.is_some()) {
         line["questions"] = json!(["travel"]);
@@ -100,30 +103,31 @@ pub(super) fn times(line: &str, travel: &mut TravelTimes<'_>) -> Result<Option<S
     Ok(Some(format!("{{\"type\":\"times\",\"times\":{times}}}\n")))
 }
 
-/// The robot that an answer gives each job to.
-pub(super) fn read(line: &str, robots: &[String], jobs: &[OpenJob]) -> Result<Vec<String>, Nonsense> {
+/// The assignment that an answer makes.
+pub(super) fn read(line: &str, robots: &[String], jobs: &[OpenJob]) -> Result<Assignment, Nonsense> {
     let unreadable = |error: serde_json::Error| Nonsense::Unreadable {
         line: excerpt(line),
         why: excerpt(&error.to_string()),
     };
-    let Answer::Assignment { robots: lists } = serde_json::from_str(line).map_err(unreadable)?;
+    let Answer::Assignment { robots: lists, ordered } = serde_json::from_str(line).map_err(unreadable)?;
     let by_id: BTreeMap<&String, &OpenJob> = jobs.iter().map(|job| (&job.id, job)).collect();
     let mut chosen = BTreeMap::new();
     for (robot, ids) in &lists {
         if !robots.contains(robot) {
             return Err(Nonsense::UnknownRobot(excerpt(robot)));
         }
-        for id in ids {
+        for (position, id) in ids.iter().enumerate() {
             let job = by_id.get(id).ok_or_else(|| Nonsense::UnknownJob(excerpt(id)))?;
-            if chosen.insert(id, robot).is_some() {
+            if chosen.insert(id, (robot.clone(), position)).is_some() {
                 return Err(Nonsense::Twice(described(job)));
             } else if !job.bids.contains_key(robot) {
                 return Err(Nonsense::NoBid { job: described(job), robot: robot.clone() });
             }
         }
     }
-    let robot_of = |job: &OpenJob| chosen.get(&job.id).map(ToString::to_string);
-    jobs.iter().map(|job| robot_of(job).ok_or_else(|| Nonsense::Unassigned(described(job)))).collect()
+    let place_of =
+        |job: &OpenJob| chosen.get(&job.id).cloned().ok_or_else(|| Nonsense::Unassigned(described(job)));
+    Ok(Assignment { jobs: jobs.iter().map(place_of).collect::<Result<_, _>>()?, is_ordered: ordered })
 }
 
 fn described(job: &OpenJob) -> String {
@@ -144,7 +148,9 @@ mod tests {
         };
         let jobs = [job("j1", &["r1"]), job("j2", &["r1", "r2"])];
         let line = format!(r#"{{"type": "assignment", "robots": {lists}}}"#);
-        read(&line, &["r1".into(), "r2".into()], &jobs).map_err(|nonsense| nonsense.to_string())
+        read(&line, &["r1".into(), "r2".into()], &jobs)
+            .map(|assignment| assignment.jobs.into_iter().map(|(robot, _)| robot).collect())
+            .map_err(|nonsense| nonsense.to_string())
     }
 
     #[test]

@@ -6,6 +6,7 @@
 
 mod chronicle;
 mod clock;
+pub(crate) mod completion;
 mod landmarks;
 mod map;
 mod model;

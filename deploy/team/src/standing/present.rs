@@ -143,7 +143,8 @@ fn replay(team: &TeamDir, spec: &RunSpec) -> Result<Replayed, Failure> {
         match output {
             Output::Publish(_, Payload::FactTable { objects, .. }) => present.changes = objects,
             Output::PublishFrame(words) => {
-                present.status = Frame::new(&words).map_err(Failure::fault)?.status()
+                present.status =
+                    Frame::new(&words).map_err(Failure::fault)?.checked_status().map_err(Failure::fault)?
             }
             _ => {}
         }

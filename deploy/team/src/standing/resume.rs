@@ -164,6 +164,7 @@ fn settings(spec: &RunSpec) -> Value {
     spec.lm.account = None;
     spec.options.robot_slots = None;
     spec.options.choice_ms = None;
+    spec.options.steps_continue = true;
     if let WorldSource::Pddl(files) = &mut spec.source {
         files.agents.clear();
         files.task = None;

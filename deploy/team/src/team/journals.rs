@@ -4,7 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use lamma_bus::journal::Journal;
-use lamma_bus::journal::internal::with_count;
+use lamma_bus::journal::internal::{compacting, with_count};
 use lamma_protocol::Tick;
 
 use crate::error::Failure;
@@ -32,6 +32,8 @@ impl Kept {
         let file = JournalFile { folder, of };
         if !is_standing(folder) {
             let (journal, records) = Journal::open(&file.path(), of, longest).map_err(Failure::fault)?;
+            // The simulator's journal is kept in full, since the event log is completed from it.
+            let journal = if of == "coordinator" { compacting(journal) } else { journal };
             return Ok(Kept { journal, records });
         }
         if let Integrity::Lost { what, .. } = file.examine()? {

@@ -29,10 +29,10 @@ use lamma_pddl::ast::{Domain, GroundAtom, Metric};
 use lamma_pddl::multi_agent::{Part, TeamTask};
 use lamma_pddl::{Name, Source, Timing, check_domain, parse_domain};
 use lamma_planner::MakespanLimits;
-use lamma_protocol::AgentId;
 use lamma_protocol::message::Share;
+use lamma_protocol::{AgentId, Node};
 use lamma_robot::{Bidder, Robot, RobotConfig, RobotDone, RobotJob};
-use lamma_simulator::{AgentSpec, Arbiter, WorldConfig};
+use lamma_simulator::{AgentSpec, Arbiter, ArbiterError, WorldConfig, WorldOptions};
 use lamma_world::parse_goal;
 
 use crate::error::Failure;
@@ -41,6 +41,7 @@ use crate::inject::arrivals::Arrivals;
 use crate::inject::model::broken_model;
 use crate::inject::sequencer::{self, Sequencer};
 use crate::own_methods::{allocator, with_own_planners};
+use crate::record::completion::LoggedTail;
 use crate::record::{PlanningLog, recorded};
 use crate::run::account::accounted;
 use crate::run::artefacts::write_mission;
@@ -158,16 +159,39 @@ pub fn arbiter_parts(
     let timed = sequencer::configure(spec, world, &mut config)?;
 
     let options = with_wall_clock(world_options(spec, world, is_standing(folder))?, spec)?;
-    let machine = Arbiter::with_options(config, options).and_then(|arbiter| match kept {
-        Some(kept) => arbiter.replay(kept.lines()),
-        None => Ok(arbiter),
-    });
-    let machine = machine.map_err(Failure::fault)?.repeating_after(spec.options.repeat_ms.unwrap_or(0));
-    let mut machine = Sequencer::new(machine.with_batched_frames(), timed, folder)?;
-    if sequencer::orders_discoveries(spec, folder)? {
-        machine.keep_order()?;
-    }
+    let arbiter = match kept {
+        Some(kept) => restored_arbiter(spec, folder, kept, config, options),
+        None => Arbiter::with_options(config, options),
+    };
+    let arbiter = arbiter.map_err(Failure::fault)?.repeating_after(spec.options.repeat_ms.unwrap_or(0));
+    let sequencing = sequencer::sequencing(spec, folder)?;
+    let machine = Sequencer::with_sequencing(arbiter.with_batched_frames(), timed, folder, sequencing)?;
     Ok(Parts { machine, workers: Vec::new() })
+}
+
+/// The arbiter at the end of its journal. What an earlier process did not write to the event log is added there.
+fn restored_arbiter(
+    spec: &RunSpec,
+    folder: &Path,
+    kept: &Kept,
+    config: WorldConfig,
+    options: WorldOptions,
+) -> Result<Arbiter, ArbiterError> {
+    let pen = spec.pen(folder).filter(|_| !kept.records.is_empty());
+    let spare = (pen.is_some() && !is_standing(folder)).then(|| (config.clone(), options.clone()));
+    let (arbiter, mut entries) = Arbiter::with_options(config, options)?.replay_with_log(kept.lines())?;
+    let Some(pen) = pen else { return Ok(arbiter) };
+    let tail =
+        LoggedTail::read(folder).inspect_err(|e| tracing::warn!("the event log is not completed: {e}"));
+    let Ok(tail) = tail else { return Ok(arbiter) };
+    if !tail.ends_among(&entries) {
+        // A standing team's log may have been rotated, and its journal keeps nothing from before its last snapshot.
+        let Some((config, options)) = spare else { return Ok(arbiter) };
+        entries = Arbiter::with_options(config, options)?.whole_log(kept.lines())?;
+    }
+    let missing = tail.missing(entries).into_iter().map(|(at, entry)| (at, Node::Simulator, entry));
+    pen.sink(kept.journal.start(), Vec::new())(&Vec::from_iter(missing));
+    Ok(arbiter)
 }
 
 fn household_world(spec: &RunSpec, world: &WorldSetup) -> Result<WorldConfig, Failure> {

@@ -114,9 +114,20 @@ impl TimedInterpreter {
         action: &TimedAction,
         at: Moment,
     ) -> Footprint {
-        let mut uses = self.discrete_footprint(state.filter(|_| !action.reads_duration), action, at);
+        self.footprint_with(state.filter(|_| !action.reads_duration), state, action, at)
+    }
+
+    /// `state` decides the conditional effects, and the static facts of `statics` what the invariant depends on.
+    pub(super) fn footprint_with(
+        &self,
+        state: Option<&WorldState>,
+        statics: Option<&WorldState>,
+        action: &TimedAction,
+        at: Moment,
+    ) -> Footprint {
+        let mut uses = self.discrete_footprint(state, action, at);
         if let Some(during) = &action.during {
-            self.holds(state, &during.precondition, &mut uses);
+            self.holds(statics, &during.precondition, &mut uses);
             during.effects.iter().for_each(|effect| writes(&effect.outcome, Use::Holds, &mut uses));
         }
         self.with_derived(uses)

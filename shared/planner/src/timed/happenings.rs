@@ -2,10 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use lamma_pddl::durative::Moment;
+
 use super::action::TimedInterpreter;
-use super::clock::SEPARATION;
+use super::clock::{SEPARATION, seconds};
 use super::execution::{Event, Executed, Execution};
 use super::footprint::{Target, Use};
+use super::running::{AfterRunning, RunningUses};
 use super::schedule::Constraints;
 use super::verdict::StepFault;
 use crate::interpreter::WorldState;
@@ -21,6 +24,9 @@ pub struct Happening {
     pub time: f64,
     /// The indices of earlier happenings that it depends on, ascending.
     pub after: Vec<usize>,
+    /// Its dependencies on steps that began before the plan.
+    #[doc(hidden)]
+    pub after_running: Vec<AfterRunning>,
 }
 
 /// The latest users of a target that commute with each other, and the group before them.
@@ -55,6 +61,7 @@ impl TimedInterpreter {
         let predecessors = constraints.predecessors(steps.len());
         let mut users: BTreeMap<Target, Users> = BTreeMap::new();
         let mut latest: Vec<Option<usize>> = vec![None; steps.len()];
+        let running = RunningUses::of(self, state, constraints);
         let mut all = Vec::new();
         while let Some(moment) = run.next_moment()? {
             for Executed { event, time, mut uses } in serialise(moment) {
@@ -63,6 +70,12 @@ impl TimedInterpreter {
                     uses.extend(constraints.occupied(&steps[step].act));
                     after.extend(predecessors[step].iter().filter_map(|&before| latest[before]));
                     after.extend(latest[step].replace(all.len()));
+                }
+                let mut after_running = running.before(&uses);
+                if let Event::Start(step) = event {
+                    let ordered =
+                        |(step, free)| AfterRunning { step, moment: Moment::End, earliest: seconds(free) };
+                    after_running.extend(constraints.running_before(step).map(ordered));
                 }
                 let mut uses = uses.into_iter().peekable();
                 while let Some((target, mut how)) = uses.next() {
@@ -73,7 +86,7 @@ impl TimedInterpreter {
                 }
                 after.sort_unstable();
                 after.dedup();
-                all.push(Happening { event, time, after });
+                all.push(Happening { event, time, after, after_running });
             }
         }
         Ok(all)

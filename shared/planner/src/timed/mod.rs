@@ -13,6 +13,7 @@ mod happenings;
 mod overlap;
 mod planner;
 mod pool;
+pub(crate) mod running;
 mod schedule;
 mod validate;
 mod verdict;

@@ -12,6 +12,7 @@ use super::action::{TimedAction, TimedInterpreter, set_fact};
 use super::clock::{SEPARATION, Ticks, seconds, ticks, ticks_above, ticks_below};
 use super::footprint::{DERIVED, Footprint, Release, Target, Use};
 use super::pool::{Loan, Pools};
+use super::running::Running;
 use super::verdict::{Fault, Phase, StepFault};
 use crate::interpreter::{InterpretError, Violation, WorldState};
 use crate::plan::{GroundAct, TimedStep};
@@ -22,6 +23,8 @@ pub struct Constraints<'a> {
     actors: Option<&'a dyn Fn(&GroundAct) -> Vec<Name>>,
     orderings: &'a [(usize, usize)],
     instant: f64,
+    pub(super) running: &'a [Running],
+    after_running: &'a [(usize, usize)],
 }
 
 impl<'a> Constraints<'a> {
@@ -38,6 +41,24 @@ impl<'a> Constraints<'a> {
     /// How long an instantaneous action delays the steps that depend on it.
     pub fn instant(self, instant: f64) -> Self {
         Constraints { instant, ..self }
+    }
+
+    /// The steps that began before the plan. Its initial state is that after their ends.
+    #[doc(hidden)]
+    pub fn running(self, running: &'a [Running]) -> Self {
+        Constraints { running, ..self }
+    }
+
+    /// Pairs of a running step and a step of the plan: the first ends before the second starts.
+    #[doc(hidden)]
+    pub fn after_running(self, after_running: &'a [(usize, usize)]) -> Self {
+        Constraints { after_running, ..self }
+    }
+
+    /// The running steps that a step is ordered after, each with the first tick after its end.
+    pub(super) fn running_before(&self, step: usize) -> impl Iterator<Item = (usize, Ticks)> {
+        let pairs = self.after_running.iter().filter(move |(_, later)| *later == step);
+        pairs.filter_map(|&(position, _)| Some((position, self.running.get(position)?.ticks()[1] + 1)))
     }
 
     /// The delay after an instantaneous action, beyond the usual separation.
@@ -112,6 +133,11 @@ impl TimedInterpreter {
         rounded_down: &BTreeSet<usize>,
     ) -> Result<Vec<TimedStep>, StepFault> {
         let mut scheduler = Scheduler::new(self, state, now);
+        for step in constraints.running {
+            let Ok(action) = self.action(&step.act) else { continue };
+            let (loan, uses) = (Loan::of(self, state, &action), self.running_footprints(state, &action));
+            scheduler.book(loan, uses, constraints.occupied(&step.act).collect(), step.ticks());
+        }
         let predecessors = constraints.predecessors(plan.len());
         let (mut steps, mut ends) = (Vec::with_capacity(plan.len()), Vec::<Ticks>::with_capacity(plan.len()));
         for (step, (act, chosen)) in plan.iter().enumerate() {
@@ -120,19 +146,12 @@ impl TimedInterpreter {
             let length = scheduler.length(&action, *chosen, rounded_down.contains(&step)).map_err(fault)?;
             let actors: Footprint = constraints.occupied(act).collect();
             let after = predecessors[step].iter().filter_map(|&before| ends.get(before)).map(|end| end + 1);
+            let after = after.chain(constraints.running_before(step).map(|(_, free)| free));
             let earliest = after.fold(ticks_above(now).max(scheduler.earliest(&actors, None)), Ticks::max);
             let loan = Loan::of(self, &scheduler.state, &action);
-            let (start, [mut at_start, mut at_end]) =
-                scheduler.place(&action, loan.as_ref(), earliest, length).map_err(fault)?;
-            if let Some(loan) = loan {
-                scheduler.pools.entry(loan.pool.clone()).or_default().lend(&loan, start, start + length);
-                for uses in [&mut at_start, &mut at_end] {
-                    uses.retain(|(target, _)| target.atom() != loan.pool);
-                }
-            }
+            let (start, uses) = scheduler.place(&action, loan.as_ref(), earliest, length).map_err(fault)?;
             let delay = if action.is_durative() { 0 } else { constraints.delay() };
-            scheduler.record(at_start, start + delay);
-            scheduler.record(at_end.into_iter().chain(actors), start + length + delay);
+            scheduler.book(loan, uses, actors, [start + delay, start + length + delay]);
             ends.push(start + length + delay);
             let duration = action.is_durative().then(|| seconds(length));
             steps.push(TimedStep { start: seconds(start), act: act.clone(), duration });
@@ -194,6 +213,25 @@ impl<'a> Scheduler<'a> {
             releases.map(|release| release.earliest(*how)).max()
         };
         uses.iter().filter_map(wait).fold(0, Ticks::max)
+    }
+
+    /// Makes later steps wait for the start and the end of one.
+    fn book(
+        &mut self,
+        loan: Option<Loan<'_>>,
+        uses: [Footprint; 2],
+        actors: Footprint,
+        [start, end]: [Ticks; 2],
+    ) {
+        let [mut at_start, mut at_end] = uses;
+        if let Some(loan) = loan {
+            self.pools.entry(loan.pool.clone()).or_default().lend(&loan, start, end);
+            for uses in [&mut at_start, &mut at_end] {
+                uses.retain(|(target, _)| target.atom() != loan.pool);
+            }
+        }
+        self.record(at_start, start);
+        self.record(at_end.into_iter().chain(actors), end);
     }
 
     fn record(&mut self, uses: impl IntoIterator<Item = (Target, Use)>, time: Ticks) {

@@ -75,6 +75,8 @@ pub(crate) struct Grounder {
     pub variables: Variables,
     pub robots: Table<RobotId, Object>,
     pub robot_of: Table<Object, Option<RobotId>>,
+    /// See [`Robot::busy_for`](crate::Robot::busy_for).
+    pub busy_for: Table<RobotId, f64>,
     partners_are_busy: bool,
     prices: Map<(Symbol, Arguments), f64>,
     pub scale: Scale,
@@ -119,6 +121,7 @@ impl Grounder {
             variables,
             robots,
             robot_of,
+            busy_for: task.robots.iter().map(|robot| robot.busy_for).collect(),
             partners_are_busy: task.partners_are_busy,
             scale: Scale::exact(!task.timing.is_empty()),
             literals: Vec::new(),

@@ -66,7 +66,9 @@ impl Editor<'_> {
 
     fn critical_job(&mut self) -> Option<JobId> {
         let timelines = &self.plan.timelines;
-        let last = timelines.robots.ids().max_by_key(|&robot| timelines.free_from(robot))?;
+        // A robot that is only busy with an earlier step has no job to give away.
+        let end = |&robot: &RobotId| (!timelines.robots[robot].is_empty(), timelines.free_from(robot));
+        let last = timelines.robots.ids().max_by_key(end)?;
         let mut job = match timelines.equipment_ends.last() {
             Some(&(end, job)) if end >= timelines.free_from(last) => job,
             _ => self.late_job(last)?,

@@ -64,7 +64,7 @@ pub(crate) struct Network<'a> {
     pub durations: Vec<Ticks>,
     index: Map<StepId, usize>,
     precedences: Vec<Precedence>,
-    /// What timed literals allow.
+    /// What timed literals and the robots' earlier steps allow.
     releases: Vec<Ticks>,
     ground: &'a Grounder,
     scale: Scale,
@@ -78,11 +78,14 @@ impl<'a> Network<'a> {
         let duration = |step: &&Step| {
             if step.operator.duration == 0 { 0 } else { scale.ticks(step.operator.time).max(1) }
         };
+        let ready = |step: &&Step| {
+            step.operator.robots.iter().map(|&robot| scale.ticks(ground.busy_for[robot])).max().unwrap_or(0)
+        };
         let mut network = Network {
             durations: steps.iter().map(duration).collect(),
             index: steps.iter().enumerate().map(|(at, step)| (step.id, at)).collect(),
             precedences: Vec::new(),
-            releases: vec![0; steps.len()],
+            releases: steps.iter().map(ready).collect(),
             steps,
             ground,
             scale,

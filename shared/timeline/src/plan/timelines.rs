@@ -50,6 +50,8 @@ pub(crate) struct Timelines {
     /// When each variable takes which value.
     values: Table<VariableId, Vec<(Ticks, Fluent)>>,
     pub robots: Table<RobotId, Vec<Busy>>,
+    /// When each robot can begin.
+    ready: Table<RobotId, Ticks>,
     /// When each of the equipment's steps ends, ascending, with its job.
     pub equipment_ends: Vec<(Ticks, JobId)>,
     steps: usize,
@@ -62,6 +64,7 @@ impl Timelines {
             fluents: ground.fluents.values().map(|fluent| Timeline::new(fluent.initial)).collect(),
             values: Table::default(),
             robots: ground.robots.ids().map(|_| Vec::new()).collect(),
+            ready: ground.busy_for.values().map(|time| ground.scale.ticks(*time)).collect(),
             equipment_ends: Vec::new(),
             steps: 0,
         };
@@ -114,7 +117,7 @@ impl Timelines {
 
     /// When a robot has done all its steps, and is free for another.
     pub fn free_from(&self, robot: RobotId) -> Ticks {
-        self.robots[robot].last().map_or(0, |busy| busy.end + 1)
+        self.robots[robot].last().map_or(self.ready[robot], |busy| busy.end + 1)
     }
 
     /// Whether every step and goal finds the values that it needs.
@@ -124,13 +127,14 @@ impl Timelines {
 
     /// When all robots are free, and the equipment too.
     pub fn makespan(&self) -> Ticks {
-        let robots = self.robots.ids().map(|robot| self.free_from(robot));
+        let robots = self.robots.values().filter_map(|steps| Some(steps.last()?.end + 1));
         robots.chain(self.equipment_ends.last().map(|(end, _)| end + 1)).max().unwrap_or(0)
     }
 
     /// The first start at or after `from` for a step of this duration between a robot's others.
     pub fn gap(&self, robot: RobotId, mut from: Ticks, duration: Ticks) -> Ticks {
         let steps = &self.robots[robot];
+        from = from.max(self.ready[robot]);
         for busy in &steps[steps.partition_point(|busy| busy.end < from)..] {
             if busy.start > from + duration {
                 break;

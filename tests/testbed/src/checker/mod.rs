@@ -38,8 +38,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_coordinator::Member;
 use lamma_coordinator::result::{FaultResult, OutcomeKind, RunResult};
 use lamma_protocol::internal::{Ack, Directive, Order, Request, Step, Verdict};
+use lamma_protocol::message::Grant;
 use lamma_protocol::{AgentId, Epoch, Frame, Node, StepIndex};
 use lamma_simulator::Arbiter;
+use serde_json::{Value, from_value};
 
 use crate::faults::FaultPlan;
 use crate::scenario::Scenario;
@@ -54,6 +56,19 @@ pub enum Given {
     Grant(Epoch, Vec<AgentId>),
     /// Anything else.
     Other,
+}
+
+impl Given {
+    /// `None` for a record that is neither a step nor an epoch.
+    fn of_record(record: &str) -> Option<Given> {
+        let mut record: Value = serde_json::from_str(record).ok()?;
+        if let Some(judged) = record.get_mut("judged") {
+            let agent = from_value(judged["agent"].take()).ok()?;
+            return Some(Given::Request(agent, from_value(judged["request"].take()).ok()?));
+        }
+        let grant: Grant = from_value(record.get_mut("granted")?["grant"].take()).ok()?;
+        Some(Given::Grant(grant.epoch, grant.lost))
+    }
 }
 
 /// Watches a run, and remembers the first violation.
@@ -133,7 +148,16 @@ impl<'a> Checker<'a> {
 
     /// The simulator has journalled the result of this input.
     pub fn kept(&mut self, given: &Given, arbiter: &Arbiter) {
-        let happened = match given {
+        self.kept_all(std::slice::from_ref(given), arbiter);
+    }
+
+    /// The simulator has journalled these records, each of which says what it has handled.
+    pub(crate) fn kept_records(&mut self, records: &[String], arbiter: &Arbiter) {
+        self.kept_all(&Vec::from_iter(records.iter().filter_map(|record| Given::of_record(record))), arbiter);
+    }
+
+    fn kept_all(&mut self, inputs: &[Given], arbiter: &Arbiter) {
+        let happened = inputs.iter().try_for_each(|given| match given {
             Given::Request(agent, request) => self.judged(*agent, request, arbiter),
             Given::Grant(epoch, lost) => {
                 self.must(*epoch > self.world.epoch, "EPOCH-RISES", || format!("{epoch:?} is opened again"));
@@ -141,7 +165,7 @@ impl<'a> Checker<'a> {
                 self.world.open(*epoch, lost)
             }
             Given::Other => Ok(()),
-        };
+        });
         if let Err((name, what)) = happened.and_then(|()| self.world.is_that_of(arbiter, "EFFECT-EXACT")) {
             self.violated(name, what);
         }

@@ -86,13 +86,19 @@ impl Testbed<'_> {
             Err(_) if self.bug == Some(Bug::DamageAccepted) => Ok(Vec::new()),
             records => records.map_err(|damage| damage.to_string()),
         };
-        let arbiter = records.and_then(|records| self.scenario.arbiter(self.bug, &records));
+        let arbiter = records.and_then(|records| Ok((self.scenario.arbiter(self.bug, &records)?, records)));
         match (arbiter, damaged) {
             (Ok(_), true) => self.checker.violated("GOES-ON", "a damaged journal was gone on from"),
             (Err(why), true) => self.supervisor.end = Some(End::Refused(why)),
             (Err(why), false) => self.checker.violated("GOES-ON", format!("simulator: {why}")),
-            (Ok(arbiter), false) => {
-                self.checker.restored(&arbiter);
+            (Ok((arbiter, records)), false) => {
+                // A write that was cut short may have left the first few of its records.
+                let unchecked = records.get(self.checked_records..).filter(|it| !it.is_empty());
+                if let Some(unchecked) = unchecked.filter(|_| self.scenario.has_hidden_state()) {
+                    self.checker.kept_records(unchecked, arbiter.arbiter());
+                    self.checked_records = records.len();
+                }
+                self.checker.restored(arbiter.arbiter());
                 self.arbiter.start(arbiter);
                 return true;
             }

@@ -16,7 +16,7 @@ use lamma_coordinator::{Responsive, WorkDone};
 use lamma_protocol::internal::{Input, Payload};
 use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::{Robot, RobotDone};
-use lamma_simulator::Arbiter;
+use lamma_simulator::internal::Sequencer;
 
 use crate::bugs::Bug;
 use crate::checker::{Checker, Given};
@@ -26,6 +26,7 @@ use crate::network::{Content, corruption_is_noticed};
 use crate::process::{Disk, Process};
 use crate::rng::Rng;
 use crate::scenario::Scenario;
+use crate::tap::ScheduleTap;
 use crate::trace::Trace;
 
 /// When a run that has not ended counts as stuck, in virtual microseconds after its last fault.
@@ -106,8 +107,11 @@ struct Testbed<'a> {
     queue: BinaryHeap<Reverse<Queued>>,
     coordinator: Process<Responsive>,
     coordinator_disk: Disk,
-    arbiter: Process<Arbiter>,
+    arbiter: Process<Sequencer>,
     arbiter_disk: Disk,
+    /// How many of the simulator's records the checker has seen.
+    checked_records: usize,
+    schedules: ScheduleTap,
     robots: Vec<Process<Robot>>,
     /// Processes that die at their next output, and whether they come back.
     doomed: BTreeMap<Node, Back>,
@@ -190,6 +194,8 @@ impl<'a> Testbed<'a> {
             coordinator_disk: Disk::new("coordinator"),
             arbiter: Process::new(scenario.arbiter(bug, &[]).expect("the world can be set up")),
             arbiter_disk: Disk::new("simulator"),
+            checked_records: 0,
+            schedules: ScheduleTap::default(),
             robots: (0..scenario.team.members.len()).map(|r| Process::new(scenario.robot(r))).collect(),
             doomed: BTreeMap::new(),
             newest: BTreeMap::new(),
@@ -304,36 +310,27 @@ impl<'a> Testbed<'a> {
         let Some(arbiter) = &mut self.arbiter.machine else { return };
         self.given = Given::Other;
         let Delivery::Content(Content::Message(topic, packet)) = what else {
-            return arbiter.handle_typed(self.now, Input::Timeout);
+            arbiter.handle_typed(self.now, Input::Timeout);
+            return self.schedules.supply(arbiter);
         };
-        let mut packet = (*packet).clone();
-        // A request is dropped while the arbiter pauses for a discovery, where a real run's sequencer holds it back.
-        // The robot repeats it.
-        if let Payload::Request(agent, request) = &packet.payload
-            && self.scenario.has_hidden_state()
-            && (request.epoch, request.step) == (arbiter.epoch(), arbiter.progress()[agent.index()])
-            && arbiter.pauses_at(arbiter.time_of(*agent, request))
-        {
-            return;
-        }
+        let (mut packet, epoch) = ((*packet).clone(), arbiter.arbiter().epoch());
         self.given = match &packet.payload {
             Payload::Request(agent, request) => Given::Request(*agent, request.clone()),
-            Payload::Control { grant, inputs, .. }
-                if !inputs.is_empty() && grant.epoch <= arbiter.epoch() =>
-            {
+            Payload::Control { grant, inputs, .. } if !inputs.is_empty() && grant.epoch <= epoch => {
                 Given::Other
             }
             Payload::Control { grant, .. } => Given::Grant(grant.epoch, grant.lost.clone()),
             _ => Given::Other,
         };
         if let (Some(Bug::FenceIgnored), Payload::Request(_, request)) = (self.bug, &mut packet.payload) {
-            request.epoch = arbiter.epoch();
+            request.epoch = epoch;
         }
         arbiter.handle_typed(self.now, Input::Message(topic, packet.clone()));
         if let (Some(Bug::AppliedTwice), Payload::Request(_, request)) = (self.bug, &mut packet.payload) {
             request.step = request.step.next();
             arbiter.handle_typed(self.now, Input::Message(topic, packet));
         }
+        self.schedules.supply(arbiter);
     }
 
     fn feed_coordinator(&mut self, what: Delivery) {

@@ -8,6 +8,7 @@ use lamma_coordinator::Work;
 use lamma_protocol::internal::{Cause, Order, Output, Packet, Payload, Refusal, Verdict};
 use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::RobotJob;
+use lamma_simulator::internal::Sequencer;
 
 use super::{Delivery, Testbed};
 use crate::bugs::Bug;
@@ -27,6 +28,7 @@ impl Testbed<'_> {
             Node::Coordinator => {
                 let wishes = self.coordinator.wishes();
                 self.fulfil(node, wishes, Testbed::coordinator_job);
+                self.schedules.flush(self.coordinator.machine.is_some());
                 self.coordinator.machine.as_ref().and_then(Machine::poll_timeout)
             }
             Node::Robot(agent) => {
@@ -78,16 +80,22 @@ impl Testbed<'_> {
     fn keep(&mut self, node: Node, records: Vec<String>) {
         let kept = !records.is_empty();
         let left_out = self.bug == Some(Bug::RecordLeftOut) && self.rng.chance(0.2);
-        if kept && !left_out {
-            self.disk(node).write(records);
-        }
-        match (node, &self.arbiter.machine) {
+        match (node, self.arbiter.machine.as_ref().map(Sequencer::arbiter)) {
+            // The sequencer may let several steps happen at once, none of which need be the one that it was given.
+            (Node::Simulator, Some(arbiter)) if kept && self.scenario.has_hidden_state() => {
+                self.checked_records += records.len();
+                self.checker.kept_records(&records, arbiter);
+                self.checker.order();
+            }
             (Node::Simulator, Some(arbiter)) if kept => {
                 self.checker.kept(&self.given, arbiter);
                 self.checker.order();
             }
             (Node::Simulator, Some(arbiter)) => self.checker.still(arbiter),
             _ => self.checker.coordinator_kept(self.understood),
+        }
+        if kept && !left_out {
+            self.disk(node).write(records);
         }
     }
 
@@ -164,6 +172,7 @@ impl Testbed<'_> {
             Payload::Request(agent, request) => self.checker.asked(*agent, request),
             Payload::Directive(agent, directive) => {
                 self.checker.directed(*agent, directive);
+                self.schedules.note(*agent, directive);
             }
             Payload::Ack(agent, ack) => self.checker.answered(*agent, ack),
             Payload::Control { grant, .. } if self.bug == Some(Bug::GrantNotAwaited) => {

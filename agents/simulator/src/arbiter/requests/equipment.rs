@@ -38,6 +38,13 @@ impl Arbiter {
             && self.open.iter().any(|open| is_envelope(&open.begun))
     }
 
+    /// Whether the step has failed within an envelope, and is now asked for again.
+    pub(crate) fn is_repetition(&self, agent: AgentId, request: &Request) -> bool {
+        let is_current = |begun: &&Begun| begun.request.epoch == request.epoch;
+        let mut open = self.open.iter().map(|open| &open.begun).filter(is_current);
+        open.any(|begun| begun.repetitions.contains(&(agent, request.step)))
+    }
+
     /// Whether a step that has failed may be asked for again in this epoch, which is then counted. That is so while the
     /// equipment encloses steps, as a cooling surface does: a change of epoch would let its time run out.
     pub(in crate::arbiter) fn grants_repetition(&mut self, agent: AgentId, request: &Request) -> bool {

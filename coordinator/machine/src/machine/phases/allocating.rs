@@ -62,6 +62,11 @@ impl Coordinator {
             bans: self.prohibitions().cloned().chain(failing).collect(),
             constraints: self.active_constraints(&state),
             kept: self.mission.kept.clone(),
+            running: self.running_steps(),
+            // A discovery may have made other steps better, although the old ones still work.
+            may_resume: self.continuity().is_some()
+                && self.mission.first_plan.is_some()
+                && !self.has_hidden_state(),
             scope: self.scope(),
             rule: self.config.rule,
             cut: if self.config.method.divide { Cut::Parts } else { Cut::Whole },
@@ -128,6 +133,9 @@ impl Coordinator {
     pub(crate) fn auctioned(&mut self, mut planned: Result<Box<Planned>, NoAllocation>) {
         if self.has_arrivals() && planned.as_mut().is_ok_and(|planned| !self.adopt_arrivals(planned)) {
             return self.allocate();
+        }
+        if planned.is_err() && self.is_busy() && !self.has_method_failed() {
+            return self.wait_for_running_steps("no plan was found beside them");
         }
         let whole = planned.as_ref().is_ok_and(|planned| planned.left_out.is_empty());
         if !whole && self.scope() != Scope::KeptOnly && self.wait_for_absent() {

@@ -81,6 +81,7 @@ impl Coordinator {
             let why = format!("the plan violates a prohibition: {}", self.config.team.describe(&step.act));
             return self.finish(OutcomeKind::Error, Some(why));
         }
+        self.note_wait_before(&plan);
         self.announce(allocation);
         self.write_team_plan(&plan, bound);
         let proved = if bound > 0.0 { format!(" (no plan is shorter than {bound})") } else { String::new() };

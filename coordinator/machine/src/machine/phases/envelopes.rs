@@ -7,6 +7,7 @@
 use lamma_pddl::durative::Moment;
 use lamma_planner::WorldState;
 use lamma_planner::timed::{TimedAction, TimedInterpreter};
+use lamma_planning::mission::result::DeviationCode;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 use lamma_protocol::internal::{Step, encloses_steps};
 use lamma_protocol::message::{Act, EventKind};
@@ -65,6 +66,10 @@ impl Coordinator {
         let Some(plan) = plan.filter(|plan| !plan.timeline.is_empty()) else { return self.begin_epoch() };
         let text = format!("{} steps go on first, since the equipment cannot wait", plan.timeline.len());
         self.event(EventKind::Note, text);
+        if self.continuity().is_some() {
+            let text = "the team planned again only after the steps for which the equipment could not wait";
+            self.deviate(DeviationCode::TeamWaited, text);
+        }
         self.write_team_plan(&plan, 0.0);
         self.mission.plan_epoch = self.fleet.epoch;
         self.mission.envelopes_epoch = Some(self.fleet.epoch);
@@ -98,13 +103,17 @@ impl Coordinator {
             }
         }
         let horizon = steps.iter().filter(|step| step.is_envelope).map(Unfinished::end).max()?;
-        steps.retain(|step| step.slot.start < horizon);
+        // A step that has failed after running for a while has missed its time.
+        let now = Time::from_units(view.time());
+        let is_past =
+            |step: &Unfinished| self.continuity().is_some() && !step.is_running && step.slot.start < now;
+        steps.retain(|step| step.slot.start < horizon && !is_past(step));
         let state = view.world_state(team)?;
         while let Some(index) = first_impossible(timed, state.clone(), &steps) {
             steps.remove(index);
         }
         steps.retain(|step| !step.is_running);
-        Some(on_the_clock(&steps, plan.steps.len(), Time::from_units(view.time())))
+        Some(on_the_clock(&steps, plan.steps.len(), now))
     }
 }
 

@@ -10,7 +10,7 @@ use lamma_pddl::multi_agent::own_name;
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::mission::result::ActionResult;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
-use lamma_protocol::internal::{Cause, Refusal, Step};
+use lamma_protocol::internal::{Cause, Refusal, Setback, Step};
 use lamma_protocol::message::EventKind;
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::requirements;
@@ -27,7 +27,14 @@ impl Coordinator {
             following.last_progress = self.now;
             self.mission.stopwatch.step(self.now);
         }
-        let done = following.told.iter().zip(&following.plan.steps).all(|(t, s)| t.index() >= s.len());
+        let setbacks = self.continuity().filter(|_| self.fleet.view.epoch() == self.fleet.epoch);
+        if let Some((first, others)) = setbacks.and_then(|it| it.setbacks.split_first()) {
+            let (first, others) = (first.clone(), others.to_vec());
+            self.put_phase(Phase::Executing(following));
+            return self.after_setbacks(first, others);
+        }
+        let done = following.told.iter().zip(&following.plan.steps).all(|(t, s)| t.index() >= s.len())
+            && !self.is_busy();
         let refusal = self.refusal();
         if self.is_written() && !done {
             self.go_on();
@@ -64,17 +71,39 @@ impl Coordinator {
         let reports =
             self.fleet.roster.alive().filter_map(|agent| Some((agent, self.fleet.roster.report(agent)?)));
         let mut current = reports.filter(|(_, report)| report.epoch == self.fleet.epoch);
-        current.find_map(|(agent, report)| Some((agent, report.refused.clone()?)))
+        // Where steps continue, the world state has all that the arbiter has refused, in a fixed order.
+        let is_news = |refusal: &Refusal| self.continuity().is_none() || refusal.cause == Cause::NotAllowed;
+        current.find_map(|(agent, report)| Some((agent, report.refused.clone().filter(is_news)?)))
+    }
+
+    /// The steps that were refused or aborted at one time lead to one repair.
+    fn after_setbacks(&mut self, first: Setback, others: Vec<Setback>) {
+        if self.is_written() {
+            let (own, earlier): (Vec<_>, Vec<_>) =
+                [first].into_iter().chain(others).partition(|it| it.epoch == self.fleet.epoch);
+            earlier.iter().for_each(|it| self.fault(self.refusal_text(it.agent, &it.refusal)));
+            if own.is_empty() {
+                return self.begin_epoch();
+            }
+            return self.skip(own.into_iter().map(|it| (it.agent, it.refusal)).collect());
+        }
+        others.iter().for_each(|it| self.fault(self.refusal_text(it.agent, &it.refusal)));
+        self.step_refused(first.agent, first.refusal);
+    }
+
+    fn refusal_text(&self, agent: AgentId, refusal: &Refusal) -> String {
+        let step = self.config.team.describe(&refusal.act);
+        format!("{}: {step} was refused: {}", self.name_of(agent), refusal.reason())
     }
 
     pub(crate) fn step_refused(&mut self, agent: AgentId, refusal: Refusal) {
-        let step = self.config.team.describe(&refusal.act);
-        let text = format!("{}: {step} was refused: {}", self.name_of(agent), refusal.reason());
+        let text = self.refusal_text(agent, &refusal);
         if matches!(refusal.cause, Cause::Assumption | Cause::Unseen) {
             return self.replan_on_discovery(&text);
         }
         self.fault(text);
-        let is_expected = self.options.has_failure_rate && refusal.cause == Cause::Failed;
+        let is_expected =
+            (self.options.has_failure_rate || self.continuity().is_some()) && refusal.cause == Cause::Failed;
         self.outbox.refused = Some((self.fleet.epoch, agent, refusal));
         self.mission.expected_replans += u32::from(is_expected);
         self.replan("a step was refused");
@@ -159,11 +188,13 @@ impl Coordinator {
         if self.running_attempts().next().is_some() {
             return;
         }
-        if self.mission.envelopes_epoch == Some(self.fleet.epoch) {
+        let has_waited =
+            self.mission.carried.waits.as_ref().is_some_and(|(epoch, _)| *epoch == self.fleet.epoch);
+        if has_waited || self.mission.envelopes_epoch == Some(self.fleet.epoch) {
             return self.begin_epoch();
         }
-        let has_acted =
-            matches!(&self.phase, Phase::Executing(following) if !following.plan.timeline.is_empty());
+        let has_acted = self.mission.carried.was_busy
+            || matches!(&self.phase, Phase::Executing(following) if !following.plan.timeline.is_empty());
         if self.next_arrival().is_some() {
             // The clock runs on to the arrival only in an epoch without steps.
             if has_acted {
@@ -211,16 +242,20 @@ impl Coordinator {
     }
 
     pub(crate) fn add_to_history(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
-        let base = self.mission.plan_start;
         for step in self.as_carried_out(plan).iter().filter(|s| s.index < done[s.member]) {
-            let robot = self.config.team.members[step.member].name.to_string();
-            self.mission.history.push(ActionResult {
-                start: base + step.start,
-                duration: step.duration,
-                action: own_name(&step.act.action, &robot).to_string(),
-                args: step.act.args.iter().skip(1).map(|a| own_name(a, &robot).to_string()).collect(),
-                robot,
-            });
+            self.mission.history.push(self.action_result(step));
+        }
+    }
+
+    /// A step of the last plan as the history has it.
+    pub(crate) fn action_result(&self, step: &TimedStep) -> ActionResult {
+        let robot = self.config.team.members[step.member].name.to_string();
+        ActionResult {
+            start: self.mission.plan_start + step.start,
+            duration: step.duration,
+            action: own_name(&step.act.action, &robot).to_string(),
+            args: step.act.args.iter().skip(1).map(|a| own_name(a, &robot).to_string()).collect(),
+            robot,
         }
     }
 

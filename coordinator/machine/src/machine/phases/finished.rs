@@ -41,6 +41,10 @@ impl Coordinator {
                  --makespan-limit",
             );
         }
+        if self.continuity().is_some_and(|continuity| continuity.instant_failures > 0) {
+            let text = "a failed step took no time, since the equipment could not wait for it";
+            self.deviate(DeviationCode::TeamWaited, text);
+        }
         self.record_last_plan();
         let constraints = self.constraint_outcome();
         let given_up = self.given_up(&constraints);
@@ -66,11 +70,17 @@ impl Coordinator {
 
     /// Adds to the history what was done of a plan that no new epoch has closed.
     pub(crate) fn record_last_plan(&mut self) {
+        self.record_carried_steps();
+        let is_unclosed = match self.phase {
+            Phase::Waiting => true,
+            Phase::Granting => self.fleet.view.epoch() == self.mission.plan_epoch,
+            _ => false,
+        };
         if let Phase::Executing(following) = &self.phase {
             let plan = following.plan.clone();
             let done: Vec<StepIndex> = self.progress();
             self.record(&plan, &done);
-        } else if let Some(plan) = self.mission.closing.take_if(|_| matches!(self.phase, Phase::Waiting)) {
+        } else if let Some(plan) = self.mission.closing.take_if(|_| is_unclosed) {
             self.record(&plan, &self.progress());
         }
     }

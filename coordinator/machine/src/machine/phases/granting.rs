@@ -4,8 +4,6 @@
 //! It then accounts for the closed plan (history, failures, steps to keep for a repair) and chooses the next phase. A
 //! step is *carried over* if it keeps running into the new epoch.
 
-use std::collections::BTreeMap;
-
 use lamma_pddl::Name;
 use lamma_planner::timed::SEPARATION;
 use lamma_planning::auction::KeptStep;
@@ -44,48 +42,81 @@ impl Coordinator {
         }
     }
 
+    /// The arbiter opens no epoch until the grant has all robots that have died at one time.
+    fn complete_grant(&mut self) {
+        let dying = &self.fleet.view.status().dying;
+        if dying.iter().all(|agent| self.fleet.roster.lost_reason(*agent).is_some())
+            && !dying.iter().all(|agent| self.fleet.granted_lost.contains(agent))
+        {
+            self.fleet.granted_lost = self.fleet.roster.lost();
+            self.journal.dirty = true;
+            self.say_grant();
+        }
+    }
+
+    /// How many steps each member has done in the last closed epoch.
+    pub(crate) fn closed_progress(&self) -> Vec<StepIndex> {
+        let closed = |agent| self.fleet.view.frame().map_or(StepIndex(0), |frame| frame.closed(agent));
+        (0..self.outbox.directives.agents() as u16).map(AgentId).map(closed).collect()
+    }
+
+    /// Accounts for a plan whose running steps have ended, or count as done. Returns it with the number of steps that each
+    /// member has begun.
+    fn account_for_closed_plan(&mut self) -> Option<(TeamPlan, Vec<StepIndex>)> {
+        let refused = self.fleet.view.refusals().into_iter();
+        let failed = refused.filter(|(_, refusal)| refusal.cause == Cause::Failed);
+        let Some(plan) = self.mission.closing.take() else {
+            if !self.fleet.policy.plans_by_itself {
+                failed.for_each(|(_, refusal)| self.count_failure(refusal.act.clone(), &refusal.reason()));
+            }
+            return None;
+        };
+        let ended = self.closed_progress();
+        let mut done = ended.clone();
+        if !self.fleet.policy.always_carries_over {
+            for &agent in &self.fleet.view.status().carried_over {
+                self.fleet.carried_over.insert((agent, self.mission.plan_epoch, done[agent.index()]));
+                done[agent.index()] = done[agent.index()].next();
+            }
+        }
+        // A simulated step is over before the repair is planned, which then sees what it has reached.
+        self.note_reached_on_the_way(&plan, if self.has_open_envelopes() { &ended } else { &done });
+        self.add_to_history(&plan, &done);
+        // A refusal may have come before the world state with the other robots' last steps.
+        for step in plan.timeline.iter().filter(|step| step.index < ended[step.member]) {
+            self.note_success(&step.act);
+        }
+        for (agent, refusal) in failed {
+            let is_it = |step: &&TimedStep| (step.member, step.index) == (agent.index(), refusal.step);
+            for step in plan.timeline.iter().filter(is_it) {
+                self.count_failure(step.act.clone(), &refusal.reason());
+            }
+        }
+        self.mission.kept = self.steps_left(&plan, &done);
+        if let Some(written) = &mut self.mission.written {
+            written.advance(&done);
+        }
+        Some((plan, done))
+    }
+
     pub(crate) fn try_leave_granting(&mut self) {
-        if self.fleet.view.epoch() != self.fleet.epoch || self.fleet.view.state().is_none() {
+        if self.fleet.view.epoch() != self.fleet.epoch {
+            return self.complete_grant();
+        }
+        if !self.fleet.view.is_readable() {
             return;
         }
         let has_open_envelopes = self.has_open_envelopes();
-        let mut closed = None;
-        if let Some(plan) = self.mission.closing.take() {
-            let mut done: Vec<StepIndex> = (0..self.outbox.directives.agents() as u16)
-                .map(|a| self.fleet.view.frame().map_or(StepIndex(0), |f| f.closed(AgentId(a))))
-                .collect();
-            let ended = done.clone();
-            if !self.fleet.policy.always_carries_over {
-                for &agent in &self.fleet.view.status().carried_over {
-                    self.fleet.carried_over.insert((agent, self.mission.plan_epoch, done[agent.index()]));
-                    done[agent.index()] = done[agent.index()].next();
-                }
-            }
-            // A simulated step is over before the repair is planned, which then sees what it has reached.
-            self.note_reached_on_the_way(&plan, if has_open_envelopes { &ended } else { &done });
-            self.add_to_history(&plan, &done);
-            // A refusal may have come before the world state with the other robots' last steps.
-            for step in plan.timeline.iter().filter(|step| step.index < ended[step.member]) {
-                self.note_success(&step.act);
-            }
-            let refused = self.fleet.view.refusals();
-            for (agent, refusal) in refused.iter().filter(|(_, refusal)| refusal.cause == Cause::Failed) {
-                let is_it = |step: &&TimedStep| (step.member, step.index) == (agent.index(), refusal.step);
-                plan.timeline
-                    .iter()
-                    .filter(is_it)
-                    .for_each(|step| self.count_failure(step.act.clone(), &refusal.reason()));
-            }
-            self.mission.kept = self.steps_left(&plan, &done);
-            if let Some(written) = &mut self.mission.written {
-                written.advance(&done);
-            }
-            closed = Some((plan, done));
-        } else if !self.fleet.policy.plans_by_itself {
-            let refused = self.fleet.view.refusals();
-            let failed = refused.into_iter().filter(|(_, refusal)| refusal.cause == Cause::Failed);
-            failed.for_each(|(_, refusal)| self.count_failure(refusal.act.clone(), &refusal.reason()));
-        }
+        let continuity = self.continuity().cloned();
+        let setbacks = continuity.iter().flat_map(|it| &it.closed_setbacks);
+        let has_stalled = self.mission.closing.is_some()
+            && self.mission.plan_start == self.fleet.view.time()
+            && { setbacks }
+                .any(|it| it.epoch == self.mission.plan_epoch && it.refusal.cause != Cause::Failed);
+        let closed = match continuity {
+            Some(continuity) => self.account_for_running_steps(continuity),
+            None => self.account_for_closed_plan(),
+        };
         self.mission.plan_start = self.fleet.view.time();
         if self.fleet.view.status().has_executors && !self.fleet.carried_over.is_empty() {
             let separation = if self.timing.is_empty() { 0.0 } else { SEPARATION };
@@ -99,9 +130,15 @@ impl Coordinator {
             return self.enter(Phase::Idle);
         }
 
+        if let Some(why) = self.hopeless_step() {
+            return self.finish(OutcomeKind::GaveUp, Some(why));
+        }
         self.admit_arrivals();
         if has_open_envelopes {
             return self.finish_envelopes(closed);
+        }
+        if let Some(why) = self.reason_to_wait(has_stalled) {
+            return self.wait_for_running_steps(why);
         }
         if self.mission.written.is_some() {
             return self.carry_on_written();
@@ -137,30 +174,28 @@ impl Coordinator {
         if self.options.recovery == Recovery::Replan {
             return Vec::new();
         }
-        let ends = plan.ends.iter().enumerate().filter(|(_, end)| !end.idle);
-        let jobs: BTreeMap<_, _> = ends.map(|(job, end)| ((end.member, end.done), job)).collect();
-        let job_of = |member, step: StepIndex| {
-            Some(*jobs.range((member, step.next())..(member + 1, StepIndex(0))).next()?.1)
-        };
+        let jobs = plan.jobs();
         let left = plan.timeline.iter().filter(|step| step.index >= done[step.member]).filter_map(|step| {
-            let (member, job) = (step.member, job_of(step.member, step.index)?);
+            let (member, job) = (step.member, jobs.of(step.member, step.index)?);
             let running =
                 self.running_attempts().any(|attempt| attempt.step == step.index && attempt.act == step.act);
             let refused = self.fleet.view.status().refused.iter().any(|(agent, _)| agent.index() == member);
             let given_up = self.options.recovery == Recovery::None
                 && refused
-                && job_of(member, done[member]) == Some(job);
-            let subgoals = plan.ends[job].subgoals.clone();
-            // A step of the equipment stays with the robot that it was planned for.
-            let team = &self.config.team;
-            let member = if team.is_channel(member) {
-                team.member(&Name::new(step.act.args.first()?))?
-            } else {
-                member
-            };
-            let (act, start, duration) = (step.act.clone(), step.start, step.duration);
-            (!running && !given_up).then_some(KeptStep { member, act, job, subgoals, start, duration })
+                && jobs.of(member, done[member]) == Some(job);
+            self.kept_step(plan, step, job).filter(|_| !running && !given_up)
         });
         left.collect()
+    }
+
+    pub(crate) fn kept_step(&self, plan: &TeamPlan, step: &TimedStep, job: usize) -> Option<KeptStep> {
+        // A step of the equipment stays with the robot that it was planned for.
+        let team = &self.config.team;
+        let member = match team.is_channel(step.member) {
+            true => team.member(&Name::new(step.act.args.first()?))?,
+            false => step.member,
+        };
+        let (act, subgoals) = (step.act.clone(), plan.ends[job].subgoals.clone());
+        Some(KeptStep { member, act, job, subgoals, start: step.start, duration: step.duration })
     }
 }

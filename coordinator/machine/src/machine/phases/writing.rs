@@ -103,7 +103,9 @@ impl Coordinator {
 
     /// The refused steps, once every robot is refused, done or waiting for another. Empty until then.
     pub(crate) fn skipped(&self, following: &Following) -> Vec<(AgentId, Refusal)> {
-        let Some(frame) = self.fleet.view.frame().filter(|frame| frame.epoch() == self.fleet.epoch) else {
+        // Where steps continue, the first refusal stops the clock.
+        let frame = self.fleet.view.frame().filter(|_| self.continuity().is_none());
+        let Some(frame) = frame.filter(|frame| frame.epoch() == self.fleet.epoch) else {
             return Vec::new();
         };
         let refused = |agent: AgentId| {

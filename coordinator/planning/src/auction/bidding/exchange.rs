@@ -34,6 +34,14 @@ pub(crate) enum Round {
     Bids(Vec<PlanResult>),
 }
 
+/// What the user's allocator has decided about a lot.
+#[derive(Clone, Copy)]
+pub(crate) struct Assigned {
+    pub member: usize,
+    /// If the order is binding: the member starts lots with lower turns first.
+    pub turn: Option<usize>,
+}
+
 /// Holds the current round, and what the user's own methods have answered in this auction.
 #[derive(Clone, Default)]
 pub(crate) struct Exchange(Arc<Mutex<Shared>>);
@@ -43,7 +51,7 @@ struct Shared {
     round: Option<Round>,
     /// The member that the user's allocator has chosen for each lot. The key is the lot's sub-goal and goal text, which
     /// stay the same from one allocation attempt to the next.
-    assigned: BTreeMap<(usize, String), usize>,
+    assigned: BTreeMap<(usize, String), Assigned>,
     /// For each member of the auction, its number in the team. Empty if they are the same.
     addresses: Vec<usize>,
     stage_log: StageLog,
@@ -67,11 +75,15 @@ impl Exchange {
         self.shared().addresses.get(member).copied().unwrap_or(member)
     }
 
-    pub fn assign(&self, lot: &Lot, member: usize) {
-        self.shared().assigned.insert((lot.subgoal, lot.goal.to_string()), member);
+    pub fn assign(&self, lot: &Lot, assigned: Assigned) {
+        self.shared().assigned.insert((lot.subgoal, lot.goal.to_string()), assigned);
     }
 
-    pub fn assignee(&self, lot: &Lot) -> Option<usize> {
+    pub fn assigned_count(&self) -> usize {
+        self.shared().assigned.len()
+    }
+
+    pub fn assigned(&self, lot: &Lot) -> Option<Assigned> {
         self.shared().assigned.get(&(lot.subgoal, lot.goal.to_string())).copied()
     }
 

@@ -95,7 +95,7 @@ impl<'a> Market<'a> {
             focus: LazyLock::new(Box::new(move || Focus::new(model))),
             classes: LazyLock::new(Box::new(move || Classes::new(model))),
             bid_records: vec![BidRecord::default(); task.lots.len()],
-            draft: Draft::at(&model.start),
+            draft: Draft::start(model),
             expansions: request.expansions,
             joint: false,
             allocator: "",

@@ -1,14 +1,17 @@
 //! Lots that the user's allocator assigns. Its choice holds for the whole auction, whatever way to a plan is tried.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_structure::{JobId, Time};
 
+use super::exchange::Assigned;
 use super::market::{Market, View};
 use crate::operations::Catalogue;
+use crate::plan::Plan;
 use crate::plan::own_methods::{AllocatorRequest, OfferedRobot, OpenJob, thousandths};
 use crate::plan::request::Scope;
+use crate::plan::running::occupying;
 
 /// A lot, and by member how long it would take.
 type Tabled = (usize, BTreeMap<usize, f64>);
@@ -16,7 +19,40 @@ type Tabled = (usize, BTreeMap<usize, f64>);
 impl Market<'_> {
     /// The member that the user's allocator has given a lot to.
     pub fn assignee(&self, lot: usize) -> Option<usize> {
-        self.request.allocator.as_ref().and_then(|_| self.exchange.assignee(&self.task.lots[lot]))
+        Some(self.assigned(lot)?.member)
+    }
+
+    /// The lot's place in the order that the user's allocator has asked for, if it has.
+    pub fn turn(&self, lot: usize) -> Option<usize> {
+        self.assigned(lot)?.turn
+    }
+
+    fn assigned(&self, lot: usize) -> Option<Assigned> {
+        self.request.allocator.as_ref().and_then(|_| self.exchange.assigned(&self.task.lots[lot]))
+    }
+
+    /// Why the plan does not keep that order. A job starts with the first step that serves it alone.
+    pub fn broken_order(&self, plan: &Plan) -> Option<String> {
+        let (mut started, mut latest) = (BTreeSet::new(), BTreeMap::new());
+        for (step, lots) in plan.steps.iter().zip(&plan.trace.serves) {
+            let Some(&lot) = lots.first().filter(|lot| lots.len() == 1 && !started.contains(*lot)) else {
+                continue;
+            };
+            let Some(Assigned { member, turn: Some(turn) }) = self.assigned(lot) else { continue };
+            if member != step.agent || self.model.moves.contains(&step.action.act.action) {
+                continue;
+            }
+            started.insert(lot);
+            if let Some((_, before)) = latest.insert(member, (turn, lot)).filter(|(other, _)| *other > turn) {
+                let (robot, first, second) =
+                    (self.model.name(member), &self.task.lots[lot], &self.task.lots[before]);
+                return Some(format!(
+                    "no plan was found in which {robot} starts {} before {}, as the allocator has ordered",
+                    first.goal, second.goal
+                ));
+            }
+        }
+        None
     }
 
     /// Who may be awarded a lot as a whole.
@@ -80,13 +116,18 @@ impl Market<'_> {
             let (lot, bids) = &mut table[row];
             match answer.map(|acts| self.trial(&self.task.lots[*lot], &acts)) {
                 Ok(Some(trial)) => {
-                    bids.insert(member, trial.work());
+                    bids.insert(member, self.wait_of(member) + trial.work());
                     self.bid_records[*lot].refusals.remove(&member);
                 }
                 Ok(None) => self.focus.all_robots = true,
                 Err(why) => drop(self.bid_records[*lot].refusals.insert(member, why)),
             }
         }
+    }
+
+    /// The time until a member's running step ends.
+    fn wait_of(&self, member: usize) -> f64 {
+        occupying(self.model, member).map(|(_, left)| left).fold(0.0, f64::max)
     }
 
     /// Has the jobs assigned, which are given by lot. The map is that of the catalogue.
@@ -99,6 +140,7 @@ impl Market<'_> {
         let offered = |&member: &usize| OfferedRobot {
             name: self.model.name(member).to_string(),
             at: catalogue.as_ref().and_then(|catalogue| catalogue.place_of_member(member)),
+            free_at: thousandths(self.request.now + self.wait_of(member)),
         };
         let robots = self.request.available.iter().map(offered).collect();
         let (lots, jobs): (Vec<usize>, _) = jobs.into_iter().unzip();
@@ -109,9 +151,12 @@ impl Market<'_> {
         };
         match allocator.assign(&request, &mut travel, self.request.time / 2, self.task.cancel) {
             Ok(chosen) => {
-                for (lot, robot) in lots.iter().zip(chosen) {
+                // The jobs of a later request follow those of the earlier ones.
+                let earlier = self.exchange.assigned_count();
+                for (lot, (robot, position)) in lots.iter().zip(chosen.jobs) {
                     if let Some(member) = self.model.member(&Name::new(robot)) {
-                        self.exchange.assign(&self.task.lots[*lot], member);
+                        let turn = chosen.is_ordered.then_some(earlier + position);
+                        self.exchange.assign(&self.task.lots[*lot], Assigned { member, turn });
                     }
                 }
             }

@@ -3,6 +3,7 @@
 mod constrained;
 mod delays;
 mod repair;
+mod resume;
 mod search;
 pub(super) mod sorted;
 mod sparing;
@@ -60,13 +61,13 @@ pub(super) async fn plan(
 ) -> Result<Planned, NoAllocation> {
     let countdown = Countdown::from(request.time);
     let planned = allocate_and_improve(request, exchange, cancel).await?;
-    if !repair::is_poor(request, &planned) {
+    if planned.allocator == resume::RESUMED || !repair::is_poor(request, &planned) {
         return Ok(planned);
     }
     let timer = StageTimer::start();
     // Half of the time is kept for carrying out the repair, in case no better plan is found.
     let time = countdown.left().map_or(request.time, |left| left / 2);
-    let afresh = Request { kept: Vec::new(), time, ..request.clone() };
+    let afresh = Request { kept: Vec::new(), may_resume: false, time, ..request.clone() };
     let fresh = allocate_and_improve(&afresh, exchange, cancel).await.ok();
     let (chosen, entry) = repair::choose(planned, fresh, timer.entry_named("replanning"));
     exchange.stage_log().add(entry);
@@ -82,6 +83,9 @@ async fn allocate_and_improve(
     let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
     let mut declined = Vec::new();
     let attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
+    if let Some(Sold { market, plan }) = resume::resume(&attempts) {
+        return Ok(market.explain(plan, declined));
+    }
     let Sold { mut market, mut plan } = allocate(attempts, &mut declined).await?;
     // Only steps from the scheduler are sure to leave each robot the charge to reach a charger.
     if request.is_online

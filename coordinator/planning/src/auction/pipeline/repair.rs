@@ -20,8 +20,9 @@ pub(super) fn is_poor(request: &Request, planned: &Planned) -> bool {
     if request.kept.is_empty() || !may_replan || !planned.left_out.is_empty() {
         return false;
     }
+    let running = request.running.iter().map(|step| step.end - request.now).fold(0.0, f64::max);
     // Under another objective, a long plan may well be the best one.
-    planned.plan.makespan > TOLERATED * expected_time(&request.kept, &request.available)
+    planned.plan.makespan > TOLERATED * (running + expected_time(&request.kept, &request.available))
         && Model::new(request).is_ok_and(|model| model.objective.is_makespan())
 }
 

@@ -126,7 +126,9 @@ impl Market<'_> {
         let mut rest = lots.to_vec();
         self.assign_lots(lots).await;
         let is_open = reached == Reached::MayBeUndone && self.request.scope != Scope::KeptOnly;
-        if is_open && !PlanningStage::Survey.is_off() {
+        if lots.iter().any(|&lot| self.turn(lot).is_some()) {
+            rest.sort_by_cached_key(|&lot| self.turn(lot));
+        } else if is_open && !PlanningStage::Survey.is_off() {
             self.survey(lots).await;
             self.exchange.enter(Stage::Planning).await;
             let surveyed = self.draft.steps.len();

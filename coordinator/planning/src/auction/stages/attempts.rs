@@ -3,7 +3,7 @@
 //! Here an *attempt* is one try to award (*sell*) all *lots*, the parts of the goal, on a fresh [`Market`]. It is
 //! unrelated to an executor's attempt at a step.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
@@ -14,7 +14,6 @@ use crate::auction::bidding::market::Market;
 use crate::auction::sequential::sale::{Method, Reached, Unsold};
 use crate::mission::result::Origin;
 use crate::operations::Unfit;
-use crate::plan::Plan;
 use crate::plan::allocation::{Cut, NoAllocation};
 use crate::plan::eliminate::without_needless_steps;
 use crate::plan::keep::kept_plan;
@@ -22,6 +21,7 @@ use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
 use crate::plan::request::{LeftOut, Request};
 use crate::plan::task::DecomposedTask;
+use crate::plan::{Invalid, Plan};
 
 /// The most states that one search expands in the first attempts. A lot that takes more is tightly coupled or
 /// impossible, and is left to later attempts.
@@ -157,6 +157,7 @@ impl<'a> Attempts<'a> {
         if is_fresh
             && !market.is_scheduled
             && self.request.is_unconstrained()
+            && (0..self.lots.len()).all(|lot| market.turn(lot).is_none())
             && self.model.timing.literals.is_empty()
         {
             market.bundle().await;
@@ -166,7 +167,12 @@ impl<'a> Attempts<'a> {
         if draft.state.values.is_empty() && !market.is_scheduled && !self.request.has_own_planner {
             draft = without_needless_steps(&market.task, draft);
         }
-        match Plan::new(&market.task, draft, if market.joint { Origin::Joint } else { Origin::Robots }) {
+        let plan = Plan::new(&market.task, draft, if market.joint { Origin::Joint } else { Origin::Robots });
+        let in_order = |plan: Plan| match market.broken_order(&plan) {
+            Some(why) => Err(Invalid { why, lots: BTreeSet::new() }),
+            None => Ok(plan),
+        };
+        match plan.and_then(in_order) {
             Ok(plan) if is_complete => return Ok(Sold { market, plan }),
             Ok(plan) => {
                 let reached = |market: &Market<'_>| market.task.wanted().count();

@@ -19,6 +19,8 @@ pub enum DeviationCode {
     MethodFailed,
     /// The host lacked disk, memory or another resource.
     Host,
+    /// The team waited for steps that did not concern it, or a failed step took no time.
+    TeamWaited,
 }
 
 impl DeviationCode {
@@ -31,6 +33,9 @@ impl DeviationCode {
             Self::MemberLost => "a process was lost that no injected fault explains",
             Self::MethodFailed => "an allocator, planner or chat model crashed, hung or answered nonsense",
             Self::Host => "the host lacked disk, memory or another resource",
+            Self::TeamWaited => {
+                "the whole team waited after an arrival or a fault, or a failure took no time"
+            }
         }
     }
 }

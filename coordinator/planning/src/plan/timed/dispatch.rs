@@ -11,13 +11,14 @@ use lamma_pddl::ast::Condition;
 use lamma_pddl::durative::Moment;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::plan::TimedStep;
-use lamma_planner::timed::{Constraints, Event, Happening};
+use lamma_planner::timed::{Constraints, Event, Happening, SEPARATION};
 use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::internal::{Awaited, Step, Waits};
 use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
 
+use super::network::{Network, endangered};
 use super::task::{ScheduleError, TimedTask};
 use crate::plan::team_plan::{self, TeamPlan};
 
@@ -32,26 +33,79 @@ pub fn earliest(
     keep: &[(usize, usize)],
     goal: &Condition,
 ) -> Result<TeamPlan, ScheduleError> {
+    earliest_under(task, steps, Constraints::default().orderings(keep), goal)
+}
+
+/// Like [`earliest`], with the `orderings` among constraints.
+pub(crate) fn earliest_under(
+    task: &TimedTask<'_>,
+    steps: &[TeamStep],
+    orderings: Constraints<'_>,
+    goal: &Condition,
+) -> Result<TeamPlan, ScheduleError> {
     let actors = |act: &GroundAct| task.actors(act);
-    let constraints = Constraints::default().actors(&actors).orderings(keep).instant(task.instant());
+    let constraints = orderings.actors(&actors).instant(task.instant()).running(&task.running);
     let acts: Vec<_> = steps.iter().map(|step| (step.action.act.clone(), None)).collect();
     let steps = task.timed.schedule(&task.start, task.now, &acts, &constraints)?;
-    Ok(dispatch(task, &steps, &constraints, goal)?.0)
+    Ok(divide(task, &steps, &constraints, goal)?.0)
 }
 
 /// Validates a timed plan and divides it among the robots. Also gives the state at its end.
+///
+/// Steps are delayed where they would start in the past, or depend on a step that is still running.
 pub(crate) fn dispatch(
     task: &TimedTask<'_>,
     steps: &[TimedStep],
     constraints: &Constraints<'_>,
     goal: &Condition,
 ) -> Result<(TeamPlan, WorldState), ScheduleError> {
-    let happenings = task.timed.happenings(&task.start, task.now, steps, constraints)?;
-    let (end, interpreter) = (task.replay(steps, &happenings)?, task.timed.interpreter());
-    if !interpreter.holds(&end, &interpreter.ground_condition(goal)?) {
-        return Err(ScheduleError::Goal);
+    let constraints = constraints.running(&task.running);
+    let first = steps.iter().map(|step| step.start).fold(task.now, f64::min);
+    let mut delayed = None;
+    if first < task.now || !task.running.is_empty() {
+        let happenings = task.timed.happenings(&task.start, first, steps, &constraints)?;
+        let mut network = Network::new(steps, &happenings);
+        network.wait_for_running(&happenings, task.now);
+        delayed = network.delayed_steps();
     }
-    Ok((team_plan(task, &place(task, steps, &happenings)?), end))
+    divide(task, delayed.as_deref().unwrap_or(steps), &constraints, goal)
+}
+
+/// [`dispatch`] for steps that allow for the running ones already.
+fn divide(
+    task: &TimedTask<'_>,
+    steps: &[TimedStep],
+    constraints: &Constraints<'_>,
+    goal: &Condition,
+) -> Result<(TeamPlan, WorldState), ScheduleError> {
+    let happenings_of = |steps| task.timed.happenings(&task.start, task.now, steps, constraints);
+    let validated = |steps: &[TimedStep], happenings: &[Happening]| {
+        let (end, interpreter) = (task.replay(steps, happenings)?, task.timed.interpreter());
+        if !interpreter.holds(&end, &interpreter.ground_condition(goal)?) {
+            return Err(ScheduleError::Goal);
+        }
+        Ok((team_plan(task, &place(task, steps, happenings)?), end))
+    };
+    let happenings = happenings_of(steps)?;
+    let safer = if task.channels.have_executor { for_executors(task, steps, &happenings)? } else { None };
+    // If the delays make the plan invalid, the domain requires the overlaps.
+    let safer = safer.as_deref().and_then(|steps| validated(steps, &happenings_of(steps).ok()?).ok());
+    safer.map_or_else(|| validated(steps, &happenings), Ok)
+}
+
+/// The steps, each delayed until its end can no longer break another's `over all` condition. `None` if none has to be.
+fn for_executors(
+    task: &TimedTask<'_>,
+    steps: &[TimedStep],
+    happenings: &[Happening],
+) -> Result<Option<Vec<TimedStep>>, ScheduleError> {
+    let pairs = endangered(task, steps, happenings)?;
+    if pairs.is_empty() {
+        return Ok(None);
+    }
+    let mut network = Network::new(steps, happenings);
+    pairs.into_iter().for_each(|(step, threat)| network.try_to_order(step, threat));
+    Ok(network.delayed_steps())
 }
 
 /// A step in the order of starts.
@@ -81,6 +135,8 @@ enum Source {
     /// The start or the end of the step of this rank.
     Step(usize, Moment),
     Literal(usize),
+    /// The end of the running step at this position.
+    Running(usize),
 }
 
 fn place<'a>(
@@ -153,6 +209,10 @@ fn place<'a>(
             // A real robot's instantaneous action takes effect when it is done.
             Event::Start(step) | Event::End(step) => Source::Step(rank_of[step], Moment::End),
         });
+        let running = happening.after_running.iter().filter(|after| after.moment == Moment::End);
+        // Steps that borrow from one number need not wait for each other.
+        let running = running.filter(|after| after.earliest <= happening.time + SEPARATION / 2.0);
+        let sources = sources.chain(running.map(|after| Source::Running(after.step)));
         placed[rank_of[own]].after.extend(sources.map(|source| (moment, source)));
     }
     Ok(placed)
@@ -183,6 +243,11 @@ impl Precedence {
                 Source::Literal(index) => {
                     let is_earlier = Time::from_units(task.timed.literals()[index].time) < own.start;
                     all.wait(if is_earlier { Moment::Start } else { moment }, Awaited::Literal(index));
+                    continue;
+                }
+                Source::Running(position) => {
+                    let is_earlier = Time::from_units(task.running[position].end) <= own.start;
+                    all.wait(if is_earlier { Moment::Start } else { moment }, Awaited::Earlier(position));
                     continue;
                 }
             };

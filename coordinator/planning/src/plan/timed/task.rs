@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::durative::Moment;
 use lamma_pddl::{Name, Timing};
 use lamma_planner::GroundAct;
+use lamma_planner::internal::Running;
 use lamma_planner::interpreter::{ActError, InterpretError, Violation, WorldState};
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, Event, Happening, StepFault, TimedInterpreter};
@@ -50,6 +51,8 @@ pub struct TimedTask<'a> {
     pub start: WorldState,
     pub now: f64,
     pub channels: Channels,
+    /// The steps of earlier plans that count as done in `start`.
+    pub running: Vec<Running>,
 }
 
 impl<'a> TimedTask<'a> {
@@ -59,14 +62,18 @@ impl<'a> TimedTask<'a> {
         let mut values = timed.interpreter().initial(&[])?.values;
         values.extend(start.values.clone());
         let start = WorldState { facts: start.facts.clone(), values };
-        Ok(TimedTask { team, timed, temporal: !timing.is_empty(), start, now, channels: Channels::of(team) })
+        let (temporal, channels) = (!timing.is_empty(), Channels::of(team));
+        Ok(TimedTask { team, timed, temporal, start, now, channels, running: Vec::new() })
     }
 
     /// The task at the state and time from which the request wants a plan.
     pub fn of(task: &DecomposedTask<'a>) -> Result<Self, ScheduleError> {
         let (model, request) = (task.model, task.request);
         let timed = TimedTask::new(&model.team, &model.timing, &request.state, request.now)?;
-        Ok(TimedTask { channels: request.channels.clone(), ..timed })
+        // A sequential plan gets its waits from `Plan::new`.
+        let running = request.running.iter().filter(|_| timed.temporal);
+        let running = running.map(|step| Running { act: step.act.clone(), start: step.start, end: step.end });
+        Ok(TimedTask { channels: request.channels.clone(), running: running.collect(), ..timed })
     }
 
     /// The robots that an action occupies.
@@ -81,9 +88,19 @@ impl<'a> TimedTask<'a> {
 
     /// The state after the happenings of these steps.
     pub fn replay(&self, steps: &[TimedStep], happenings: &[Happening]) -> Result<WorldState, ScheduleError> {
+        self.replay_with(steps, happenings, |_, _| {})
+    }
+
+    /// Like [`TimedTask::replay`]. `look` gets the index of each happening, and the state before it.
+    pub(super) fn replay_with(
+        &self,
+        steps: &[TimedStep],
+        happenings: &[Happening],
+        mut look: impl FnMut(usize, &WorldState),
+    ) -> Result<WorldState, ScheduleError> {
         let actions = steps.iter().map(|step| self.timed.action(&step.act)).collect::<Result<Vec<_>, _>>()?;
         let (mut state, mut time, mut running) = (self.start.clone(), self.now, BTreeMap::new());
-        for happening in happenings {
+        for (at, happening) in happenings.iter().enumerate() {
             if happening.time > time {
                 let running: Vec<_> = running.values().copied().collect();
                 self.timed
@@ -91,6 +108,7 @@ impl<'a> TimedTask<'a> {
                     .map_err(|(_, broken)| broken)?;
                 time = happening.time;
             }
+            look(at, &state);
             if let Event::Literal(index) = happening.event {
                 let literal = &self.timed.literals()[index];
                 state.facts.remove(&literal.atom);

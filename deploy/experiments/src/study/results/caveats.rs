@@ -30,7 +30,26 @@ pub fn of(design: &Design, runs: &[(usize, Finished)]) -> Vec<String> {
     if !differences.is_empty() {
         sentences.push(format!("The runs were made with different {}.", differences.join(" and ")));
     }
+    sentences.extend(of_halts(design, runs));
     sentences
+}
+
+/// Before release 0.1.8, an arrival or a fault held the whole team up. Such runs cannot be compared with later ones.
+fn of_halts(design: &Design, runs: &[(usize, Finished)]) -> Option<String> {
+    let has_arrivals =
+        |run: usize| design.options(&design.run(run).cell).iter().any(|it| it.starts_with("--arrivals"));
+    let has_faults = design.faults().0.iter().any(|faults| !faults.is_empty());
+    let affected = runs.iter().filter(|(run, _)| has_faults || has_arrivals(*run));
+    let (continuing, halting): (Vec<_>, Vec<_>) =
+        affected.partition(|(_, run)| run.provenance.as_ref().is_some_and(|it| it.steps_continue));
+    (!continuing.is_empty() && !halting.is_empty()).then(|| {
+        format!(
+            "In {} of {} runs, which an earlier release made, each arrival or fault at a logical time held the whole team \
+             up, and failed steps took no time. They cannot be compared with the others: run the study into a new folder.",
+            halting.len(),
+            runs.len()
+        )
+    })
 }
 
 /// The runs that `measure_with` has not measured.

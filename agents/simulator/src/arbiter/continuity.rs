@@ -1,0 +1,162 @@
+//! Simulated steps that continue through arrivals and faults.
+//!
+//! In such a run only the [`Sequencer`](crate::sequencer::Sequencer) moves the clock. A refused or aborted step stops
+//! it, and the next epoch opens at that same time, while the other steps keep running.
+//!
+//! A step that is to fail is *doomed*: it begins like any other, and is aborted at its end.
+
+use lamma_planner::timed::{SEPARATION, Target};
+use lamma_protocol::AgentId;
+use lamma_protocol::internal::Waits;
+use lamma_protocol::internal::{Awaited, Cause, Continuity, Moment, Refusal, Request, RunningStep, Setback};
+use lamma_protocol::message::Gate;
+use lamma_protocol::timing::Time;
+use serde::{Deserialize, Serialize};
+
+use super::Arbiter;
+use crate::open_step::ground_act;
+use crate::open_steps::StepKey;
+use crate::reservation::Reservation;
+
+/// The journalled state of such a run. Its steps have their real ends, which the team must not learn early.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(super) struct Continuing {
+    opened_at: Time,
+    /// The steps of earlier epochs that this epoch's steps may wait for.
+    earlier: Vec<RunningStep>,
+    /// The steps that are no longer open, and still hold up their successors.
+    closed: Vec<RunningStep>,
+    /// The plan of this epoch has started.
+    is_under_way: bool,
+    setbacks: Vec<Setback>,
+    closed_setbacks: Vec<Setback>,
+    pub instant_failures: u32,
+}
+
+impl Arbiter {
+    pub(crate) fn steps_continue(&self) -> bool {
+        self.steps.continuing.is_some()
+    }
+
+    /// When the open epoch began.
+    pub(crate) fn opened_at(&self) -> Time {
+        self.steps.continuing.as_ref().map_or(Time::default(), |it| it.opened_at)
+    }
+
+    fn earlier_steps(&self) -> &[RunningStep] {
+        self.steps.continuing.as_ref().map_or(&[], |it| &it.earlier)
+    }
+
+    /// The ends that [`Awaited::Earlier`] refers to.
+    pub(crate) fn earlier_ends(&self) -> Vec<Moment> {
+        let moment =
+            |step: &RunningStep| Moment { planned: step.as_known_at(self.opened_at()).end, actual: step.end };
+        self.earlier_steps().iter().map(moment).collect()
+    }
+
+    /// When the last step that has begun is over, if that is still to come.
+    pub(crate) fn busy_until(&self) -> Option<Time> {
+        let closed = self.steps.continuing.iter().flat_map(|it| &it.closed).map(|step| step.end);
+        let open = self.open.iter().map(|open| open.begun.end);
+        closed.chain(open).max().filter(|end| *end > self.steps.time)
+    }
+
+    /// When the agent's next step starts, if it has no slot and its gates are open.
+    pub(crate) fn start_after(&self, agent: AgentId, gates: &[Gate], waits: &Waits) -> f64 {
+        let earlier = waits.begin.iter().filter_map(|awaited| match awaited {
+            Awaited::Earlier(position) => Some(self.earlier_steps().get(*position)?.end.units()),
+            Awaited::Begin(_) | Awaited::End(_) | Awaited::Literal(_) => None,
+        });
+        earlier.fold(self.clock.start(agent, gates), f64::max)
+    }
+
+    /// Runs the clock on to `time`, but not past a setback or a discovery.
+    pub(super) fn run_to(&mut self, time: Time) {
+        loop {
+            let next = self.next_end().map_or(time, |(end, _)| end.min(time));
+            self.run_until(Some(next));
+            if next == time || self.steps.halted || self.paces.has_discovery {
+                break;
+            }
+        }
+        // Only in a temporal plan are dependent happenings kept apart.
+        let now = self.steps.time - Time::from_units(if self.temporal { SEPARATION } else { 0.0 });
+        if let Some(continuing) = &mut self.steps.continuing {
+            continuing.closed.retain(|step| step.end > now);
+            continuing.is_under_way = true;
+        }
+    }
+
+    fn running_step(&self, agent: AgentId, request: &Request, (start, end): (Time, Time)) -> RunningStep {
+        let Request { epoch, step, .. } = *request;
+        let unslowed = || Time::from_units((end - start).units() / self.paces.factor(agent));
+        let duration = request.slot.map_or_else(unslowed, |slot| slot.duration);
+        RunningStep { agent, epoch, step, act: request.act.clone(), start, duration, end, is_open: false }
+    }
+
+    /// Notes the times of a step that has had its last effect.
+    pub(super) fn note_closed(&mut self, agent: AgentId, request: &Request, times: (Time, Time)) {
+        if let Some(mut continuing) = self.steps.continuing.take() {
+            continuing.closed.push(self.running_step(agent, request, times));
+            self.steps.continuing = Some(continuing);
+        }
+    }
+
+    /// Stops the clock until the coordinator has planned again.
+    pub(super) fn note_setback(&mut self, agent: AgentId, request: &Request, cause: Cause, details: &str) {
+        if let Some(continuing) = &mut self.steps.continuing {
+            let refusal = Refusal::new(request, cause, details);
+            continuing.setbacks.push(Setback { agent, epoch: request.epoch, refusal });
+            self.steps.halted = true;
+        }
+    }
+
+    /// The doomed step whose start effects this step would use. Taking those back later would corrupt the state, as when a
+    /// robot has entered the place that the failing one never left.
+    pub(crate) fn doomed_in_the_way(&self, request: &Request) -> Option<StepKey> {
+        let mut doomed = self.open.with_keys().filter(|(_, open)| open.begun.is_doomed).peekable();
+        doomed.peek()?;
+        let action = self.timed.action(&ground_act(&request.act)).ok()?;
+        let facts = Reservation::of(&self.timed, &self.state, &action).uses.into_iter();
+        let facts = Vec::from_iter(facts.filter_map(|(target, _)| match target {
+            Target::Fact(fact) => Some(fact.to_string()),
+            Target::Number(_) => None,
+        }));
+        doomed.find(|(_, open)| facts.iter().any(|fact| open.begun.undo.has_fact(fact))).map(|(key, _)| key)
+    }
+
+    /// Lists the steps that go on into the epoch that is being opened.
+    pub(super) fn carry_steps_over(&mut self) {
+        // The next plan counts on the ends of all listed steps.
+        while let Some((key, broken)) = self.first_broken_invariant() {
+            self.abort(key, Cause::Precondition, &broken);
+        }
+        let open = self.open.iter().map(|open| &open.begun).map(|begun| RunningStep {
+            is_open: true,
+            ..self.running_step(begun.agent, &begun.request, (begun.start, begun.end))
+        });
+        let open = Vec::from_iter(open);
+        let Some(continuing) = &mut self.steps.continuing else { return };
+        continuing.earlier = continuing.closed.iter().cloned().chain(open).collect();
+        continuing.closed_setbacks = std::mem::take(&mut continuing.setbacks);
+        (continuing.opened_at, continuing.is_under_way) = (self.steps.time, false);
+    }
+
+    fn first_broken_invariant(&self) -> Option<(StepKey, String)> {
+        self.open.with_keys().find_map(|(key, open)| {
+            Some((key, self.timed.invariant(&self.state, &open.action).err()?.to_string()))
+        })
+    }
+
+    pub(super) fn continuity(&self) -> Option<Continuity> {
+        let continuing = self.steps.continuing.as_ref()?;
+        let listed = continuing.earlier.iter().filter(|_| !continuing.is_under_way);
+        Some(Continuity {
+            running: listed.map(|step| step.as_known_at(continuing.opened_at)).collect(),
+            is_busy: self.busy_until().is_some(),
+            setbacks: continuing.setbacks.clone(),
+            closed_setbacks: continuing.closed_setbacks.clone(),
+            instant_failures: continuing.instant_failures,
+        })
+    }
+}
