@@ -1,9 +1,11 @@
-//! Written scenarios: a standing team in virtual time, with an operator and an executor that do as each test says.
+//! Written scenarios in virtual time: a standing team whose operator and executor do as each test says, and single runs
+//! with arrivals and faults at logical times.
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 mod achievements;
 mod batteries;
+mod continuity;
 mod corridors;
 mod effort;
 mod epochs;
@@ -18,3 +20,4 @@ mod planners;
 mod reasons;
 mod routines;
 mod time_bounds;
+mod workshops;
