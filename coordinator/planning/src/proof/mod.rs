@@ -7,4 +7,5 @@ pub(crate) mod optimism;
 pub(crate) mod reason;
 pub(crate) mod refute;
 pub(crate) mod relaxation;
+mod reversal;
 mod travel_bound;

@@ -13,6 +13,7 @@ use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 use super::bound::JointTask;
 use super::reason::{Failed, Obstacles, why_infeasible};
 use super::relaxation::is_unreachable;
+use super::reversal;
 use crate::plan::focus::Focus;
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
@@ -118,12 +119,18 @@ impl Prover<'_> {
 
     /// Why the lot is unreachable, if the relaxation shows that it is.
     pub fn refute_quickly(&self, lot: &Lot) -> Option<String> {
-        self.is_unreachable(lot).then(|| {
-            self.refute(lot).unwrap_or_else(|| {
-                let why = Unsolvable::Unreachable(vec![lot.goal.to_string()]);
-                let why = self.failed(&lot.goal).with_causes(&why);
-                format!("nobody of the team can do {}: {why}", self.task.text(lot))
-            })
+        let change = match self.is_unreachable(lot) {
+            true => None,
+            false => Some(reversal::impossible_change(self.task, self.focus, lot)?),
+        };
+        self.refute(lot).or_else(|| {
+            let why = match change {
+                Some(literal) => reversal::in_words(self.task, literal),
+                None => {
+                    self.failed(&lot.goal).with_causes(&Unsolvable::Unreachable(vec![lot.goal.to_string()]))
+                }
+            };
+            Some(format!("nobody of the team can do {}: {why}", self.task.text(lot)))
         })
     }
 

@@ -14,7 +14,7 @@ use lamma_bidding::schema::{conjuncts, effects, functions, named_objects, object
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Init, Signature, Term, TypedName};
 use lamma_pddl::durative::{DurativeAction, Moment};
-use lamma_planner::{GroundLimits, ground, hmax_unit};
+use lamma_planner::{GroundLimits, Literal, WorldState, ground, hmax_unit};
 use lamma_structure::fillers;
 
 use crate::plan::focus::{Focus, problem};
@@ -32,12 +32,41 @@ enum Detail {
     Robots,
 }
 
+/// What the relaxed task starts from and has to reach.
+#[derive(Clone, Copy)]
+struct Query<'a> {
+    start: &'a WorldState,
+    goal: &'a Condition,
+    /// Effects with the predicate and the value of this literal also add its [`witness`].
+    watched: Option<&'a Literal>,
+}
+
 /// True proves that no plan in which only the `acting` members act reaches the goal. False proves nothing.
 pub(crate) fn is_unreachable(model: &Model, focus: &Focus, goal: &Condition, acting: &[usize]) -> bool {
-    let has_no_plan = |detail| has_no_relaxed_plan(model, focus, goal, acting, detail);
-    if conjuncts(goal).iter().any(|c| stays(model, c, acting)) {
-        return true;
-    }
+    conjuncts(goal).iter().any(|c| stays(model, c, acting))
+        || is_unreachable_from(model, focus, &model.start, goal, acting)
+}
+
+/// True proves that no continuation from a state reaches the goal. Negative goals are mostly taken to be reachable.
+pub(crate) fn is_unreachable_from(
+    model: &Model,
+    focus: &Focus,
+    start: &WorldState,
+    goal: &Condition,
+    acting: &[usize],
+) -> bool {
+    is_refuted(model, focus, Query { start, goal, watched: None }, acting)
+}
+
+/// True proves that no step of the `acting` members ever has the literal as an effect, whether or not it holds now.
+pub(crate) fn is_no_effect(model: &Model, focus: &Focus, literal: &Literal, acting: &[usize]) -> bool {
+    let args = literal.atom.args.iter().cloned().map(Term::Constant).collect();
+    let goal = &Condition::Atom(Atom { predicate: witness(&literal.atom.predicate), args });
+    is_refuted(model, focus, Query { start: &model.start, goal, watched: Some(literal) }, acting)
+}
+
+fn is_refuted(model: &Model, focus: &Focus, query: Query<'_>, acting: &[usize]) -> bool {
+    let has_no_plan = |detail| has_no_relaxed_plan(model, focus, query, acting, detail);
     // The most detailed relaxation proves all that the other two do, so its verdict is final.
     if model.has_closures
         && let Some(verdict) = has_no_plan(Detail::Robots)
@@ -52,7 +81,7 @@ pub(crate) fn is_unreachable(model: &Model, focus: &Focus, goal: &Condition, act
 fn has_no_relaxed_plan(
     model: &Model,
     focus: &Focus,
-    goal: &Condition,
+    Query { start, goal, watched }: Query<'_>,
     acting: &[usize],
     detail: Detail,
 ) -> Option<bool> {
@@ -66,16 +95,20 @@ fn has_no_relaxed_plan(
     };
     let complemented: Vec<Signature> = domain.predicates.iter().filter(is_complemented).cloned().collect();
     let names = complemented.iter().map(|own| own.name.clone()).collect();
-    let relax = Relax { model, complemented: names, exact: exact_predicates(model, detail) };
+    let relax = Relax { model, complemented: names, exact: exact_predicates(model, detail), watched };
+    if let Some(literal) = watched {
+        let signature = domain.predicates.iter().find(|it| it.name == literal.atom.predicate)?.clone();
+        domain.predicates.push(Signature { name: witness(&signature.name), ..signature });
+    }
     domain.actions = domain.actions.iter().flat_map(|action| relax.action(action)).collect();
     domain.axioms.iter_mut().for_each(|axiom| axiom.body = relax.condition(&axiom.body, true));
-    let mut problem = problem(model, &model.start, &relax.condition(goal, true), &BTreeSet::new());
+    let mut problem = problem(model, start, &relax.condition(goal, true), &BTreeSet::new());
     problem.init.extend(skills.into_iter().map(Init::Fact));
     for predicate in complemented {
         let any = TypedName::new("x", "object");
         let objects = fillers(&model.interpreter, &any).into_iter();
         let lacking = objects
-            .filter(|it| !model.start.facts.contains(&GroundAtom::new(predicate.name.clone(), [it.clone()])));
+            .filter(|it| !start.facts.contains(&GroundAtom::new(predicate.name.clone(), [it.clone()])));
         let name = complement(&predicate.name);
         problem.init.extend(lacking.map(|object| Init::Fact(GroundAtom::new(name.clone(), [object]))));
         domain.predicates.push(Signature { name, params: vec![any], private_to: None });
@@ -113,7 +146,7 @@ fn has_no_relaxed_plan(
     }
     let objects = named_objects(goal);
     let named = &objects_in(&domain) | &objects;
-    let mut unrelated = focus.unrelated(model, &model.start, &objects, &[]);
+    let mut unrelated = focus.unrelated(model, start, &objects, &[]);
     if detail != Detail::Goal {
         let links = model.statics.facts.iter().filter(|fact| fact.args.len() > 1);
         unrelated = &unrelated - &links.flat_map(|fact| &fact.args).collect();
@@ -158,6 +191,11 @@ fn complement(predicate: &Name) -> Name {
     Name::new(format!("not {predicate}"))
 }
 
+/// The name of the predicate that records the watched effects on `predicate`.
+fn witness(predicate: &Name) -> Name {
+    Name::new(format!("effect on {predicate}"))
+}
+
 /// Whether the condition asks that a fact ceases to hold which nothing deletes.
 fn stays(model: &Model, condition: &Condition, acting: &[usize]) -> bool {
     let Condition::Not(inner) = condition else { return false };
@@ -185,12 +223,14 @@ pub(super) struct Relax<'a> {
     complemented: BTreeSet<Name>,
     /// The static symbols of several arguments that no merging of objects changes.
     exact: BTreeSet<Name>,
+    /// See [`Query::watched`].
+    watched: Option<&'a Literal>,
 }
 
 impl<'a> Relax<'a> {
     /// A relaxation that keeps all tests of the `exact` symbols.
     pub(super) fn keeping(model: &'a Model, exact: BTreeSet<Name>) -> Self {
-        Relax { model, complemented: BTreeSet::new(), exact }
+        Relax { model, complemented: BTreeSet::new(), exact, watched: None }
     }
 
     /// A durative action becomes its start and its end: others may use what holds only while it runs.
@@ -217,6 +257,20 @@ impl<'a> Relax<'a> {
     }
 
     pub(super) fn effect(&self, effect: &Effect) -> Effect {
+        let relaxed = self.without_deletes(effect);
+        match (effect, self.watched) {
+            (Effect::Add(atom) | Effect::Delete(atom), Some(literal))
+                if atom.predicate == literal.atom.predicate
+                    && matches!(effect, Effect::Add(_)) == literal.holds =>
+            {
+                let witness = Atom { predicate: witness(&atom.predicate), args: atom.args.clone() };
+                Effect::And(vec![relaxed, Effect::Add(witness)])
+            }
+            _ => relaxed,
+        }
+    }
+
+    fn without_deletes(&self, effect: &Effect) -> Effect {
         match effect {
             Effect::And(parts) => Effect::And(parts.iter().map(|part| self.effect(part)).collect()),
             Effect::Forall(params, inner) => Effect::Forall(params.clone(), Box::new(self.effect(inner))),
