@@ -15,6 +15,7 @@ use lamma_pddl::ast::{Condition, Problem};
 use lamma_planner::{GroundAct, WorldState};
 use lamma_protocol::message::PlanResult;
 
+use super::barred::Barred;
 use super::classes::{Classes, Own, Profile, kinds, numbered};
 use super::exchange::Exchange;
 use super::factored;
@@ -70,6 +71,7 @@ pub(crate) struct Market<'a> {
     /// For each lot.
     pub bid_records: Vec<BidRecord>,
     pub draft: Draft,
+    pub barred: Barred,
     /// The most states that one search may expand.
     pub expansions: u64,
     /// Whether some steps were planned centrally.
@@ -96,6 +98,7 @@ impl<'a> Market<'a> {
             classes: LazyLock::new(Box::new(move || Classes::new(model))),
             bid_records: vec![BidRecord::default(); task.lots.len()],
             draft: Draft::at(&model.start),
+            barred: Barred::default(),
             expansions: request.expansions,
             joint: false,
             allocator: "",
@@ -270,6 +273,9 @@ impl<'a> Market<'a> {
     /// Checks a bid that was made for the end of the plan, and records it for the lot.
     pub fn enter(&mut self, index: usize, lot: &Lot, member: usize, bid: Bid) -> Option<Draft> {
         let checked = bid.and_then(|acts| {
+            if self.barred.refuses(member, &acts) {
+                return Err("its plan would make another job impossible".to_owned());
+            }
             let trial = self.trial(lot, &acts);
             self.focus.all_robots |= trial.is_none();
             trial.ok_or_else(|| "other robots or objects are in the way of its plan".to_owned())

@@ -1,5 +1,6 @@
 //! Calls for bids, and what the auction keeps of the answers. All allocators share this.
 
+pub(super) mod barred;
 pub(super) mod classes;
 pub(super) mod exchange;
 mod explain;

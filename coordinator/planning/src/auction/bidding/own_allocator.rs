@@ -23,7 +23,11 @@ impl Market<'_> {
     pub fn contenders(&self, lot: usize) -> Vec<usize> {
         match self.request.allocator {
             Some(_) => Vec::from_iter(self.assignee(lot)),
-            None => self.task.eligible(self.task.lots[lot].subgoal),
+            None => {
+                let mut eligible = self.task.eligible(self.task.lots[lot].subgoal);
+                eligible.retain(|member| !self.barred.idle.contains(member));
+                eligible
+            }
         }
     }
 

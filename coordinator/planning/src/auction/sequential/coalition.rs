@@ -38,6 +38,7 @@ impl Market<'_> {
     /// A central plan for the lot from the end of the team's plan.
     pub fn plan_coalition(&mut self, lot: &Lot, view: View) -> Option<Draft> {
         let mut eligible = self.task.eligible(lot.subgoal);
+        eligible.retain(|&member| !self.barred.excludes(member, lot.subgoal));
         eligible.sort_by(|&a, &b| self.draft.free(a).total_cmp(&self.draft.free(b)));
         let tied = self.tied(lot, &self.draft.state);
         let mut tried = 0;

@@ -4,5 +4,6 @@ mod assignment;
 mod award;
 mod bundle;
 mod coalition;
+mod dead_end;
 pub(super) mod sale;
 mod survey;

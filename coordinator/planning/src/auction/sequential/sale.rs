@@ -261,6 +261,12 @@ impl Market<'_> {
         if let Some(trial) = self.offer_to_coalition(index, lot, View::Focused).await {
             return Ok(trial);
         }
+        if self.barred.may_grow && self.barred.next.is_none() {
+            self.barred.next = self.bar_for(&own);
+            if self.barred.next.is_some() {
+                return Err(unproved(self.why_unsold(index)));
+            }
+        }
         if !self.focus.unrelated(self.model, &self.draft.state, &lot.objects, &[]).is_empty() {
             let mut trial = self.open_call(index, lot, View::Whole).await;
             if trial.is_none() {

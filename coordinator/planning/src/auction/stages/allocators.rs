@@ -10,6 +10,7 @@ use lamma_planner::Countdown;
 use super::allocator::{Allocating, Allocator};
 use super::attempts::{Attempts, Failure, Sold};
 use super::insertion::Insertion;
+use super::take_back::sell_around_dead_ends;
 use crate::auction::bidding::exchange::Stage;
 use crate::auction::bidding::market::Market;
 use crate::auction::sequential::sale::{Method, Reached};
@@ -130,8 +131,11 @@ async fn sell_in_turn<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failu
             break;
         }
         let failed = attempts.failed.clone();
-        let market = if attempt == 0 { attempts.market_with_kept_steps() } else { attempts.market() };
-        match attempts.sell(market, Reached::MayBeUndone, Method::Sequential).await {
+        let sold = match attempt {
+            0 => sell_around_dead_ends(attempts).await,
+            _ => attempts.sell(attempts.market(), Reached::MayBeUndone, Method::Sequential).await,
+        };
+        match sold {
             Err(Failure::Declined(_)) if attempt > 0 && failed == attempts.failed => break,
             Err(Failure::Declined(_)) => {}
             result => return result,

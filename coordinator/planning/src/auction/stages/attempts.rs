@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use lamma_planner::Countdown;
 
+use crate::auction::bidding::barred::Bar;
 use crate::auction::bidding::exchange::Exchange;
 use crate::auction::bidding::market::Market;
 use crate::auction::sequential::sale::{Method, Reached, Unsold};
@@ -63,6 +64,8 @@ pub(crate) struct Attempts<'a> {
     pub dropped: BTreeMap<usize, LeftOut>,
     /// Lots that have failed, the latest failure first.
     pub failed: Vec<usize>,
+    /// The award that has made a lot of the latest attempt unreachable, if one was looked for and found.
+    pub dead_end: Option<Bar>,
     /// The reason of the latest failure.
     pub why: String,
     /// Why the scheduler of crews has declined a goal that has crews.
@@ -92,6 +95,7 @@ impl<'a> Attempts<'a> {
             allocator: "",
             dropped: BTreeMap::new(),
             failed: Vec::new(),
+            dead_end: None,
             why: String::new(),
             no_crews: None,
             partial: None,
@@ -146,6 +150,7 @@ impl<'a> Attempts<'a> {
             market.expansions = self.request.expansions;
         }
         let sold = market.sell_all(if is_protected { &[] } else { &self.failed }, reached, method).await;
+        self.dead_end = market.barred.next.take();
         if let Err(Unsold::Unfit(unfit)) = sold {
             return Err(unfit.into());
         }

@@ -7,3 +7,4 @@ mod bottleneck;
 pub(super) mod improver;
 pub(super) mod insertion;
 pub(super) mod prospects;
+mod take_back;
