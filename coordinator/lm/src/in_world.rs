@@ -131,6 +131,7 @@ impl<T: Transport> ChatModel<T> {
             Ranked::Clarify(question, mut readings) => {
                 if let Some(grammar) = grammar {
                     for reading in &mut readings {
+                        grammar.order(&mut reading.steps);
                         grammar.restore_prohibitions(reading);
                     }
                     readings.extend(grammar.sure().cloned());
@@ -138,6 +139,9 @@ impl<T: Transport> ChatModel<T> {
                 return Ranked::offering(question, readings);
             }
         };
+        if let Some(grammar) = grammar {
+            grammar.order(&mut meaning.steps);
+        }
         let rival = grammar.and_then(|grammar| grammar.rival(&meaning));
         if rival.is_some() {
             checked.doubts.push(DISPUTED.to_owned());

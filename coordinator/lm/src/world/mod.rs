@@ -12,6 +12,7 @@ pub(crate) mod grammar;
 mod lexicon;
 pub(crate) mod meaning;
 mod proposer;
+mod sequence;
 mod stem;
 mod vocabulary;
 pub(crate) mod words;

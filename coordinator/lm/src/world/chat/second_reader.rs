@@ -13,6 +13,7 @@ use crate::world::completeness::{RESTORED, negations, occurrences};
 use crate::world::dialogue::reader::understood;
 use crate::world::effects::literals;
 use crate::world::extent::Extent;
+use crate::world::sequence::{order_by_object, waits_for};
 use crate::world::{Forbidden, Meaning, Step, WorldRequest};
 
 /// A choice among more cases is compared as it is written.
@@ -51,16 +52,6 @@ fn is_variant(goal: &Condition, wanted: &Condition, fixed: &BTreeSet<Name>) -> b
     own.predicate == other.predicate && value == wanted_value && own.args.iter().zip(&other.args).all(fits)
 }
 
-/// Whether a step waits for another, directly or not.
-fn waits_for(steps: &[Step], later: usize, earlier: usize) -> bool {
-    let mut open = BTreeSet::from_iter(steps[later].after.iter().copied());
-    while !open.contains(&earlier) {
-        let Some(last) = open.pop_last().filter(|last| *last > earlier) else { return false };
-        open.extend(&steps[last].after);
-    }
-    true
-}
-
 impl<'a> SecondReader<'a> {
     pub fn new(request: &'a WorldRequest<'a>) -> Self {
         SecondReader { request, reading: OnceCell::new() }
@@ -97,6 +88,13 @@ impl<'a> SecondReader<'a> {
     /// The grammar's reading, if that is sure and asks for something else.
     pub fn rival(&self, meaning: &Meaning) -> Option<Meaning> {
         self.sure().filter(|own| !self.agree(own, meaning, has(own, Assumption::OpenChoice))).cloned()
+    }
+
+    /// Orders the commands about one object, unless the grammar is sure that the instruction has no order.
+    pub fn order(&self, steps: &mut [Step]) {
+        if self.sure().is_none_or(|own| own.steps.iter().any(|step| !step.after.is_empty())) {
+            order_by_object(steps, self.request.vocabulary, |_| true);
+        }
     }
 
     /// Adds the prohibitions that only the grammar has read. False if there are none.
@@ -177,6 +175,8 @@ impl<'a> SecondReader<'a> {
         };
         let mut free =
             Vec::from_iter(meaning.steps.iter().enumerate().filter(|(_, it)| it.goal != Condition::TRUE));
+        let mut ordered = meaning.steps.clone();
+        self.order(&mut ordered);
         let mut matches: Vec<Option<usize>> = Vec::new();
         for wanted in &own.steps {
             let cases = self.cases(&wanted.goal);
@@ -198,7 +198,7 @@ impl<'a> SecondReader<'a> {
                 (one, other) => one == other,
             };
             let mut earlier = wanted.after.iter().filter_map(|earlier| *matches.get(*earlier)?);
-            let is_in_order = earlier.all(|earlier| waits_for(&meaning.steps, at, earlier));
+            let is_in_order = earlier.all(|earlier| waits_for(&ordered, at, earlier));
             let (named, given) = (robots(wanted), robots(step));
             let has_robots = given.is_subset(&named) && given.is_empty() == named.is_empty();
             if !(is_as_due && is_in_order && has_robots) {

@@ -112,6 +112,7 @@ impl<'a> Walk<'a> {
         self.spread();
         self.check_due();
         self.check_mood();
+        self.mission.is_unordered |= self.seen.contains("unordered") || self.links.contains(&"unordered");
         self.mission.links =
             self.links.into_iter().filter(|link| ["then", "correct"].contains(link)).collect();
         (self.cost, self.mission)

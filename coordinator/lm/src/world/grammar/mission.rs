@@ -21,6 +21,7 @@ use super::world::World;
 use crate::world::effects::{literals, mentions};
 use crate::world::forbidden::against_robots;
 use crate::world::meaning::{Draft, MOST_GOALS, Step, Wanted};
+use crate::world::sequence::order_by_object;
 
 #[derive(Clone)]
 pub struct Clause {
@@ -60,6 +61,8 @@ pub struct Mission {
     pub links: Vec<&'static str>,
     /// The first clause that a "then" waits for.
     pub sequence: usize,
+    /// The instruction says that the order does not matter.
+    pub is_unordered: bool,
     /// The last number of a numbered list.
     pub items: usize,
     /// Whether the last condition holds.
@@ -427,6 +430,7 @@ impl Mission {
         if steps.contains(&None) {
             self.gaps.push("the order: it goes round in a circle".to_owned());
         }
+        self.order_commands(&steps, draft, world);
         let mut lapsed = Vec::new();
         for (index, widened, goal) in choices {
             let step = &mut draft.meaning.steps[index];
@@ -435,6 +439,22 @@ impl Mission {
             lapsed.extend(goal.sample_notes());
         }
         lapsed
+    }
+
+    /// Orders the commands about one object. `steps` has the steps of each clause.
+    fn order_commands(&self, steps: &[Option<Vec<usize>>], draft: &mut Draft, world: &World<'_>) {
+        let is_household = world.vocabulary.nouns.is_some();
+        // The household orders its own wishes.
+        if is_household || self.is_unordered {
+            return;
+        }
+        // A wish for a state has no order, and a numbered goal states its own.
+        let is_command = |clause: &Clause| {
+            clause.is_work() && !["state", "meanwhile", "exact"].iter().any(|it| clause.has(it))
+        };
+        let commands = self.clauses.iter().zip(steps).filter(|(clause, _)| is_command(clause));
+        let commanded = BTreeSet::from_iter(commands.flat_map(|(_, own)| own.iter().flatten().copied()));
+        order_by_object(&mut draft.meaning.steps, world.vocabulary, |step| commanded.contains(&step));
     }
 
     /// Asks about what has been said and has led to nothing.

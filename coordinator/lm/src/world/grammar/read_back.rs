@@ -19,6 +19,7 @@ use super::{is_same, sorts};
 use crate::world::effects::{has_place_first, literals};
 use crate::world::forbidden::{Forbidden, against_robots};
 use crate::world::meaning::{Meaning, Step};
+use crate::world::sequence::order_by_object;
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, words};
 
@@ -224,8 +225,15 @@ impl World<'_> {
             self.step_in_words(step, is_route, &mut chosen)
         }));
         let has_order = steps.iter().any(|step| !step.after.is_empty() || !step.lasting);
+        // Commands about one object would be read as a sequence.
+        let mut as_read = steps.to_vec();
+        order_by_object(&mut as_read, self.vocabulary, |_| true);
+        let unordered = |at: usize| match as_read[at].after.is_empty() {
+            true => texts[at].clone(),
+            false => format!("meanwhile, {}", texts[at]),
+        };
         if steps.len() > MOST_UNNUMBERED && !has_order {
-            return texts;
+            return (0..steps.len()).map(unordered).collect();
         }
         // "Then" begins a sentence whose goals wait for all before it.
         let mut sentences: Vec<String> = Vec::new();
@@ -235,7 +243,7 @@ impl World<'_> {
                     *last += &format!(", and {text}")
                 }
                 _ if !step.after.is_empty() => sentences.push(format!("then {text}")),
-                _ => sentences.push(text.clone()),
+                _ => sentences.push(unordered(at)),
             }
         }
         let whole = Meaning { steps: steps.to_vec(), ..Meaning::default() };
