@@ -4,7 +4,7 @@
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
+use crate::household::{HouseholdAnswer, HouseholdRequest};
 use crate::setting::Setting;
 use crate::stand_in::StandIn;
 use crate::usage::{Ledger, Usage};
@@ -26,8 +26,8 @@ impl<M: LanguageModel> Fallback<M> {
         Self { model, offline, failure: None }
     }
 
-    /// The built-in model's answer, after the model has failed.
-    fn instead(&mut self, request: &Request, error: LmError) -> Result<Answer, LmError> {
+    /// The built-in model's answer, with a note that the model has failed.
+    fn instead(&mut self, error: LmError, answer: Answer) -> Result<Answer, LmError> {
         // A cancellation or a wrong setting must reach the user, so there is no fallback for them.
         if matches!(error, LmError::Cancelled | LmError::Configuration(_)) {
             return Err(error);
@@ -36,7 +36,7 @@ impl<M: LanguageModel> Fallback<M> {
             "{} failed ({error}); the built-in model read the instruction instead",
             self.model.name()
         );
-        Ok(match self.offline.read(request) {
+        Ok(match answer {
             Answer::Understood(mut decomposition) => {
                 self.failure = Some(note.clone());
                 decomposition.assumptions.insert(0, note);
@@ -60,7 +60,7 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
 
     fn decompose(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Answer, LmError> {
         self.failure = None;
-        self.model.decompose(request, cancel).or_else(|error| self.instead(request, error))
+        self.model.decompose(request, cancel).or_else(|error| self.instead(error, self.offline.read(request)))
     }
 
     fn read_household(
@@ -69,8 +69,10 @@ impl<M: LanguageModel> LanguageModel for Fallback<M> {
         cancel: &AtomicBool,
     ) -> Result<HouseholdAnswer, LmError> {
         self.failure = None;
-        let answer = self.model.read_household(asked, cancel);
-        answer.or_else(|error| Ok((self.instead(asked.request, error)?, Supplement::of(asked.constraints))))
+        self.model.read_household(asked, cancel).or_else(|error| {
+            let (answer, supplement) = self.offline.read_with_supplement(asked);
+            Ok((self.instead(error, answer)?, supplement))
+        })
     }
 
     fn interpret(

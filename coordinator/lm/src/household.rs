@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::offline::instruments::Instrument;
 use crate::offline::parsed::{Constraints, Prohibition};
 use crate::{Answer, Decomposition, Request};
 
@@ -42,6 +43,10 @@ pub trait SubtaskPlanner {
 pub struct Supplement {
     /// Those that no [`Ban`](crate::Ban) can express.
     pub prohibitions: Vec<Prohibition>,
+    /// What some of the bans stand for.
+    pub instruments: Vec<Instrument>,
+    /// The instruction names none of the goals, and the built-in model has inferred them.
+    pub is_inferred: bool,
     /// States that objects must not get into, each a predicate and an object.
     pub avoided: Vec<(&'static str, String)>,
     /// The bans on taking those objects only stand in for that.

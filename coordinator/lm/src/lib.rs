@@ -85,6 +85,8 @@ pub use usage::{Ledger, Spent, Usage};
 pub mod internal {
     pub use crate::assumption::Assumption;
     pub use crate::household::{HouseholdAnswer, HouseholdRequest, Needs, SubtaskPlanner, Supplement};
+    pub use crate::offline::instruments::Instrument;
+    pub use crate::offline::nouns::named_types;
     pub use crate::offline::parsed::{Constraints, Prohibition};
     pub use crate::offline::robots::named_robots;
     pub use crate::rejection::Rejection;

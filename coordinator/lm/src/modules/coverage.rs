@@ -103,7 +103,7 @@ fn only_describes(text: &str) -> bool {
 
 /// The types in the built-in model's readings, if it has any.
 fn built_in_types(request: &Request, room: &Room<'_>) -> Option<BTreeSet<Name>> {
-    let readings = match Offline::new().ok()?.read(&Request { assume: false, ..request.clone() }) {
+    let readings = match Offline::new().ok()?.read_as_stated(&Request { assume: false, ..request.clone() }) {
         Answer::Understood(reading) => vec![reading],
         Answer::Clarify(question) => question.readings,
     };

@@ -11,6 +11,7 @@ use super::legacy::v4;
 use crate::assumption::Assumption;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::offline::answer::answer;
+use crate::offline::instruments;
 use crate::offline::parsed::Constraints;
 use crate::offline::reading::Reading;
 use crate::offline::room::Room;
@@ -89,8 +90,10 @@ fn checked(
 }
 
 fn stated(facts: &Facts, request: &Request) -> Supplement {
-    let due = (1..).zip(deadlines(&facts.reading, &Room::of(request)));
+    let room = Room::of(request);
+    let due = (1..).zip(deadlines(&facts.reading, &room));
     Supplement {
+        instruments: instruments::enforced(&facts.reading, &room),
         prohibitions: facts.prohibitions.clone(),
         avoided: facts.avoided.clone(),
         deadline: facts.deadline.map(f64::from),

@@ -52,7 +52,7 @@ impl<'a> SecondReader<'a> {
             }
             let model = self.model.clone().or_else(|| Offline::new().ok().map(Arc::new))?;
             let request = Request { assume: false, ..self.asked.request.clone() };
-            let Answer::Understood(reading) = model.read(&request) else { return None };
+            let Answer::Understood(reading) = model.read_as_stated(&request) else { return None };
             let is_doubt = |note: &String| {
                 matches!(Assumption::of(note), Some(Assumption::LeftOut | Assumption::Guessed))
             };

@@ -7,11 +7,13 @@ use std::ops::Range;
 use lamma_domains::goal::PropertyValue;
 
 use super::clauses::{Clause, clauses, is_remark, segments};
+use super::commands::states_named;
 use super::nouns::nouns;
 use super::reading::{Reading, Wish};
 use super::robots::CALLED;
 use super::room::Room;
-use super::text::{follows, has_word};
+use super::states::states_of;
+use super::text::{follows, has_word, words};
 use crate::world::grammar::caveats::{Caveat, caveats};
 
 const FORBIDS: &str = "I cannot tell what that forbids";
@@ -100,6 +102,18 @@ pub fn is_better(parsed: &Reading, network: &Reading) -> bool {
         BTreeSet::from_iter(reading.wishes.iter().flat_map(of))
     };
     !network.is_clear() || !parsed.order.is_empty() && goals(parsed) == goals(network)
+}
+
+/// Whether the text names none of a reading's states and places, as when "make the bed" is taken for a clean bed.
+pub fn is_inferred(reading: &Reading, text: &str, room: &Room<'_>) -> bool {
+    let said = Vec::from_iter(words(text).into_iter().map(|(from, to)| text[from..to].to_lowercase()));
+    let states = Vec::from_iter(states_named(&said).flat_map(states_of));
+    let kinds = Vec::from_iter(nouns(text).iter().flat_map(|noun| noun.candidates(room)));
+    let is_stated = |wish: &Wish| {
+        states.iter().any(|(property, value)| wish.states.get(property) == Some(value))
+            || wish.place.as_ref().is_some_and(|place| kinds.contains(&room.kind_of(place)))
+    };
+    !reading.plain && !reading.wishes.iter().any(is_stated)
 }
 
 /// Asks if a goal only repeats what a report says was done. A hint goes beyond its report.
@@ -214,7 +228,6 @@ fn assign(reading: &mut Reading, robot: usize, is_last: bool, clauses: &[Clause]
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::offline::states::states_of;
 
     /// A reading that slices whatever begins at these bytes.
     fn slicing(said: &[(&str, usize)]) -> Reading {

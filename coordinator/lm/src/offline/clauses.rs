@@ -174,7 +174,7 @@ fn continues(last: &mut Clause, next: &mut Clause, then: bool) -> bool {
     false
 }
 
-fn again(known: &Reference, span: &Range<usize>) -> Reference {
+pub fn again(known: &Reference, span: &Range<usize>) -> Reference {
     Reference { span: span.clone(), other: false, implied: true, ..known.clone() }
 }
 

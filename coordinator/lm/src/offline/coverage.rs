@@ -23,6 +23,7 @@ const UNKNOWN: Thresholds =
 /// With these, a thing has a place to go whatever else is said.
 const IMPLIES_PLACE: &str = "away out bin trash discard dispose rid refrigerate chill";
 const NO_PLACES: &str = "it them there here one both top place please now too first again";
+const BASINS: &str = "Sink SinkBasin Bathtub BathtubBasin";
 const ABSENT: f32 = 0.3;
 const DROPPED: f32 = 0.98;
 /// The confidence of a sure reading.
@@ -210,7 +211,11 @@ fn is_covered(noun: &Noun, reading: &Reading, room: &Room<'_>) -> bool {
     let is_it = |name: &String| candidates.iter().chain(noun.kinds).any(|kind| *kind == room.kind_of(name));
     let uses = |wish: &Wish| {
         let is_source = room.all(&wish.kind).iter().any(|object| object.parents.iter().any(is_it));
+        // "The bathtub's tap" tells which tap is meant.
+        let is_its_tap =
+            room.kind_of(&wish.kind) == "Faucet" && noun.kinds.iter().any(|kind| listed(BASINS, kind));
         is_source
+            || is_its_tap
             || wish.place.iter().chain(&wish.tool).chain([&wish.kind]).any(is_it)
             || wish.said.first().is_some_and(|at| noun.span.contains(at))
     };

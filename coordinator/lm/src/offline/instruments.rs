@@ -1,17 +1,19 @@
-//! A named instrument ("in the microwave", "with the butter knife") is enforced by forbidding its alternatives, as far as
-//! no other part of the instruction may need them.
+//! An instrument that is named ("in the microwave", "with the butter knife") or implied ("fry") is enforced by forbidding
+//! its alternatives, as far as no other part of the instruction may need them.
 
-use lamma_domains::goal::PropertyValue;
+use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
 
 use super::nouns::nouns;
 use super::reading::{Reading, Wish};
-use super::room::Room;
+use super::room::{Room, spaced};
 use super::states::States;
 use super::text::follows;
 use crate::Ban;
 
-const HEATERS: &[&str] = &["Microwave", "StoveBurner", "Toaster", "CoffeeMachine"];
-const KNIVES: &[&str] = &["Knife", "ButterKnife"];
+pub const STOVE: &str = "StoveBurner";
+pub const HEATERS: &[&str] = &["Microwave", STOVE, "Toaster", "CoffeeMachine"];
+pub const COOKWARE: &[&str] = &["Pan", "Pot"];
+pub const KNIVES: &[&str] = &["Knife", "ButterKnife"];
 
 /// The instruments among which the planner would choose.
 pub fn choices(wish: &Wish) -> impl Iterator<Item = &'static [&'static str]> {
@@ -61,67 +63,145 @@ pub fn find(reading: &mut Reading, text: &str, room: &Room<'_>) {
 }
 
 /// An appliance takes the object itself, or in a vessel.
-fn works_on(tool: &str, kind: &str, room: &Room<'_>) -> bool {
+pub fn works_on(tool: &str, kind: &str, room: &Room<'_>) -> bool {
     let carries = |vessel: &str| room.accepts(tool, vessel) && room.accepts(vessel, kind);
     KNIVES.contains(&tool) || room.accepts(tool, kind) || room.kinds().any(carries)
 }
 
-fn switch_of(appliance: &str) -> &str {
-    if appliance == "StoveBurner" { "StoveKnob" } else { appliance }
+pub fn switch_of(appliance: &str) -> &str {
+    if appliance == STOVE { "StoveKnob" } else { appliance }
+}
+
+/// The heater on which cookware stands, and any other instrument itself.
+pub fn heater_of(tool: &str) -> &str {
+    if COOKWARE.contains(&tool) { STOVE } else { tool }
+}
+
+/// The types of a wish's instruments. Implied cookware takes the place of the stove that it stands on.
+fn tools<'w>(wish: &'w Wish, room: &'w Room<'_>) -> impl Iterator<Item = &'w str> {
+    let named = wish.tool.as_ref().map(|tool| room.kind_of(tool));
+    named.filter(|named| Some(*named) != wish.appliance.map(heater_of)).into_iter().chain(wish.appliance)
 }
 
 /// Whether a wish is about an instrument, names it, or asks for what it alone makes.
 fn needs(wish: &Wish, instrument: &str, room: &Room<'_>) -> bool {
-    let is_it = |name: &String| [instrument, switch_of(instrument)].contains(&room.kind_of(name));
+    let is_it = |name: &str| [instrument, switch_of(instrument)].contains(&room.kind_of(name));
     let takes_coffee = |states: &States| match states.get("fillLiquid") {
         Some(liquid) => *liquid == PropertyValue::Word("coffee".into()),
         None => states.get("isFilledWithLiquid") == Some(&PropertyValue::Flag(true)),
     };
-    wish.place.iter().chain(&wish.tool).chain([&wish.kind]).any(is_it)
+    wish.place.iter().chain([&wish.kind]).any(|name| is_it(name))
+        || tools(wish, room).map(heater_of).any(is_it)
         || instrument == "CoffeeMachine" && (takes_coffee(&wish.states) || takes_coffee(&wish.first))
 }
 
 /// Whether a wish leaves the choice within a class of instruments to the planner.
 fn is_free(wish: &Wish, class: &[&str], room: &Room<'_>) -> bool {
-    let is_bound = wish.tool.as_ref().is_some_and(|tool| class.contains(&room.kind_of(tool)));
+    let is_bound = tools(wish, room).any(|tool| class.contains(&heater_of(tool)));
     choices(wish).any(|own| own == class) && !is_bound
 }
 
-/// Adds the prohibitions that leave each wish its instrument only.
+/// An instrument, and the prohibitions that leave an object no other.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Instrument {
+    /// The type of the object that it works on.
+    object: String,
+    /// Its own type.
+    tool: String,
+    /// The prohibitions that enforce it, and that the instruction does not state itself.
+    pub bans: Vec<Ban>,
+    /// What they leave open, because another part of the instruction needs it.
+    notes: Vec<String>,
+}
+
+impl Instrument {
+    /// "the microwave"
+    pub fn in_words(&self) -> String {
+        match self.tool.as_str() {
+            STOVE => "the stove".to_owned(),
+            tool if COOKWARE.contains(&tool) => format!("the {} on the stove", spaced(tool)),
+            tool => format!("the {}", spaced(tool)),
+        }
+    }
+
+    /// Whether a goal asks for its work.
+    pub fn serves(&self, entry: &GoalEntry) -> bool {
+        let is_object = entry.object.split('_').next() == Some(&self.object);
+        let asked = Wish { states: entry.is.clone(), ..Wish::new(&self.object) };
+        let serves_inner = |content: &Content| matches!(content, Content::With(inner) if self.serves(inner));
+        is_object && choices(&asked).any(|class| class.contains(&heater_of(&self.tool)))
+            || entry.contains.iter().any(serves_inner)
+    }
+}
+
+/// Adds the prohibitions that leave each wish its instruments only.
 pub fn enforce(reading: &mut Reading, room: &Room<'_>) {
-    let Reading { wishes, bans, notes, .. } = reading;
+    for Instrument { bans, notes, .. } in all(reading, room) {
+        reading.bans.extend(bans);
+        reading.notes.extend(notes);
+    }
+}
+
+/// The instruments that a read-back can name in the place of their prohibitions, for a reading and its alternatives.
+pub fn enforced(reading: &Reading, room: &Room<'_>) -> Vec<Instrument> {
+    let readings = [reading].into_iter().chain(&reading.others).chain(reading.doubted.as_deref());
+    readings.flat_map(|reading| all(reading, room)).filter(|instrument| instrument.notes.is_empty()).collect()
+}
+
+fn all(reading: &Reading, room: &Room<'_>) -> Vec<Instrument> {
+    let mut found = Vec::new();
+    for wish in &reading.wishes {
+        for tool in tools(wish, room) {
+            let Some(class) = choices(wish).find(|class| class.contains(&heater_of(tool))) else { continue };
+            let mut instrument = restricted(wish, tool, class, &reading.wishes, room);
+            instrument.bans.retain(|ban| !reading.bans.contains(ban));
+            found.push(instrument);
+        }
+    }
+    found
+}
+
+/// A wish's instrument, with the bans on the others of its class.
+fn restricted(wish: &Wish, tool: &str, class: &[&str], wishes: &[Wish], room: &Room<'_>) -> Instrument {
+    let (mut bans, mut notes) = (Vec::new(), Vec::new());
     let mut ban = |skill: &str, object: &str, item: Option<&String>| {
         bans.push(Ban { skill: skill.to_owned(), object: object.to_owned(), item: item.cloned() });
     };
-    for (wish, tool) in wishes.iter().filter_map(|wish| Some((wish, room.kind_of(wish.tool.as_ref()?)))) {
-        let Some(class) = choices(wish).find(|class| class.contains(&tool)) else { continue };
-        let same = || wishes.iter().filter(|it| room.kind_of(&it.kind) == room.kind_of(&wish.kind));
-        for &other in class.iter().filter(|other| **other != tool && !room.all(other).is_empty()) {
-            let is_shared = wishes.iter().any(|it| needs(it, other, room) || is_free(it, class, room));
-            match (class == HEATERS, is_shared) {
-                (true, false) => {
-                    ban("PutObject", other, None);
-                    ban("SwitchOn", switch_of(other), None);
-                }
-                (true, true) if same().any(|it| needs(it, other, room)) => {
-                    notes.push(format!("{} may also be heated by the {other}, which it needs", wish.kind));
-                }
-                (true, true) => {
-                    // Something else needs it, so only this object is kept off it and out of its cookware.
-                    let is_cookware = |kind: &&str| room.accepts(other, kind) && !room.accepts(tool, kind);
-                    let is_goal =
-                        |kind: &str| same().flat_map(|it| &it.place).any(|it| room.kind_of(it) == kind);
-                    for place in room.kinds().filter(is_cookware).chain([other]) {
-                        if room.accepts(place, &wish.kind) && !is_goal(place) {
-                            ban("PutObject", place, Some(&wish.kind));
-                        }
+    let same = || wishes.iter().filter(|it| room.kind_of(&it.kind) == room.kind_of(&wish.kind));
+    let is_goal = |kind: &str| same().flat_map(|it| &it.place).any(|it| room.kind_of(it) == kind);
+    let chosen = heater_of(tool);
+    for &other in class.iter().filter(|other| **other != chosen && !room.all(other).is_empty()) {
+        let is_shared = wishes.iter().any(|it| needs(it, other, room) || is_free(it, class, room));
+        match (class == HEATERS, is_shared) {
+            (true, false) => {
+                ban("PutObject", other, None);
+                ban("SwitchOn", switch_of(other), None);
+            }
+            (true, true) if same().any(|it| needs(it, other, room)) => {
+                notes.push(format!("{} may also be heated by the {other}, which it needs", wish.kind));
+            }
+            (true, true) => {
+                // Something else needs it, so only this object is kept off it and out of its cookware.
+                let is_cookware = |kind: &&str| room.accepts(other, kind) && !room.accepts(chosen, kind);
+                for place in room.kinds().filter(is_cookware).chain([other]) {
+                    if room.accepts(place, &wish.kind) && !is_goal(place) {
+                        ban("PutObject", place, Some(&wish.kind));
                     }
                 }
-                (false, false) => ban("PickupObject", other, None),
-                (false, true) => {
-                    notes.push(format!("either knife may slice {}, since both are needed", wish.kind))
-                }
+            }
+            (false, false) => ban("PickupObject", other, None),
+            (false, true) => {
+                notes.push(format!("either knife may slice {}, since both are needed", wish.kind))
             }
         }
     }
+    let other_cookware = COOKWARE.iter().filter(|other| COOKWARE.contains(&tool) && **other != tool);
+    for &other in other_cookware.filter(|other| room.accepts(other, &wish.kind)) {
+        if is_goal(other) || same().any(|it| it.appliance == Some(other)) {
+            notes.push(format!("{} may also be heated in the {other}, which it needs", wish.kind));
+        } else {
+            ban("PutObject", other, Some(&wish.kind));
+        }
+    }
+    Instrument { object: room.kind_of(&wish.kind).to_owned(), tool: tool.to_owned(), bans, notes }
 }

@@ -5,11 +5,13 @@
 //! `parsed` has the grammar read the text, or else its prohibitions, exceptions, descriptions, deadlines and reports.
 //! `robots` and `lexicon` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
-//! compares the result with what the `tagger` says was requested, and `audit` and `amounts` with the words. `subtasks` makes goals of it, and `answer` acts or asks.
+//! compares the result with what the `tagger` says was requested, and `audit` and `amounts` with the words.
+//! `appliances` and `stages` add what the words take for granted. `subtasks` makes goals of it all, and `answer` acts or asks.
 //! The programs in `training/` make the weights. Everything is deterministic.
 
 pub(crate) mod amounts;
 pub(crate) mod answer;
+mod appliances;
 mod audit;
 pub(crate) mod caveats;
 pub(crate) mod clauses;
@@ -21,6 +23,7 @@ mod gloss;
 mod instances;
 pub(crate) mod instruments;
 mod lexicon;
+mod lost_steps;
 pub(crate) mod nouns;
 pub(crate) mod parsed;
 mod pipeline;
@@ -30,6 +33,7 @@ pub(crate) mod room;
 pub(crate) mod sequence;
 mod situation;
 mod spelling;
+mod stages;
 pub(crate) mod states;
 pub(crate) mod subtasks;
 mod tagger;
@@ -41,6 +45,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::world::WorldRequest;
 use crate::world::dialogue::{Ranked, reader};
 use crate::{Answer, LanguageModel, LmError, Request, language};
@@ -58,6 +63,27 @@ pub use text::squash;
 pub struct Offline {
     network: &'static Network,
     lexicon: Lexicon,
+}
+
+/// Whether a reading gets what its words take for granted.
+#[derive(Clone, Copy, PartialEq)]
+enum Implications {
+    Added,
+    Omitted,
+}
+
+/// Adds the implied appliances and orders to a reading and its alternatives.
+fn add_implications(reading: &mut Reading, text: &str, room: &Room<'_>) {
+    appliances::imply(reading, text, room);
+    stages::divide(reading, text, room);
+    for other in reading.others.iter_mut().chain(reading.doubted.as_deref_mut()) {
+        add_implications(other, text, room);
+    }
+    // "Boil the kettle" may be read as a full one or a cooked one, and both come to the same.
+    if !reading.others.is_empty() && reading.others.iter().all(|other| other.wishes == reading.wishes) {
+        reading.others.clear();
+        reading.sure = 0.0;
+    }
 }
 
 /// The weights, and what its labels mean to this program.
@@ -122,24 +148,42 @@ impl Offline {
 
     /// What it makes of an instruction.
     pub fn read(&self, request: &Request) -> Answer {
+        self.answer(request, Implications::Added).0
+    }
+
+    /// The same with only what the words state, which is all that a chat model's reading is held to.
+    pub(crate) fn read_as_stated(&self, request: &Request) -> Answer {
+        self.answer(request, Implications::Omitted).0
+    }
+
+    /// The same as `read`, with what the coordinator needs besides.
+    pub(crate) fn read_with_supplement(&self, asked: &HouseholdRequest<'_>) -> HouseholdAnswer {
+        let (answer, Supplement { instruments, is_inferred, .. }) =
+            self.answer(asked.request, Implications::Added);
+        (answer, Supplement { instruments, is_inferred, ..Supplement::of(asked.constraints) })
+    }
+
+    fn answer(&self, request: &Request, implications: Implications) -> HouseholdAnswer {
         if request.instruction.contains(is_invisible) {
-            return self.read(&Request {
-                instruction: request.instruction.replace(is_invisible, ""),
-                ..request.clone()
-            });
+            let instruction = request.instruction.replace(is_invisible, "");
+            return self.answer(&Request { instruction, ..request.clone() }, implications);
         }
         let said = request.instruction.as_str();
         if let Some(refusal) = crate::answer::too_long(said) {
-            return Answer::Clarify(refusal);
+            return (Answer::Clarify(refusal), Supplement::default());
         }
         if let Some(language) = language::foreign(said) {
-            return Answer::Clarify(language::ask_for_english(language, &text::shortened(said)));
+            return (
+                Answer::Clarify(language::ask_for_english(language, &text::shortened(said))),
+                Supplement::default(),
+            );
         }
         let room = Room::of(request);
         let (mut instruction, slips) = spelling::corrected(said, &room);
         let request = &Request { instruction: instruction.clone(), ..request.clone() };
         let caveats = caveats::Caveats::extract(&mut instruction);
-        let constraints = Constraints::of(&Request { instruction, ..request.clone() });
+        let without_caveats = Request { instruction, ..request.clone() };
+        let constraints = Constraints::of(&without_caveats);
         let (mut reading, names) = self.reading(&constraints, request, &room);
         if !reading.hint && reading.gaps.is_empty() {
             reading.gaps = amounts::unkept(&reading.wishes, &constraints.rest.text, &room);
@@ -148,9 +192,17 @@ impl Offline {
         let (asked, _) = self.lexicon.reworded(&constraints.rest.text, &room);
         let places = answer::chosen_places(&reading, &asked.text, &room);
         reading.notes.extend(places);
+        if implications == Implications::Added {
+            add_implications(&mut reading, &constraints.without_restrictions(&without_caveats), &room);
+        }
+        let supplement = Supplement {
+            instruments: instruments::enforced(&reading, &room),
+            is_inferred: audit::is_inferred(&reading, &asked.text, &room),
+            ..Supplement::default()
+        };
         let notes =
             [slips, std::mem::take(&mut reading.notes), constraints.notes, constraints.guesses].concat();
-        answer::answer(reading, notes, request, &names, &room)
+        (answer::answer(reading, notes, request, &names, &room), supplement)
     }
 
     /// The grammar's reading or the network's, and the robots that it counts.
@@ -281,6 +333,17 @@ impl LanguageModel for Offline {
             return Err(LmError::Cancelled);
         }
         Ok(self.read(request))
+    }
+
+    fn read_household(
+        &mut self,
+        asked: &HouseholdRequest<'_>,
+        cancel: &AtomicBool,
+    ) -> Result<HouseholdAnswer, LmError> {
+        if cancel.load(Ordering::Relaxed) {
+            return Err(LmError::Cancelled);
+        }
+        Ok(self.read_with_supplement(asked))
     }
 
     fn rank(&mut self, request: &WorldRequest<'_>, _: &AtomicBool) -> Result<Ranked, LmError> {

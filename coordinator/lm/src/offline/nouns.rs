@@ -110,6 +110,11 @@ pub fn is_part_of_name(word: &str, kind: &str) -> bool {
     NAMES.iter().any(|(name, kinds)| has_it(name) && kinds.contains(&kind))
 }
 
+/// The types that the names in a text may mean.
+pub fn named_types(text: &str) -> Vec<&str> {
+    nouns(text).iter().flat_map(|noun| noun.kinds).copied().collect()
+}
+
 pub fn nouns(text: &str) -> Vec<Noun> {
     let (words, mut found, mut at) = (words(text), Vec::new(), 0);
     let word = |at: usize| words.get(at).map_or(String::new(), |&(from, to)| text[from..to].to_lowercase());

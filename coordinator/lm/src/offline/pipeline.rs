@@ -14,7 +14,7 @@ use super::sequence::{Stage, join};
 use super::states::REACHED;
 use super::tagger::Tag;
 use super::text::{blank, listed, words};
-use super::{coverage, instances, instruments};
+use super::{coverage, instances, instruments, lost_steps};
 
 pub struct Pipeline<'a> {
     pub room: &'a Room<'a>,
@@ -119,7 +119,7 @@ impl Pipeline<'_> {
         if let Some(reading) = self.plain(text) {
             return reading;
         }
-        let clauses = clauses(text);
+        let mut clauses = clauses(text);
         let mut misread = vec![false; clauses.len()];
         if !has_several_of_a_type(&clauses) {
             let references: Vec<_> =
@@ -127,14 +127,16 @@ impl Pipeline<'_> {
             let whole = self.by_network(text, &(0..text.len()), "", &references);
             misread = (0..clauses.len()).map(|at| self.is_misread(&clauses, at, &whole)).collect();
             if !misread.contains(&true) {
-                return whole;
+                let alone =
+                    |clause: &Clause| self.command(clause).unwrap_or_else(|| self.alone(text, clause));
+                let stages = lost_steps::stages(&whole, &clauses, text, self.room, &alone);
+                return stages.map_or(whole, |stages| join(stages, self.room));
             }
         }
+        lost_steps::complete(&mut clauses);
         let stage = |(clause, misread): (&Clause, bool)| {
             let plain = if misread { self.core(clause) } else { self.command(clause) };
-            let mut reading = plain.unwrap_or_else(|| {
-                self.by_network(text, &clause.span, &clause.verb, &clause.references().collect::<Vec<_>>())
-            });
+            let mut reading = plain.unwrap_or_else(|| self.alone(text, clause));
             if reading.hint {
                 // Beside commands, a remark is a reason and no further wish.
                 (reading.wishes, reading.order) = Default::default();
@@ -147,6 +149,11 @@ impl Pipeline<'_> {
             Stage { reading, then: clause.then, after: Vec::new() }
         };
         join(clauses.iter().zip(misread).map(stage).collect(), self.room)
+    }
+
+    /// The network's reading of one clause.
+    fn alone(&self, text: &str, clause: &Clause) -> Reading {
+        self.by_network(text, &clause.span, &clause.verb, &clause.references().collect::<Vec<_>>())
     }
 
     fn by_network(&self, text: &str, span: &Range<usize>, verb: &str, references: &[&Reference]) -> Reading {

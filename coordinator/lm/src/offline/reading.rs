@@ -66,8 +66,12 @@ pub struct Wish {
     pub others: Vec<String>,
     /// The instrument that was named.
     pub tool: Option<String>,
+    /// The appliance or the cookware that its words imply.
+    pub appliance: Option<&'static str>,
     /// A later wish undoes it.
     pub intermediate: bool,
+    /// It is one of several stages for its object, and need not wait for those of other objects.
+    pub is_stage: bool,
     /// The step by which it is to be so.
     pub deadline: Option<u32>,
 }
@@ -85,7 +89,9 @@ impl Wish {
             said: Vec::new(),
             others: Vec::new(),
             tool: None,
+            appliance: None,
             intermediate: false,
+            is_stage: false,
             deadline: None,
         }
     }

@@ -53,6 +53,11 @@ impl<'a> Room<'a> {
             || is_carried && !self.team.iter().any(lifts)
     }
 
+    /// Whether some robot has a skill.
+    pub fn has_skill(&self, skill: &str) -> bool {
+        self.team.iter().flat_map(|robot| &robot.skills).any(|known| known == skill)
+    }
+
     /// The types there are.
     pub fn kinds(&self) -> impl Iterator<Item = &'a str> {
         self.kinds.keys().copied()

@@ -108,8 +108,12 @@ fn parts(wishes: &[Wish], ranks: &[usize], room: &Room<'_>) -> Vec<Part> {
         let goes_with = |part: &&mut Part| {
             let other = &wishes[part.wishes[0]];
             let about = |a: &Wish, b: &Wish| a.place.as_ref() == Some(&b.kind);
-            let alike = wish.place.is_some() && wish.place == other.place
-                || wish.place.is_none() && other.place.is_none() && wish.states == other.states
+            // Stages stay apart, unless they have to end in the same one of several places.
+            let is_apart = (wish.is_stage || other.is_stage)
+                && wish.place.as_ref().is_none_or(|place| room.all(place).len() == 1);
+            let alike = !is_apart
+                && wish.place == other.place
+                && (wish.place.is_some() || wish.states == other.states)
                 || part.wishes.iter().any(|&w| about(wish, &wishes[w]) || about(&wishes[w], wish));
             !part.passing
                 && wish.intermediate == other.intermediate
@@ -241,7 +245,7 @@ fn mark(wish: &Wish, part: &Part, wishes: &[Wish], room: &Room<'_>) -> Option<St
 }
 
 /// The things that a wish is about: of several, those that are not so yet, and that the team can get at.
-fn things(wish: &Wish, states: &States, bans: &[Ban], room: &Room<'_>) -> Vec<String> {
+pub fn things(wish: &Wish, states: &States, bans: &[Ban], room: &Room<'_>) -> Vec<String> {
     let there = room.all(&wish.kind);
     let Count::Some(count) = wish.count else {
         return there.iter().map(|object| object.name.clone()).collect();

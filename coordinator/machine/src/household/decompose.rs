@@ -15,18 +15,21 @@ use lamma_lm::{
     Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
 };
 use lamma_pddl::ast::GroundAtom;
+use lamma_planner::Interpreter;
 
 use super::fixtures::fixtures;
 pub use super::grounding::{given, ground, score_goal};
 use super::needs::TeamPlanner;
 use super::read_back::read_back;
 use super::restrictions::{further_bans, keep_states};
+use super::switches::with_paired_switches;
 use super::unseen::Knowledge;
 use crate::baselines::written::{NotWritten, WriteInput};
 use crate::language::interpreted::{Candidate, Interpreted};
 use lamma_planning::mission::instruction::Instruction;
 use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::understand::MissionSpec;
+use lamma_planning::plan::team_plan::world_state;
 
 /// Asks the model and grounds its answer in the scene.
 pub fn decompose(
@@ -145,9 +148,15 @@ fn read(
     if instruction.assume {
         drop_unfit(world, &mut decomposition);
     }
+    // Who hints wants something changed, so a guess whose goals hold already is wrong.
+    let is_hint = |note: &String| Assumption::of(note) == Some(Assumption::Hint);
+    let is_guess = supplement.is_inferred || decomposition.assumptions.iter().any(is_hint);
     match candidate(&decomposition, &supplement) {
         Ok(candidate) if candidate.mission.subgoals.is_empty() => {
             Interpreted::asking(nothing_to_do(instruction, &decomposition), Vec::new())
+        }
+        Ok(candidate) if is_guess && !instruction.assume && holds(world, facts, &candidate.mission) => {
+            Interpreted::asking(already_so(instruction, &candidate.mission), Vec::new())
         }
         Ok(candidate) => Interpreted::sure(candidate),
         Err(why) => {
@@ -214,6 +223,7 @@ fn candidate(
     supplement: &Supplement,
     decomposition: &Decomposition,
 ) -> Result<Candidate, String> {
+    let decomposition = &with_paired_switches(world, facts, &request.instruction, decomposition);
     let mut mission = MissionSpec::from(ground(world, decomposition)?);
     let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
     let named = [named_in(&request.instruction, &team), named_robots(request)].concat();
@@ -222,8 +232,28 @@ fn candidate(
     }
     mission.bans.extend(further_bans(world, supplement, &mission.subgoals));
     keep_states(&mut mission, supplement, facts);
-    let read_back = read_back(world, decomposition, &mission);
-    Ok(Candidate::new(read_back, mission, &supplement.unused))
+    let (read_back, implied_bans) = read_back(world, decomposition, &mission, &supplement.instruments);
+    Ok(Candidate { implied_bans, ..Candidate::new(read_back, mission, &supplement.unused) })
+}
+
+/// Whether a mission takes no step.
+fn holds(world: &WorldSetup, facts: &BTreeSet<GroundAtom>, mission: &MissionSpec) -> bool {
+    let Ok(interpreter) = Interpreter::new(&world.domain, &world.objects) else { return false };
+    let state = world_state(facts);
+    let mut goals = mission.subgoals.iter().map(|subgoal| interpreter.ground_condition(&subgoal.goal));
+    goals.all(|goal| goal.is_ok_and(|goal| interpreter.holds(&state, &goal)))
+}
+
+fn already_so(instruction: &Instruction, mission: &MissionSpec) -> Clarification {
+    let facts = mission.goal.groups.iter().flat_map(|group| &group.items).map(|item| item.text.as_str());
+    let facts = Vec::from_iter(facts).join(" and ");
+    Clarification {
+        question: format!(
+            "My best guess is to make sure that {facts}, but that is already so. What shall be done?"
+        ),
+        not_understood: vec![instruction.text.clone()],
+        ..Clarification::default()
+    }
 }
 
 /// Leaves out the sub-tasks that do not fit the scene, unless none would remain.

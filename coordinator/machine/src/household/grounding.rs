@@ -48,7 +48,7 @@ pub fn ground(world: &WorldSetup, decomposition: &Decomposition) -> Result<Under
 }
 
 /// A ban on a type or an object, for each object it is about.
-fn bans(world: &WorldSetup, ban: &lamma_lm::Ban) -> Vec<Ban> {
+pub(super) fn bans(world: &WorldSetup, ban: &lamma_lm::Ban) -> Vec<Ban> {
     let named = |said: &str| -> Vec<String> {
         let is_meant = |thing: &&Thing| thing.name.eq_ignore_ascii_case(said) || thing.kind == said;
         world.things.iter().filter(is_meant).map(|thing| thing.name.clone()).collect()

@@ -6,5 +6,6 @@ mod grounding;
 mod needs;
 mod read_back;
 mod restrictions;
+mod switches;
 pub mod team;
 mod unseen;

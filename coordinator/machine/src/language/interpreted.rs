@@ -5,6 +5,7 @@
 
 use lamma_lm::Clarification;
 use lamma_lm::internal::{MOST_READINGS, StandIn};
+use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::reading::{Choice, Reading};
 use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::understand::{Extent, MissionSpec};
@@ -27,6 +28,8 @@ pub struct Candidate {
     /// Generated from the mission, not from the user's words.
     pub(crate) read_back: String,
     pub(crate) mission: MissionSpec,
+    /// The bans that only enforce an instrument, which the read-back names instead.
+    pub(crate) implied_bans: Vec<Ban>,
 }
 
 impl Candidate {
@@ -35,7 +38,7 @@ impl Candidate {
         if !unused.is_empty() {
             read_back.push_str(&format!(" Not used: {}.", unused.join(", ")));
         }
-        Candidate { read_back, mission }
+        Candidate { read_back, mission, implied_bans: Vec::new() }
     }
 
     pub(crate) fn reading(&self) -> Reading {
@@ -49,6 +52,8 @@ pub struct Interpreted {
     pub(crate) understood: Understood,
     /// The read-back of the understood mission.
     pub(crate) read_back: Option<String>,
+    /// See [`Candidate::implied_bans`].
+    pub(crate) implied_bans: Vec<Ban>,
     /// The extent of the understood mission, for which the released `Understood` has no field.
     pub(crate) extent: Extent,
     /// What a question offers, the likeliest first.
@@ -65,6 +70,7 @@ impl From<Understood> for Interpreted {
         Interpreted {
             understood,
             read_back: None,
+            implied_bans: Vec::new(),
             extent: Extent::default(),
             candidates: Vec::new(),
             chosen: None,
@@ -77,6 +83,7 @@ impl Interpreted {
     pub(crate) fn sure(candidate: Candidate) -> Self {
         Interpreted {
             read_back: Some(candidate.read_back),
+            implied_bans: candidate.implied_bans,
             extent: candidate.mission.extent,
             ..Understood::Yes(candidate.mission.into()).into()
         }
@@ -98,7 +105,8 @@ impl Interpreted {
             Understood::Yes(mission) => {
                 let mission = MissionSpec { extent: self.extent, ..mission.into() };
                 let goal = || mission.final_goal().to_string();
-                vec![Candidate { read_back: self.read_back.unwrap_or_else(goal), mission }]
+                let read_back = self.read_back.unwrap_or_else(goal);
+                vec![Candidate { read_back, mission, implied_bans: self.implied_bans }]
             }
             _ => self.candidates,
         }
@@ -144,7 +152,7 @@ mod tests {
     use super::*;
 
     fn candidate(goal: &str) -> Candidate {
-        Candidate { read_back: goal.into(), mission: MissionSpec::of_goal(&parse_condition(goal).unwrap()) }
+        Candidate::new(goal.into(), MissionSpec::of_goal(&parse_condition(goal).unwrap()), &[])
     }
 
     #[test]

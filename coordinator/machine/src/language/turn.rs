@@ -99,7 +99,7 @@ impl Directive {
 }
 
 impl From<Candidate> for Directive {
-    fn from(Candidate { read_back, mission }: Candidate) -> Self {
+    fn from(Candidate { read_back, mission, .. }: Candidate) -> Self {
         Directive { read_back, mission: Some(mission), ..Directive::default() }
     }
 }
@@ -136,7 +136,7 @@ impl From<Interpreted> for Verdict {
             Understood::Yes(mission) => {
                 let read_back = read_back.unwrap_or_default();
                 let mission = MissionSpec { extent, ..mission.into() };
-                Verdict::Act(Box::new(Candidate { read_back, mission }.into()))
+                Verdict::Act(Box::new(Candidate::new(read_back, mission, &[]).into()))
             }
             Understood::Ask(asked) => {
                 Verdict::Ask(for_operator(asked, stand_in), candidates.into_iter().map(Into::into).collect())

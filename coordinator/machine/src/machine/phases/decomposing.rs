@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lamma_lm::internal::StandIn;
 use lamma_pddl::ast::{Action, Condition, Domain, Effect, GroundAtom};
 use lamma_planning::mission::Mission;
-use lamma_planning::mission::bans::in_words;
+use lamma_planning::mission::bans::{Ban, in_words};
 use lamma_planning::mission::method::Steps;
 use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
@@ -69,7 +69,7 @@ impl Coordinator {
         details.read_back = None;
         match interpreted.understood {
             Understood::Yes(understanding) => {
-                self.take_up(understanding.into(), interpreted.read_back);
+                self.take_up(understanding.into(), interpreted.read_back, &interpreted.implied_bans);
                 self.plan_understood();
             }
             Understood::Ask(clarification) => {
@@ -91,7 +91,7 @@ impl Coordinator {
     }
 
     /// Makes it the mission, and tells the user what it is.
-    fn take_up(&mut self, understanding: MissionSpec, read_back: Option<String>) {
+    fn take_up(&mut self, understanding: MissionSpec, read_back: Option<String>, implied_bans: &[Ban]) {
         if let Some(text) = &read_back {
             self.event(EventKind::Note, format!("understood: {}", shortened(text)));
         }
@@ -102,7 +102,9 @@ impl Coordinator {
                 if after.is_empty() { String::new() } else { format!(" (after {})", after.join(", ")) };
             self.event(EventKind::Note, format!("{}: {}{after}", subgoal.id, subgoal.text));
         }
-        for line in in_words(&understanding.bans, &self.config.team.domain) {
+        let stated =
+            Vec::from_iter(understanding.bans.iter().filter(|ban| !implied_bans.contains(ban)).cloned());
+        for line in in_words(&stated, &self.config.team.domain) {
             self.event(EventKind::Note, format!("constraint: {line}"));
         }
         for assumption in &understanding.assumptions {
