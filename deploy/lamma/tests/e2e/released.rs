@@ -1,5 +1,5 @@
-//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25 and c88245d5 (below it) keep working.
-//! Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
+//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25, c88245d5 and 1bc984ad (below it) keep
+//! working. Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
 
 use std::process::Command;
 use std::sync::Arc;
@@ -245,16 +245,44 @@ fn a_stopped_team_keeps_its_series_its_stay_and_its_hold() {
 }
 
 #[test]
+fn a_stopped_household_team_keeps_its_question_and_its_mission_with_an_instrument() {
+    let folder = fixtures("released-household");
+    let team = Team::resume(&folder, "1bc984ad/team");
+    assert_eq!(team.mission("first")["state"], "done");
+    assert_eq!(team.mission("asked")["state"], "needs_clarification");
+    assert_eq!(team.mission("open")["state"], "queued");
+
+    team.ok(&["resume"]);
+    team.until_done("open");
+    drop(team);
+    let log = std::fs::read_to_string(folder.0.join("1bc984ad/team/record.jsonl")).unwrap();
+    let starts_microwave = |line: &str| {
+        let entry: Value = serde_json::from_str(line).unwrap();
+        entry["kind"] == "applied" && entry["action"] == "SwitchOn" && entry["args"][0] == "Microwave_1"
+    };
+    assert!(log.lines().any(starts_microwave));
+}
+
+#[test]
 fn a_stored_study_is_read_and_keeps_its_runs_and_columns() {
+    check_study("c88245d5", 8);
+}
+
+#[test]
+fn a_stored_study_with_arrivals_is_read_and_keeps_its_runs_and_columns() {
+    check_study("1bc984ad", 4);
+}
+
+fn check_study(release: &str, runs: usize) {
     let folder = fixtures("released-study");
-    let unpacked = Command::new("tar").args(["xzf", "c88245d5/study.tar.gz"]).current_dir(&folder.0).status();
-    assert!(unpacked.unwrap().success());
+    let archive = format!("{release}/study.tar.gz");
+    assert!(Command::new("tar").args(["xzf", &archive]).current_dir(&folder.0).status().unwrap().success());
     let table = || std::fs::read_to_string(folder.0.join("study/runs.csv")).unwrap();
     let stored = table();
     for (command, prints) in [
         ("report study", "report.html"),
         ("logs study/runs/run-3", "ended: success"),
-        ("study c88245d5/study.toml --out study", "All 8 runs completed"),
+        (&format!("study {release}/study.toml --out study"), &format!("All {runs} runs completed")),
     ] {
         let out = output(&folder, &Vec::from_iter(command.split(' ')));
         assert!(
@@ -283,4 +311,30 @@ fn a_cassette_of_version_6_ends_as_it_did() {
          success needs_clarification"
     );
     assert_eq!(result["model"]["requests"], 53);
+}
+
+/// Recorded from SmolLM3-3B. The prompt files must make the very requests that the cassette has.
+#[test]
+#[ignore = "long"]
+fn a_cassette_and_the_prompt_files_of_version_7_end_as_they_did() {
+    let folder = fixtures("released-prompts");
+    let command = "bench --tasks 1bc984ad/tasks.jsonl --lm replay:1bc984ad/cassette.jsonl.gz --lm-max-tokens 1000 \
+                   --lm-prompts 1bc984ad/prompts --allocator lm --combiner lm --format json";
+    let (_, result) = json(&output(&folder, &Vec::from_iter(command.split(' '))));
+    assert_eq!(result["table"]["all"]["sr"], 1.0, "{result:#}");
+    assert_eq!(result["model"]["requests"], 36);
+}
+
+/// Recorded from a scripted server, in runs with the second reader.
+#[test]
+#[ignore = "long"]
+fn the_second_reader_accepts_what_it_accepted_in_version_7() {
+    let folder = fixtures("released-second-reader");
+    for instruction in ["Toast the bread", "Heat the potato in the microwave"] {
+        let mut args =
+            run_args(instruction, "robot1", &["--bus=inproc", "--lm=replay:1bc984ad/scripted.jsonl.gz"]);
+        args[0] = "solve";
+        let (code, result) = json(&output(&folder, &args));
+        assert_eq!((code, &result["deviations"]), (0, &serde_json::json!([])), "{result:#}");
+    }
 }
