@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 mod any_world;
+mod appliances;
 mod bad_input;
 mod bench;
 mod browser;
@@ -15,6 +16,7 @@ mod equipment;
 mod executors;
 mod experiments;
 mod export;
+mod extra_robots;
 mod faults;
 mod files;
 mod fleet_property;
@@ -22,6 +24,7 @@ mod fleets;
 mod hidden;
 mod hidden_household;
 mod host;
+mod household_plans;
 mod ill_models;
 mod instructions;
 mod interfaces;
@@ -49,6 +52,7 @@ mod report;
 mod resuming;
 mod runs;
 mod scale;
+mod sequences;
 mod storm;
 mod team;
 mod team_limits;

@@ -1,0 +1,80 @@
+//! The household uses the appliance that an instruction names or implies. The sentences are model-written.
+
+use std::collections::BTreeSet;
+
+use crate::household_plans::Solved;
+use crate::tools::{Folder, output};
+
+#[test]
+#[ignore = "long"]
+fn a_verb_implies_its_appliance() {
+    for (instruction, steps) in [
+        (
+            "Make toast and put it on a plate",
+            &["PutObject Bread_1 Toaster_1", "PutObject Bread_1 Plate_1"][..],
+        ),
+        ("Fry an egg", &["PutObject Egg_1 Pan_1"]),
+        ("Boil a potato", &["PutObject Pot_1 SinkBasin_1", "PutObject Pot_1 StoveBurner"]),
+        ("Boil some water", &["PutObject Kettle_1 SinkBasin_1", "PutObject Kettle_1 StoveBurner"]),
+        ("Make coffee", &["PutObject Mug_1 CoffeeMachine_1"]),
+        ("Heat up the mug", &["PutObject Mug_1 Microwave_1", "SwitchOn Microwave_1"]),
+        ("Fry the potato in the microwave", &["SwitchOn Microwave_1"]),
+    ] {
+        Solved::in_kitchen(instruction).has(steps);
+    }
+}
+
+#[test]
+fn an_instrument_is_read_back_by_its_name() {
+    let args =
+        ["solve", "Heat the potato in the microwave", "--scene=FloorPlan6", "--team=robot1", "--bus=inproc"];
+    let out = output(&Folder::new("instrument"), &[&args[..], &["--no-improve"]].concat());
+    let printed = String::from_utf8_lossy(&[out.stdout, out.stderr].concat()).into_owned();
+    assert!(printed.contains("Make sure that Potato is hot, using the microwave.\n"), "{printed}");
+    assert!(!printed.contains("robot may"), "{printed}");
+}
+
+#[test]
+#[ignore = "long"]
+fn a_stated_prohibition_is_read_back_beside_an_instrument() {
+    let solved = Solved::in_kitchen("Fry the potato without opening the fridge");
+    let expected =
+        "Make sure that Potato is cooked, using the pan on the stove. No robot may OpenObject (Fridge_1).";
+    assert_eq!(solved.read_back(), expected);
+}
+
+#[test]
+#[ignore = "long"]
+fn the_burner_that_has_the_pot_is_lit() {
+    let burner_of = |knob| match knob {
+        "StoveKnob_1" => "StoveBurner_4",
+        "StoveKnob_2" => "StoveBurner_2",
+        "StoveKnob_3" => "StoveBurner_1",
+        _ => "StoveBurner_3",
+    };
+    let solved = [
+        "Put the pot on the stove and turn it on",
+        "Put the pot on burner 3 and turn on the stove",
+        "Put the pot on the stove and turn on knob 3",
+        "Put the pot and the pan on the stove and turn it on",
+    ]
+    .map(Solved::in_kitchen);
+    for (solved, pots) in solved.iter().zip([1, 1, 1, 2]) {
+        solved.has(&["PutObject Pot_1 StoveBurner", "SwitchOn StoveKnob"]);
+        let lit = BTreeSet::from_iter(solved.objects("SwitchOn").into_iter().map(burner_of));
+        let used = BTreeSet::from_iter(solved.objects("PutObject"));
+        assert!(lit == used && lit.len() == pots, "{:#?}", solved.steps);
+    }
+}
+
+#[test]
+#[ignore = "long"]
+fn the_tap_of_the_named_basin_is_turned_on() {
+    let tap = |instruction| {
+        Solved::new("FloorPlan404", "robot1", instruction).has(&[]).objects("SwitchOn").concat()
+    };
+    let of_sink = tap("Put the cloth in the sink and turn on the tap");
+    let of_bathtub = tap("Put the cloth in the bathtub and turn on the tap");
+    assert_ne!(of_sink, of_bathtub);
+    assert_eq!(tap("Turn on the bathtub faucet"), of_bathtub);
+}
