@@ -46,6 +46,9 @@ pub mod world;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::hidden::hidden;
+
+    /// The household's `world.toml`, with its tables `[on_request]` and `[restore]`.
+    pub const SETTINGS: &str = include_str!("../household/world.toml");
 }
 
 pub use condition::{Goal, GoalFact, GoalGroup, Reached, condition};

@@ -4,6 +4,7 @@
 #![allow(missing_docs, reason = "most public items only serve the coordinator's other crates")]
 
 pub mod auction;
+pub mod conduct;
 pub mod mission;
 pub mod operations;
 pub mod optimise;

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::metrics::Metrics;
 pub use super::stay::Stay;
-use lamma_planning::mission::result::{OutcomeKind, Reading};
+use lamma_planning::mission::result::{OutcomeKind, Reading, TidyResult};
 
 /// A client's request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -223,6 +223,9 @@ pub struct Submission {
     /// it is cancelled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stay_ms: Option<Stay>,
+    /// Whether the robots put back what the world's `[restore]` table lists. The default is the team's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tidy: Option<bool>,
 }
 
 impl Submission {
@@ -241,6 +244,7 @@ impl Submission {
             again: false,
             times: None,
             stay_ms: None,
+            tidy: None,
         }
     }
 
@@ -302,7 +306,7 @@ impl State {
 #[non_exhaustive]
 pub struct MissionStatus {
     /// What was handed in.
-    #[serde(flatten)]
+    #[serde(flatten, serialize_with = "without_tidy")]
     pub submission: Submission,
     /// Where it is.
     pub state: State,
@@ -338,6 +342,14 @@ pub struct MissionStatus {
     /// Of a series: the turns that are done.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub turns: Option<u64>,
+    /// What was put back and what was left when it ended, if it tidies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tidy: Option<TidyResult>,
+}
+
+/// In a status, the key `tidy` has the result and not the wish.
+fn without_tidy<S: serde::Serializer>(submission: &Submission, serializer: S) -> Result<S::Ok, S::Error> {
+    Submission { tidy: None, ..submission.clone() }.serialize(serializer)
 }
 
 /// What a robot is doing.

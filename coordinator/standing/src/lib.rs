@@ -8,7 +8,7 @@
 //! | `clients` | requests that wait, the dialogue, the figures |
 //! | `planning` | the queue of searches, the checks, and rounds, in which all running missions are planned together |
 //! | `dispatching` | the rolling plan, which is extended while the robots work |
-//! | `chores` | when idle robots and halted loads were last looked at |
+//! | `chores` | when idle robots, halted loads and things to put back were last looked at |
 //! | `lifecycle` | the events that news mean for a mission |
 //! | `context` | the coordinator and the parts below but `missions`, as one view |
 //! | `unavailable` | the table of what cannot be used now |
@@ -54,7 +54,7 @@ pub use api::{
     Answer, Event, EventKind, HoldState, MissionEntry, MissionStatus, Notice, Objective, Pause, Rejection,
     Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Stay, Submission, Ticket,
 };
-use chores::IdleRobots;
+use chores::{IdleRobots, Tidying};
 use clients::Clients;
 use commands::Commands;
 use context::Context;
@@ -142,6 +142,7 @@ pub struct Standing {
     planning: Planning,
     dispatching: Dispatching,
     idle_robots: IdleRobots,
+    tidying: Tidying,
     circumstances: Circumstances,
     explanations: Explanations,
     renewals: Renewals,
@@ -174,6 +175,7 @@ impl Standing {
             clients,
             dispatching: Dispatching::default(),
             idle_robots: IdleRobots::default(),
+            tidying: Tidying::default(),
             circumstances: Circumstances::default(),
             explanations: Explanations::default(),
             renewals: Renewals::default(),
@@ -293,7 +295,8 @@ impl Standing {
         let Standing { cx, missions, .. } = self;
         outages::follow_outages(cx, missions);
         let guards = loads::guard_diverted_loads(&cx.core, &cx.vocabulary, missions);
-        if cx.core.set_passing_bans(guards) {
+        let goals = missions.submitted().flat_map(Mission::subgoals).map(|subgoal| &subgoal.goal);
+        if cx.core.set_passing_bans(guards) | cx.core.set_requests(goals) {
             cx.epochs.request(&mut cx.core, Cause::Rules);
             cx.generation += 1;
         }
@@ -303,6 +306,9 @@ impl Standing {
             .carry_out(&mut cx.core, &mut cx.epochs);
         self.dispatching.set_downs.look(&cx.core, &cx.vocabulary, missions);
         self.idle_robots.look(cx, missions);
+        if cx.stopping.is_none() {
+            self.tidying.look(&cx.core, missions, cx.generation);
+        }
     }
 
     fn hand_out_steps(&mut self) {

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use lamma_machine::machine::service::{Service, ServiceView};
-use lamma_machine::machine::{Coordinator, CoordinatorConfig};
+use lamma_machine::machine::{Coordinator, CoordinatorConfig, Options, Tidy};
 use lamma_pddl::ast::TypedName;
 use lamma_pddl::{Name, Source, parse_domain};
+use lamma_planning::conduct::Conduct;
 use lamma_planning::mission::Mission;
 use lamma_planning::plan::allocation::AllocationRule;
 use lamma_planning::team::{Member, Team};
@@ -32,6 +33,15 @@ const DOMAIN: &str = "(define (domain yard) (:requirements :typing) (:types robo
 
 /// The robots `r1` and `r2`, the places `a` and `b` and the tote `t`, of which these facts hold.
 pub fn yard(facts: &[&str]) -> (Service, Vocabulary) {
+    yard_with("", facts)
+}
+
+/// The same yard, where totes are put back.
+pub fn tidy_yard(facts: &[&str]) -> Service {
+    yard_with("restore.'(in ?t ?p)' = true", facts).0
+}
+
+fn yard_with(settings: &str, facts: &[&str]) -> (Service, Vocabulary) {
     let domain = Arc::new(parse_domain(&Source::new("yard", DOMAIN)).unwrap().value);
     let vocabulary = Vocabulary::of(&domain);
     let objects = [("r1", "robot"), ("r2", "robot"), ("a", "place"), ("b", "place"), ("t", "tote")];
@@ -47,6 +57,7 @@ pub fn yard(facts: &[&str]) -> (Service, Vocabulary) {
         domain,
         ..Team::of_names([])
     };
+    let conduct = Conduct::parse(settings, &team.domain, &team.objects).unwrap();
     let config = CoordinatorConfig {
         team: Arc::new(team),
         mission: Mission::Divide(None),
@@ -61,7 +72,10 @@ pub fn yard(facts: &[&str]) -> (Service, Vocabulary) {
         step_ms: 0,
         patience: Default::default(),
     };
-    let mut core = Service::new(Coordinator::new(config).unwrap(), Tick(0));
+    let mut options = Options::default();
+    options.tidy = Tidy::On;
+    let core = Coordinator::new(config).unwrap().with_options(options).with_conduct(conduct, false);
+    let mut core = Service::new(core, Tick(0));
     observe(&mut core, facts, |_| {});
     (core, vocabulary)
 }

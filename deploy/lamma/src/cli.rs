@@ -21,6 +21,7 @@ mod scale;
 mod standing;
 mod study;
 mod team;
+mod tidy;
 mod values;
 
 pub use bench::*;

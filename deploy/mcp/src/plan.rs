@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use lamma_bus::process::tie_self_to_parent;
-use lamma_coordinator::internal::Choice;
+use lamma_coordinator::internal::{Choice, Tidy};
 use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, RunResult};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
@@ -48,6 +48,8 @@ pub struct Wanted {
     /// Give up after this time. The default is 20000.
     #[schemars(range(min = 100, max = 300_000))]
     time_limit_ms: Option<u64>,
+    /// Whether the plan puts back what the world's `[restore]` table lists. The default is the team's, or true.
+    tidy: Option<bool>,
     /// The `next_offset` of the last answer, for more steps. The plan is made again.
     offset: Option<usize>,
 }
@@ -90,6 +92,9 @@ pub fn plan(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
     }
     spec.time_limit_ms = wanted.time_limit_ms.unwrap_or(DEFAULT_TIME_LIMIT_MS);
     spec.options.choice = wanted.reading.map(|number| Choice { number, text: None });
+    if let Some(tidy) = wanted.tidy {
+        spec.options.tidy = if tidy { Tidy::On } else { Tidy::Off };
+    }
     let result = in_child(&spec, snapshot.scratch(), call)?;
     if result.outcome == OutcomeKind::Error {
         return Err(Failure::bad_input(result.reason.as_deref().unwrap_or_default()).into());
@@ -206,6 +211,9 @@ fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
         answer["makespan"] = json!(result.plan.makespan);
         // A team's metric includes what it has spent already.
         answer["cost"] = json!(result.details.plan.cost.filter(|_| snapshot.present.is_none()));
+        if let Some(tidy) = &result.details.tidy {
+            answer["tidy"] = json!(tidy);
+        }
         add_page(&mut answer, "steps", result.plan.actions.iter().map(step).collect(), offset);
     }
     answer

@@ -108,6 +108,7 @@ fn with_settings_of(team: &RunSpec, source: WorldSource) -> RunSpec {
     spec.allocator = team.allocator;
     spec.method = team.method;
     spec.options.objective = team.options.objective;
+    spec.options.tidy = team.options.tidy;
     spec.options.effort = team.options.effort;
     spec.options.own_methods = team.options.own_methods.clone();
     spec.lm = team.lm.clone();

@@ -9,6 +9,7 @@ from ._executor import Executor, Failed, Step, Unknown
 from ._socket import LammaError
 from ._team import (
     Event,
+    LeftFact,
     Metrics,
     Mission,
     Reading,
@@ -17,6 +18,7 @@ from ._team import (
     Shares,
     Status,
     Team,
+    Tidy,
     Times,
 )
 
@@ -26,6 +28,7 @@ __all__ = [
     "Failed",
     "Job",
     "LammaError",
+    "LeftFact",
     "Metrics",
     "Mission",
     "Reading",
@@ -36,6 +39,7 @@ __all__ = [
     "Status",
     "Step",
     "Team",
+    "Tidy",
     "Times",
     "Unknown",
     "serve_allocator",

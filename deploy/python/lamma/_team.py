@@ -30,6 +30,22 @@ class Reading:
 
 
 @dataclass(frozen=True)
+class LeftFact:
+    """A PDDL literal that held before a mission, and why the team has not restored it."""
+
+    fact: str
+    reason: str
+
+
+@dataclass(frozen=True)
+class Tidy:
+    """What became of the facts in the world's `[restore]` table that a mission has changed."""
+
+    restored: list[str] = field(hash=False)
+    left: list[LeftFact] = field(hash=False)
+
+
+@dataclass(frozen=True)
 class Mission:
     """A mission at the time of the request."""
 
@@ -46,6 +62,7 @@ class Mission:
     readings: list[Reading] = field(default_factory=list, hash=False)
     steps: int | None = None
     turns: int | None = None
+    tidy: Tidy | None = None
 
     def answer(self, answer: int | str) -> Mission:
         """See `Team.answer`."""
@@ -192,6 +209,7 @@ class Team:
         times: int | None = None,
         again: bool = False,
         stay: float | Literal["forever"] | None = None,
+        tidy: bool | None = None,
     ) -> Mission:
         """Hand in an instruction or a PDDL goal. It is on disk when this returns.
 
@@ -201,6 +219,8 @@ class Team:
 
         `times` makes it a series of so many turns. With `again`, work whose result still holds is done anew. The robots
         that reach the goal `stay` there for so many seconds, or with "forever" until the mission is cancelled.
+
+        `tidy` says whether the robots put back what the world's `[restore]` table lists. The default is the team's.
         """
         stay = "forever" if stay == float("inf") else stay
         return self._call(
@@ -218,6 +238,7 @@ class Team:
             times=times,
             again=again or None,
             stay_ms=stay if stay is None or isinstance(stay, str) else round(stay * 1000),
+            tidy=tidy,
         ).missions[0]
 
     def wait(self, id: str, timeout: float | None = None) -> Mission:
@@ -342,6 +363,8 @@ class Team:
         missions = [{**mission, "team": self} for mission in answer.get("missions", [])]
         for mission in missions:
             mission["readings"] = [Reading(**_known(reading, Reading)) for reading in mission.get("readings", [])]
+            if tidy := mission.get("tidy"):
+                mission["tidy"] = Tidy(tidy["restored"], [LeftFact(**_known(left, LeftFact)) for left in tidy["left"]])
         return Status(
             [Mission(**_known(mission, Mission)) for mission in missions],
             [Robot(**_known(robot, Robot)) for robot in answer.get("robots", [])],

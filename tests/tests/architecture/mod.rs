@@ -48,6 +48,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "lamma-timeline",
             "lamma-traffic",
             "lamma-lm",
+            "lamma-world",
         ],
     ),
     (

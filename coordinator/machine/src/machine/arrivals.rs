@@ -50,6 +50,12 @@ impl Coordinator {
         self.arrivals.times.iter().any(|time| *time > Time::default())
     }
 
+    /// Whether the team knows of a sub-goal by now.
+    pub(crate) fn has_arrived(&self, subgoal: usize) -> bool {
+        let time = self.arrivals.times.get(subgoal);
+        time.is_none_or(|&time| time == Time::default() || Some(time) <= self.mission.arrived_by)
+    }
+
     pub(crate) fn next_arrival(&self) -> Option<Time> {
         self.arrivals.times.iter().copied().filter(|time| Some(*time) > self.mission.arrived_by).min()
     }
@@ -94,7 +100,11 @@ impl Coordinator {
 
     /// Starts the auction of a request, with the open sub-goals as its own.
     pub(crate) fn auction_arrivals(&mut self, mut request: Request) {
-        let open = self.open_arrivals(&request.state);
+        let mut open = self.open_arrivals(&request.state);
+        if open.is_empty() && self.has_left_something() {
+            // The restoring steps need an auction, and a goal that holds adds no others.
+            open.extend((0..self.arrivals.times.len()).find(|&subgoal| self.has_arrived(subgoal)));
+        }
         if open.is_empty() {
             return self.stand_by();
         }

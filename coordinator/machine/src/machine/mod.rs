@@ -8,6 +8,7 @@
 mod absence;
 mod arrivals;
 mod attempts;
+mod conduct;
 mod constraints;
 mod deadline;
 mod delays;
@@ -58,7 +59,7 @@ use crate::machine::work::{Done, WorkDone};
 pub use drive::Responsive;
 pub use drive::map_job;
 use memory::Journalling;
-pub use options::{Objective, Options, Recovery};
+pub use options::{Objective, Options, Recovery, Tidy};
 use publish::Outbox;
 
 /// The settings with which a coordinator starts.
@@ -104,6 +105,7 @@ pub struct Coordinator {
     constraints: Arc<TaskConstraints>,
     hidden: Arc<Hidden>,
     arrivals: arrivals::Arrivals,
+    care: conduct::Care,
     fleet: Fleet,
     mission: MissionState,
     phase: Phase,
@@ -135,6 +137,7 @@ impl Coordinator {
             constraints: Arc::default(),
             hidden: Arc::default(),
             arrivals: arrivals::Arrivals::default(),
+            care: conduct::Care::default(),
             fleet: Fleet::new(members),
             mission: MissionState::new(config.understanding()),
             phase: Phase::Joining,

@@ -49,6 +49,10 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub hide: bool,
+    /// Whether the team puts back what the world's `[restore]` lists.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "is_off")]
+    pub tidy: Tidy,
     /// The user's own allocator and planners.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "OwnMethods::is_empty")]
@@ -87,6 +91,23 @@ fn is_normal(effort: &Effort) -> bool {
     *effort == Effort::Normal
 }
 
+fn is_off(tidy: &Tidy) -> bool {
+    *tidy == Tidy::Off
+}
+
+/// After which missions a team tidies up.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+#[doc(hidden)]
+pub enum Tidy {
+    /// After none, as in experiments and in the stored runs of releases before 0.1.8.
+    #[default]
+    Off,
+    /// After all but a household's PDDL goals, unless a model's or the user's method makes the plans.
+    Default,
+    On,
+}
+
 /// What the coordinator minimises.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -121,6 +142,7 @@ impl Default for Options {
             confirm: false,
             objective: Objective::Metric,
             hide: false,
+            tidy: Tidy::Off,
             effort: Effort::Normal,
             own_methods: OwnMethods::default(),
             withholds_domains: false,

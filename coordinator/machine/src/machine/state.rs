@@ -7,6 +7,7 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::internal::Formula;
 use lamma_planner::WorldState;
 use lamma_planning::auction::{KeptStep, LeftOut};
+use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::result::{ActionResult, Details, FaultResult};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::team_plan::TeamPlan;
@@ -100,6 +101,9 @@ pub(crate) struct MissionState {
     pub verdict: Option<String>,
     #[serde(default)]
     pub details: Details,
+    /// What the run's steps have changed of the literals that are put back.
+    #[serde(default, skip_serializing_if = "Ledger::is_empty")]
+    pub ledger: Ledger,
     /// The result as JSON, once there is one.
     pub result: Option<String>,
     /// When the time limit began to run.
@@ -153,6 +157,7 @@ impl MissionState {
             refined: 0,
             verdict: None,
             details: Details::default(),
+            ledger: Ledger::default(),
             result: None,
             began: Tick(0),
             planned_state: None,

@@ -6,7 +6,7 @@ use lamma_pddl::ast::{AssignOp, Condition};
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, Interpreter};
 
-use crate::mission::bans::deadlines;
+use crate::mission::bans::{Ban, deadlines};
 use crate::mission::understand::MissionSpec;
 
 /// Dependent steps of a timed plan are a thousandth apart, which makes no plan late.
@@ -32,7 +32,12 @@ impl std::fmt::Display for Late {
 
 /// A goal counts as reached when the last step ends that may contribute to it, so none is called early that is not.
 pub fn late(understanding: &MissionSpec, interpreter: &Interpreter, steps: &[(GroundAct, f64)]) -> Vec<Late> {
-    let deadlines = deadlines(&understanding.bans);
+    late_under(&understanding.bans, interpreter, steps)
+}
+
+/// As [`late`], for the deadlines among these bans.
+pub(crate) fn late_under(bans: &[Ban], interpreter: &Interpreter, steps: &[(GroundAct, f64)]) -> Vec<Late> {
+    let deadlines = deadlines(bans);
     let steps = steps.iter().filter(|(_, end)| deadlines.iter().any(|(time, _)| *end > time + TOLERANCE));
     let actions = Vec::from_iter(steps.map(|(act, end)| (interpreter.instantiate(act).ok(), *end)));
     let check = |(deadline, goal): &(f64, Condition)| {

@@ -16,7 +16,7 @@ pub mod reading;
 pub mod released;
 pub mod result;
 mod stand_ins;
-pub(crate) mod text;
+pub mod text;
 pub mod understand;
 
 use std::collections::BTreeMap;

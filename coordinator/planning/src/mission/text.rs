@@ -56,3 +56,24 @@ pub(crate) mod acts {
         Ok(acts.map(|acts| acts.into_iter().map(ground).collect()))
     }
 }
+
+/// A set of literals, each as its fact and whether that holds.
+pub mod literals {
+    use std::collections::BTreeSet;
+
+    use lamma_pddl::parse_ground_atom;
+    use lamma_planner::Literal;
+
+    use super::{Deserialize, Deserializer, Error, Serializer};
+
+    pub fn serialize<S: Serializer>(literals: &BTreeSet<Literal>, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(literals.iter().map(|literal| (literal.atom.to_string(), literal.holds)))
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<Literal>, D::Error> {
+        let literal = |(fact, holds): (String, bool)| {
+            Ok(Literal { atom: parse_ground_atom(&fact).map_err(D::Error::custom)?, holds })
+        };
+        Vec::deserialize(deserializer)?.into_iter().map(literal).collect()
+    }
+}

@@ -7,6 +7,7 @@
 //! *trace* says which steps serve which lots.
 
 pub(crate) mod access;
+pub(crate) mod advance;
 pub mod allocation;
 pub mod award;
 pub(crate) mod canonical;

@@ -14,6 +14,7 @@ use lamma_protocol::message::Act;
 use lamma_protocol::record::Awarded;
 use serde::{Deserialize, Serialize};
 
+use crate::conduct::restore::{Restore, Unrestored};
 use crate::mission::bans::Ban;
 use crate::mission::result::{Declined, Origin};
 use crate::mission::understand::Subgoal;
@@ -44,6 +45,10 @@ pub struct Request {
     pub uncertainty: Option<Arc<Uncertainty>>,
     pub subgoals: Vec<Subgoal>,
     pub bans: Vec<Ban>,
+    /// Those of the bans that come from the world's `[on_request]`.
+    pub on_request: Vec<Ban>,
+    /// What the plan puts back; `None` for a literal plan.
+    pub restore: Option<Restore>,
     pub constraints: ActiveConstraints,
     /// What a plan should leave true if it can.
     pub goal_facts: GoalFacts,
@@ -102,6 +107,8 @@ impl Request {
             uncertainty: None,
             subgoals: Vec::new(),
             bans: Vec::new(),
+            on_request: Vec::new(),
+            restore: None,
             constraints: ActiveConstraints::default(),
             goal_facts: GoalFacts::default(),
             hinted: None,
@@ -275,6 +282,7 @@ pub struct Planned {
     pub is_by_model: bool,
     pub origin: Origin,
     pub left_out: Vec<LeftOut>,
+    pub unrestored: Vec<Unrestored>,
     /// Whether robots can be in each other's way, and were routed.
     pub has_traffic: bool,
     /// What made the first plan, and why the allocators before it did not.

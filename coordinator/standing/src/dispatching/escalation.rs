@@ -14,6 +14,7 @@ use crate::context::Context;
 use crate::epochs::{Cause, Epochs};
 use crate::lifecycle::endings::fail;
 use crate::lifecycle::goals::parts_of;
+use crate::lifecycle::tidying::tidies;
 use crate::lifecycle::verdicts::{give_up, no_plan, request_plan, verdict};
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions, Phase};
@@ -211,8 +212,9 @@ impl Dispatching {
                 {
                     return Some((it.key, Approach::Scheduled));
                 }
-                // Bids know nothing of one mission's prohibitions, nor when its later stages would end.
+                // Bids know nothing of one mission's prohibitions or tidying, nor when its later stages would end.
                 let needs_plan = !it.bans().is_empty()
+                    || tidies(core, it)
                     || it.status.submission.deadline_ms.is_some() && it.has_later_stage();
                 let approach = if is_alone { Approach::WholePlan } else { Approach::PlannedWork };
                 needs_plan.then_some((it.key, approach))

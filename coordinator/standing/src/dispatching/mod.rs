@@ -23,6 +23,7 @@ use std::collections::BTreeSet;
 
 use lamma_machine::machine::service::{Activity, Service, ServiceView};
 use lamma_planner::GroundAct;
+use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::bans::Ban;
 use lamma_protocol::{Epoch, Tick};
 use lamma_rolling::{Committed, Kind, Outage, RollingPlan};
@@ -31,6 +32,7 @@ use super::chores::SetDowns;
 use super::context::Context;
 use super::epochs::{Cause, Epochs};
 use super::lifecycle::stays::arriving_robots;
+use super::lifecycle::tidying::book;
 use super::missions::admission::independent;
 use super::missions::escalation::Approach;
 use super::missions::{Chore, Event, Key, Mission, Missions, Phase};
@@ -388,6 +390,7 @@ impl Dispatching {
         self.has_news |= committed.iter().any(|step| step.kind == Kind::Work);
         for step in committed {
             cx.progress.append(step);
+            book(&cx.core, missions, (&step.step.act, step.mission), Ledger::expect);
             if let Some(key) = step.mission.filter(|_| step.kind != Kind::MakingWay) {
                 start(missions, key);
                 missions.note(key, |mission| mission.history.obstruction = None);

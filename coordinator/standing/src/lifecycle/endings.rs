@@ -12,6 +12,7 @@ use super::goals::{has_open_work, note_goal_facts};
 use super::loads::return_loads;
 use super::series::open_turn;
 use super::stays::{Stays, begin_stay};
+use super::tidying::settle;
 use super::workers::credit_unseen_steps;
 use crate::api::State;
 use crate::commands::Commands;
@@ -90,6 +91,7 @@ fn complete(core: &ServiceView, missions: &mut Missions, key: Key) {
         renew_again_after(missions, key);
     }
     let idle = was_reached.then(|| "it needed no step: its goal held already".to_owned());
+    settle(core, missions, key, true);
     missions.end(key, State::Done, OutcomeKind::Success, late.or(idle));
 }
 
@@ -125,6 +127,7 @@ pub(crate) fn fail(
         let setback = Setback::after(missions.leftovers.setbacks.get(&agent), why.clone(), core.now());
         missions.leftovers.setbacks.insert(agent, setback);
     }
+    settle(core, missions, key, false);
     let Some(mission) = missions.end(key, State::Failed, kind, Some(why)) else { return };
     if mission.has_begun() && !mission.is_chore() {
         let after_open_steps = core.state_after_open_steps().map(|state| state.facts);
@@ -199,6 +202,7 @@ fn end_withdrawn(core: &ServiceView, vocabulary: &Vocabulary, missions: &mut Mis
         Some(reason) => (State::Failed, reason.to_string()),
         None => (State::Cancelled, "cancelled on request".into()),
     };
+    settle(core, missions, key, false);
     if let Some(mission) = missions.end(key, state, OutcomeKind::GaveUp, Some(reason)) {
         return_loads(core, vocabulary, missions, &mission, &facts);
     }

@@ -82,6 +82,7 @@ pub(crate) fn return_loads(
     let goal = if parts.len() == 1 { parts.remove(0) } else { Condition::And(parts) };
     let mut submission = Submission::new(id, Objective::Goal(goal.to_string()));
     submission.priority = ended.status.submission.priority;
+    submission.tidy = ended.status.submission.tidy;
     let key = missions.add(submission);
     understand(core, vocabulary, missions, key, vocabulary.parts_task(&goal));
     let goals = ground_goals(core, ended).unwrap_or_default();

@@ -14,6 +14,7 @@ pub(super) mod series;
 pub(super) mod stays;
 pub(super) mod steps;
 pub(super) mod submission;
+pub(super) mod tidying;
 pub(super) mod verdicts;
 pub(super) mod waiting;
 pub(super) mod workers;

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use lamma_machine::machine::service::{Activity, Service, ServiceView};
 use lamma_pddl::Name;
+use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::attempt::is_obstructed;
@@ -19,6 +20,7 @@ use lamma_rolling::{FailingStep, Outage};
 
 use super::endings::fail;
 use super::stays::note_worker;
+use super::tidying::book;
 use super::verdicts::obstruct;
 use super::workers::{add_worker, close_grants, drop_revoked_grants};
 use crate::api::Notice;
@@ -77,6 +79,7 @@ fn follow_ended_steps(
                 count(missions, &step);
             }
             credit(core, progress, missions, &step, agent);
+            book(core, missions, (&step.act, step.owners.iter().copied()), Ledger::note_done);
             ended.push((agent, step.act));
         }
         for index in before.map_or(0, |before| before + 1)..=done {

@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
+use lamma_planner::Literal;
+use lamma_planning::mission::text;
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
 
@@ -25,6 +27,17 @@ impl Setback {
         let pause_ms = last.map_or(FIRST_PAUSE_MS, |last| (2 * last.pause_ms).min(LONGEST_PAUSE_MS));
         Setback { why, pause_ms, retry_at: now.after_ms(pause_ms) }
     }
+}
+
+/// What a mission has changed and not put back. Unlike the other leftovers, it is journalled.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Untidy {
+    /// The literals that are to hold again.
+    #[serde(with = "text::literals")]
+    pub literals: BTreeSet<Literal>,
+    /// The mission's goal, which restoring them must not undo.
+    #[serde(with = "text::literals")]
+    pub spared: BTreeSet<Literal>,
 }
 
 #[derive(Debug, Default)]

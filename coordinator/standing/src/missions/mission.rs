@@ -10,6 +10,7 @@ use lamma_bidding::schema::named_objects;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::GroundAct;
+use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::understand::{MissionSpec, Subgoal};
 use lamma_planning::plan::team_plan::{TimedStep, ground_act};
@@ -31,7 +32,10 @@ pub(crate) type Key = u64;
 /// The keys of chores begin here, behind those of all submissions.
 pub(super) const FIRST_CHORE: Key = 1 << 62;
 
-/// A mission that the team gives to one of its robots. It is not journalled, clients do not see it, and it goes after all
+/// The keys of the robots' own chores end here.
+const TIDY_CHORE: Key = FIRST_CHORE + (2 << u16::BITS);
+
+/// A mission that the team gives to its robots. It is not journalled, clients do not see it, and it goes after all
 /// submitted ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Chore {
@@ -39,6 +43,8 @@ pub(crate) enum Chore {
     Idle(AgentId),
     /// Setting down a load whose mission cannot go on.
     SetDown(AgentId),
+    /// Putting back what missions have left. Any robot may do it.
+    Tidy,
 }
 
 impl Chore {
@@ -46,15 +52,21 @@ impl Chore {
         match self {
             Chore::Idle(agent) => FIRST_CHORE + 2 * Key::from(agent.0),
             Chore::SetDown(agent) => FIRST_CHORE + 2 * Key::from(agent.0) + 1,
+            Chore::Tidy => TIDY_CHORE,
         }
     }
 
-    pub fn robot(self) -> AgentId {
-        let (Chore::Idle(agent) | Chore::SetDown(agent)) = self;
-        agent
+    pub fn robot(self) -> Option<AgentId> {
+        match self {
+            Chore::Idle(agent) | Chore::SetDown(agent) => Some(agent),
+            Chore::Tidy => None,
+        }
     }
 
     pub fn of(key: Key) -> Option<Chore> {
+        if key == TIDY_CHORE {
+            return Some(Chore::Tidy);
+        }
         let number = key.checked_sub(FIRST_CHORE)?;
         let agent = AgentId((number / 2) as u16);
         Some(if number % 2 == 0 { Chore::Idle(agent) } else { Chore::SetDown(agent) })
@@ -111,6 +123,8 @@ pub(crate) struct Mission {
     pub later_time: f64,
     /// The logical time from which its plan no longer has to stand still for a timed literal.
     pub not_before: Option<f64>,
+    /// What its steps have changed of the literals that are put back.
+    pub ledger: Ledger,
     pub escalation: Escalation,
     pub ageing: Ageing,
     pub history: History,
@@ -182,6 +196,7 @@ impl Mission {
             answers: Vec::new(),
             steps: Some(0),
             turns: None,
+            tidy: None,
         };
         Mission {
             key,
@@ -209,6 +224,7 @@ impl Mission {
             is_diverted: false,
             later_time: 0.0,
             not_before: None,
+            ledger: Ledger::default(),
             escalation: Escalation::default(),
             ageing: Ageing::default(),
             history: History::default(),

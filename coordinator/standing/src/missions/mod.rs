@@ -15,7 +15,7 @@ mod store;
 mod turns;
 mod unread;
 
-pub(super) use leftovers::Setback;
+pub(super) use leftovers::{Setback, Untidy};
 pub(super) use mission::{Chore, Granted, Key, Mission};
 pub(super) use phase::{Event, Phase, Staying, Verdict};
 pub(super) use reason::Reason;

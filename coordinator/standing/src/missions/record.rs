@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::parse_ground_atom;
+use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::{AgentId, Tick};
 use serde::{Deserialize, Serialize};
@@ -63,6 +64,11 @@ pub(crate) struct MissionRecord {
     overruns: u32,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_unproved: bool,
+    /// The submission's `tidy`, whose key in the status has the result.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    tidy: Option<bool>,
+    #[serde(default, skip_serializing_if = "Ledger::is_empty")]
+    ledger: Ledger,
 }
 
 fn is_zero(count: &u64) -> bool {
@@ -138,12 +144,15 @@ impl From<&Mission> for MissionRecord {
             pressed: mission.ageing.is_pressed,
             overruns: mission.history.overruns,
             is_unproved: matches!(mission.phase, Phase::Blocked { is_proved: false, .. }),
+            tidy: mission.status.submission.tidy,
+            ledger: mission.ledger.clone(),
         }
     }
 }
 
 impl From<MissionRecord> for Mission {
-    fn from(record: MissionRecord) -> Mission {
+    fn from(mut record: MissionRecord) -> Mission {
+        record.status.submission.tidy = record.tidy;
         let phase = record.phase();
         let new = Mission::new(record.key, record.status.submission.clone(), record.submitted);
         Mission {
@@ -167,6 +176,7 @@ impl From<MissionRecord> for Mission {
             origins: record.origins,
             revoked: record.revoked,
             is_diverted: record.is_diverted,
+            ledger: record.ledger,
             ageing: Ageing { overtaken: record.overtaken, passed: 0, is_pressed: record.pressed },
             history: History {
                 failures: record.failures,

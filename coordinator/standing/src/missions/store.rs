@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::escalation::{Approach, Escalation};
 use super::events::EventLog;
-use super::leftovers::Leftovers;
+use super::leftovers::{Leftovers, Untidy};
 use super::mission::{Chore, FIRST_CHORE, Key, Mission};
 use super::phase::{Event, Phase};
 use super::record::MissionRecord;
@@ -39,6 +39,9 @@ pub(crate) struct Changes {
     /// All of [`Missions::unrestored`], if they have changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     unrestored: Option<BTreeSet<String>>,
+    /// All of [`Missions::untidy`], if that has changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    untidy: Option<Vec<Untidy>>,
 }
 
 #[derive(Debug, Default)]
@@ -53,11 +56,13 @@ pub(crate) struct Missions {
     /// Counts the changes that may alter which missions get robots.
     revision: u64,
     unrestored: BTreeSet<String>,
+    untidy: Vec<Untidy>,
     /// What the journal lacks.
     edited: BTreeSet<Key>,
     ended: Vec<(Key, MissionStatus)>,
     forgotten: Vec<Key>,
     has_other_unrestored: bool,
+    has_other_untidy: bool,
     /// Changes that clients and the record have not been told.
     news: Vec<MissionStatus>,
     pub events: EventLog,
@@ -131,6 +136,11 @@ impl Missions {
     /// The facts that were withdrawn for missions that have ended, and may have to be restored.
     pub fn unrestored(&self) -> &BTreeSet<String> {
         &self.unrestored
+    }
+
+    /// What missions that have ended have not put back.
+    pub fn untidy(&self) -> &[Untidy] {
+        &self.untidy
     }
 
     pub fn revision(&self) -> u64 {
@@ -242,6 +252,12 @@ impl Missions {
         self.has_other_unrestored |= self.unrestored.remove(fact);
     }
 
+    pub fn set_untidy(&mut self, mut untidy: Vec<Untidy>) {
+        untidy.retain(|entry| !entry.literals.is_empty());
+        self.has_other_untidy |= untidy != self.untidy;
+        self.untidy = untidy;
+    }
+
     fn leave_withdrawn(&mut self, key: Key) {
         if let Some(mission) = self.open.get_mut(&key) {
             self.has_other_unrestored |= !mission.withdrawn.is_empty();
@@ -337,6 +353,7 @@ impl Missions {
             || !self.ended.is_empty()
             || self.events.has_new()
             || self.has_other_unrestored
+            || self.has_other_untidy
     }
 
     pub fn take_changes(&mut self) -> Changes {
@@ -346,6 +363,7 @@ impl Missions {
             finished: std::mem::take(&mut self.ended),
             forgotten: std::mem::take(&mut self.forgotten),
             unrestored: std::mem::take(&mut self.has_other_unrestored).then(|| self.unrestored.clone()),
+            untidy: std::mem::take(&mut self.has_other_untidy).then(|| self.untidy.clone()),
         }
     }
 
@@ -355,6 +373,7 @@ impl Missions {
             finished: self.finished.iter().cloned().collect(),
             forgotten: Vec::new(),
             unrestored: Some(self.unrestored.clone()).filter(|facts| !facts.is_empty()),
+            untidy: Some(self.untidy.clone()).filter(|untidy| !untidy.is_empty()),
         }
     }
 
@@ -365,6 +384,9 @@ impl Missions {
     pub fn restore(&mut self, changes: Changes) {
         if let Some(facts) = changes.unrestored {
             self.unrestored = facts;
+        }
+        if let Some(untidy) = changes.untidy {
+            self.untidy = untidy;
         }
         for mission in changes.open.into_iter().map(Mission::from) {
             self.next = self.next.max(mission.key + 1);

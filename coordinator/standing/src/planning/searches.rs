@@ -23,6 +23,7 @@ use super::queue::budget_us;
 use crate::context::Context;
 use crate::dispatching::Dispatching;
 use crate::lifecycle::goals::parts_of;
+use crate::lifecycle::tidying::restore_for;
 use crate::lifecycle::verdicts::no_plan;
 use crate::missions::escalation::Approach;
 use crate::missions::prepared::Prepared;
@@ -124,6 +125,7 @@ impl Planning {
         let (kind, why) = match planned {
             Ok(planned) => {
                 missions.note(key, |mission| mission.history.has_had_plan = true);
+                missions.note(key, |mission| mission.ledger.explain(&planned.unrestored));
                 let prepared = Prepared { plan: planned.plan, state: search.state };
                 missions.apply(key, Event::PlanFound(Arc::new(prepared)));
                 return;
@@ -176,6 +178,7 @@ fn request_for(
         None => cx.core.state_after_open_steps()?,
     };
     let mut request = cx.core.request_from(state, mission.understanding.as_ref()?, &mission.reached);
+    request.restore = restore_for(&cx.core, missions, &[key]);
     request.time = Duration::from_millis(cx.core.durations().planning_ms);
     let plan = plan.filter(|_| is_whole).map(|plan| &*plan);
     if let Some(plan) = plan {

@@ -13,7 +13,7 @@ use lamma_team::inject::evidence::Evidence;
 use lamma_team::inject::story::Times;
 use serde::{Deserialize, Serialize};
 
-use super::proof::{Answer, Remaining};
+use super::proof::{Answer, Remaining, with_on_request};
 use super::response::Response;
 use super::trial::{Trial, Twin};
 use super::verdict::Verdict;
@@ -170,6 +170,7 @@ impl Outlook {
             });
         }
         let timing = spec.timing()?;
+        let mission = &with_on_request(spec, world, mission)?;
         let remaining = Remaining::new(world, &timing, mission, &audit.after_faults)?;
         let unreachable: Vec<&str> = audit
             .parts

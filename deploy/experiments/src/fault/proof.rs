@@ -7,7 +7,8 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_coordinator::auction::reach::Reachability;
 use lamma_coordinator::bans::{Ban, restrict};
-use lamma_coordinator::{Team, Understanding, house};
+use lamma_coordinator::internal::forbid_unrequested;
+use lamma_coordinator::{Steps, Team, Understanding, house};
 use lamma_pddl::ast::{
     Action, Atom, Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, Signature, Term, TypedName,
 };
@@ -16,6 +17,7 @@ use lamma_pddl::{Name, Timing};
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{GroundLimits, Interpreter, Limits, Outcome, SearchOptions};
 use lamma_team::error::Failure;
+use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
 use super::constraints::{Deadline, Obligations, TOLERANCE};
@@ -98,6 +100,24 @@ impl Survivors {
         let relaxed = Reachability::new(team.clone(), timing, from.state.clone(), members, bans);
         relaxed.is_ok_and(|relaxed| relaxed.is_unreachable(goal, members))
     }
+}
+
+/// The mission with the world's `[on_request]` among its prohibitions: what only damage could reach was not possible. A
+/// model that writes the plan is not bound by that table.
+pub fn with_on_request(
+    spec: &RunSpec,
+    world: &World,
+    mission: &Understanding,
+) -> Result<Understanding, Failure> {
+    let (mut mission, conduct) = (mission.clone(), spec.conduct(Some(world))?);
+    if spec.method.steps == Steps::Planned && !conduct.on_request.is_empty() {
+        let team = match world {
+            World::Household(setup) => house::team(setup),
+            World::Team(task) => Team::of_world(task),
+        };
+        forbid_unrequested(&mut mission, &conduct, &team);
+    }
+    Ok(mission)
 }
 
 fn reached(milestone: usize) -> Atom {

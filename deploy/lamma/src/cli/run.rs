@@ -11,6 +11,7 @@ use lamma_team::run::world::Privacy;
 use super::choice::{CombinerArg, Format, seconds};
 use super::own_methods::AllocatorArg;
 use super::team::TeamArgs;
+use super::tidy::TidyArgs;
 use super::values;
 
 #[derive(Debug, Args)]
@@ -187,6 +188,9 @@ pub struct CommonArgs {
     /// Execute the reachable part of an infeasible goal. After a fault this is the default.
     #[arg(long, help_heading = "Planning")]
     pub best_effort: bool,
+    /// Whether robots put things back.
+    #[command(flatten)]
+    pub tidy: TidyArgs,
     /// Recovery policy: none (drop the affected jobs), retry (the same, but repeat a failed step), replan
     /// (reallocate all remaining jobs) or repair (reallocate only the affected jobs).
     #[arg(long, value_name = "POLICY", default_value = "repair", help_heading = "Faults and recovery")]

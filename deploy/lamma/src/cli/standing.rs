@@ -10,6 +10,7 @@ use lamma_team::standing::Stay;
 
 use super::choice::{Format, seconds};
 use super::run::RunArgs;
+use super::tidy::TidyArgs;
 
 /// Parses seconds, and accepts 0 too, since a script that computes a delay may arrive at 0.
 fn delay(text: &str) -> Result<f64, String> {
@@ -152,6 +153,9 @@ pub struct SubmitArgs {
     /// The robots that reach the goal stay there this many seconds, or with `forever` until the mission is cancelled.
     #[arg(long, value_name = "SECONDS", value_parser = stay)]
     pub stay: Option<Stay>,
+    /// Whether robots put things back after this mission.
+    #[command(flatten)]
+    pub tidy: TidyArgs,
 }
 
 /// What became of a step.

@@ -149,6 +149,7 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
     submission.times = args.times;
     submission.again = args.again;
     submission.stay_ms = args.stay;
+    submission.tidy = args.tidy.wish();
     let accepted = client.call(&Request::Submit(submission)).map_err(ClientError::failure)?.missions.pop();
     let mut mission = accepted.ok_or_else(|| Failure::fault("the team's response names no mission"))?;
     if args.deadline.is_some() && args.after.or(args.every).is_none() && args.times.is_none() {
@@ -213,6 +214,9 @@ fn describe(mission: &MissionStatus, width: usize) -> String {
         read_back.iter().chain(&mission.reason).chain(&mission.assumptions).chain(&answer::offer(mission))
     {
         text += &format!("\n    {}", plain(line));
+    }
+    for left in mission.tidy.iter().flat_map(|tidy| &tidy.left) {
+        text += &format!("\n    not restored: {}: {}", plain(&left.fact), plain(&left.reason));
     }
     text
 }

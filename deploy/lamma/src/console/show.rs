@@ -188,6 +188,9 @@ fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
     for missing in &goal.missing {
         writeln!(out, "         missing: {}", plain(missing))?;
     }
+    for left in result.details.tidy.iter().flat_map(|tidy| &tidy.left) {
+        writeln!(out, "{HEAD}tidy{HEAD:#}     not restored: {}: {}", plain(&left.fact), plain(&left.reason))?;
+    }
     let m = &result.metrics;
     let optional = |v: Option<f64>| v.map_or("-".to_string(), |v| format!("{v:.2}"));
     writeln!(

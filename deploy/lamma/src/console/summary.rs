@@ -21,6 +21,14 @@ pub fn summary(launched: &Launched) -> String {
     let mut brief = launched.result.clone();
     brief.plan.actions.clear();
     brief.goal.missing = first(std::mem::take(&mut brief.goal.missing));
+    if let Some(tidy) = &mut brief.details.tidy
+        && tidy.left.len() > MOST_LISTED + 1
+    {
+        let rest = tidy.left.len() - MOST_LISTED;
+        tidy.left.truncate(MOST_LISTED + 1);
+        tidy.left[MOST_LISTED].fact = format!("{rest} more");
+        tidy.left[MOST_LISTED].reason = "see result.json".into();
+    }
     let mut out = show::result(&brief);
     // Writing to a string does not fail.
     if let Some(bottleneck) = replay.as_ref().and_then(Replay::bottleneck) {

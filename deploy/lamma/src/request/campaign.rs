@@ -16,7 +16,7 @@ use lamma_team::fault::sweep::lists;
 use lamma_team::run::spec::RunSpec;
 
 use super::bench;
-use super::run::{check_lm, spec_of};
+use super::run::{check_lm, experiment_of};
 use crate::cli::{BenchArgs, Cli, Command, FaultArgs};
 
 /// The options of `lamma bench` that a run in a scene may have too.
@@ -135,7 +135,7 @@ fn run_with_method(campaign: &Campaign, line: &[String]) -> Result<(RunSpec, Tra
     };
     let configuration = configuration(&bench)?;
     run.common = bench.common.clone();
-    let mut spec = spec_of(&run)?;
+    let mut spec = experiment_of(&run)?;
     configuration.apply(&mut spec);
     Ok((spec, run.common.bus))
 }
@@ -218,7 +218,7 @@ fn subjects(args: &BenchArgs) -> Result<Tasks, Failure> {
 /// The run that a `lamma run` command line describes, and its transport.
 pub fn run_of(line: &[String]) -> Result<(RunSpec, Transport), Failure> {
     let Command::Run(args) = parse(line)? else { return Err(Failure::fault("`run` is `run`")) };
-    Ok((spec_of(&args)?, args.common.bus))
+    Ok((experiment_of(&args)?, args.common.bus))
 }
 
 /// Parses the words as the arguments of `lamma`.

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use lamma_coordinator::internal::OwnMethods;
+use lamma_coordinator::internal::{OwnMethods, Tidy};
 use lamma_coordinator::{Method, Options, Patience};
 use lamma_domains::world::Rules;
 use lamma_lm::Wording;
@@ -28,6 +28,13 @@ use crate::cli::{CombinerArg, CommonArgs, RunArgs};
 
 /// The run that the arguments ask for, checked as far as that needs no world.
 pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
+    let mut spec = experiment_of(args)?;
+    spec.options.tidy = args.common.tidy.or(Tidy::Default);
+    Ok(spec)
+}
+
+/// The same as a run of an experiment, which tidies only if it is told to, so that its results stay comparable.
+pub fn experiment_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     let started = Instant::now();
     let mut spec = spec_from(&args.common, source(args)?).with_equipment()?;
     spec.options.confirm = args.confirm;
@@ -115,6 +122,7 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
     (options.improve, options.best_effort, options.recovery) =
         (!common.no_improve, common.best_effort, common.recovery);
     options.hide = common.hide;
+    options.tidy = common.tidy.or(Tidy::Off);
     options.objective = common.objective;
     options.effort = common.effort.unwrap_or_default();
     options.return_timeout_ms = (common.return_limit * 1e3) as u64;

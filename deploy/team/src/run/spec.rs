@@ -10,11 +10,13 @@ use std::time::Duration;
 
 use lamma_bus::faulty::Plan;
 use lamma_coordinator::decompose::Instruction;
+use lamma_coordinator::internal::Tidy;
 use lamma_coordinator::{Method, Options, Patience};
 use lamma_lm::Wording;
 use lamma_pddl::internal::Hidden;
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::is_channel;
+use lamma_world::internal::{Conduct, conduct};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Failure;
@@ -157,6 +159,8 @@ pub const EXPANSIONS: u64 = 200_000;
 impl RunSpec {
     /// A run with the defaults of `lamma run`.
     pub fn new(source: WorldSource) -> RunSpec {
+        let mut options = Options::default();
+        options.tidy = Tidy::Default;
         RunSpec {
             id: String::new(),
             seed: 0,
@@ -172,7 +176,7 @@ impl RunSpec {
             events: Vec::new(),
             random_events: 0,
             patience: Patience::default(),
-            options: Options::default(),
+            options,
             away: BTreeMap::new(),
             fault_bus: None,
             back_ms: None,
@@ -209,6 +213,16 @@ impl RunSpec {
             return Ok(lamma_domains::internal::hidden(&setup));
         }
         Ok(self.source.user_world()?.map(|world| world.hidden).unwrap_or_default())
+    }
+
+    /// The `[on_request]` and `[restore]` of `world`, which is [`RunSpec::world`]. Only a household needs it.
+    #[doc(hidden)]
+    pub fn conduct(&self, world: Option<&World>) -> Result<Conduct, Failure> {
+        if let Some(World::Household(setup)) = world {
+            let settings = lamma_domains::internal::SETTINGS;
+            return Conduct::parse(settings, &setup.domain, &setup.objects).map_err(Failure::fault);
+        }
+        Ok(self.source.user_world()?.map(|world| conduct(&world).clone()).unwrap_or_default())
     }
 
     /// How many robots the team has.

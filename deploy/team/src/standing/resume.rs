@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use lamma_coordinator::internal::Tidy;
 use lamma_coordinator::standing::internal::{open_missions, standstill_record};
 use lamma_coordinator::standing::{MAX_FINISHED, MissionStatus};
 use serde_json::{Value, json};
@@ -149,7 +150,12 @@ pub enum Likeness {
 /// Compares a team with a spec.
 pub fn likeness(team: &TeamDir, asked: &RunSpec) -> Result<Likeness, Failure> {
     let own = spec_here(team)?;
-    let (kept, wanted) = (settings(&own), settings(asked));
+    let mut asked = asked.clone();
+    // A team of a release without tidying is still the one that the same command asks for.
+    if (own.options.tidy, asked.options.tidy) == (Tidy::Off, Tidy::Default) {
+        asked.options.tidy = Tidy::Off;
+    }
+    let (kept, wanted) = (settings(&own), settings(&asked));
     Ok(match (&own.source, &asked.source) {
         _ if kept == wanted => Likeness::Same,
         _ if kept["source"] == wanted["source"] => Likeness::SameWorld,

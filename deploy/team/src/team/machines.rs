@@ -339,6 +339,7 @@ pub fn coordinator_parts(
     let machine =
         machine.with_allocator(allocator(&spec.options.own_methods, spec.seed)).with_arrivals(arrivals);
     let machine = machine.with_read_back(read_back_of_goal(&spec.source)).with_hidden(spec.hidden()?);
+    let machine = machine.with_conduct(spec.conduct(household.as_deref())?, household.is_some());
     let machine = Responsive(match spec.source {
         // The agents of a factored task send their timing themselves.
         WorldSource::Factored(_) => machine,

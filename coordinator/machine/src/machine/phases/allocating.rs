@@ -72,6 +72,7 @@ impl Coordinator {
             time: left - RESERVE.min(left / 2),
             ..Request::new(self.config.team.clone(), state)
         };
+        let request = self.careful(request);
         if self.has_arrivals() { self.auction_arrivals(request) } else { self.start_auction(request) }
     }
 
@@ -147,6 +148,9 @@ impl Coordinator {
             self.mission.understanding = required.or(self.mission.understanding.take());
             self.mission.ignores_preferences = true;
             return self.allocate();
+        }
+        if let Ok(planned) = &planned {
+            self.mission.ledger.explain(&planned.unrestored);
         }
         let Planned {
             plan, end, allocation, awards, origin, left_out, has_traffic, allocator, declined, ..

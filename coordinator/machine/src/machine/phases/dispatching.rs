@@ -3,6 +3,7 @@
 
 use lamma_pddl::ast::Condition;
 use lamma_planner::{GroundAct, WorldState};
+use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::deadlines::late;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::allocation::Allocation;
@@ -88,6 +89,7 @@ impl Coordinator {
             EventKind::Note,
             format!("{} steps, makespan {}{proved}", plan.timeline.len(), plan.makespan),
         );
+        self.book(plan.timeline.iter().map(|step| &step.act), Ledger::expect);
         self.mission.kept.clear();
         self.mission.plan_epoch = self.fleet.epoch;
         if self.config.solve_only {

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::{GroundCondition, WorldState};
+use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::result::ActionResult;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 use lamma_protocol::internal::{Cause, Refusal, Step};
@@ -211,6 +212,8 @@ impl Coordinator {
     }
 
     pub(crate) fn add_to_history(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
+        let ended = plan.timeline.iter().filter(|step| step.index < done[step.member]);
+        self.book(ended.map(|step| &step.act), Ledger::note_done);
         let base = self.mission.plan_start;
         for step in self.as_carried_out(plan).iter().filter(|s| s.index < done[s.member]) {
             let robot = self.config.team.members[step.member].name.to_string();

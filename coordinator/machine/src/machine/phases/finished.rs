@@ -42,6 +42,8 @@ impl Coordinator {
             );
         }
         self.record_last_plan();
+        let (kind, reason) = self.despite_tidying(kind, reason);
+        self.mission.details.tidy = self.tidy_result();
         let constraints = self.constraint_outcome();
         let given_up = self.given_up(&constraints);
         if kind == OutcomeKind::Success && !given_up.is_empty() {

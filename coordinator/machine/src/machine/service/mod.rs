@@ -2,6 +2,7 @@
 //!
 //! `Service` has the commands, and `ServiceView` what may be read.
 
+mod conduct;
 mod dispatch;
 mod queries;
 mod rules;
@@ -14,6 +15,7 @@ use std::time::Duration;
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::WorldState;
 use lamma_planning::auction::{KeptStep, Request};
+use lamma_planning::conduct::restore::Restore;
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use lamma_planning::mission::understand::MissionSpec;
@@ -62,6 +64,8 @@ pub struct ServiceView {
     planning_limit_ms: u64,
     /// Temporary prohibitions that bind every plan beside the standing rules. The arbiter does not know them.
     passing_bans: Vec<Ban>,
+    /// The steps of `[on_request]` that no open mission asks for.
+    on_request: Vec<Ban>,
     goal_facts: GoalFacts,
 }
 
@@ -78,6 +82,8 @@ pub struct Round {
     pub excluded: BTreeSet<(usize, usize)>,
     /// The steps that keep failing.
     pub avoided: Vec<Ban>,
+    /// What the plan puts back, if any of its missions tidies.
+    pub restore: Option<Restore>,
     pub time_limit_ms: u64,
 }
 
@@ -104,6 +110,7 @@ impl Service {
                 core,
                 planning_limit_ms,
                 passing_bans: Vec::new(),
+                on_request: Vec::new(),
                 goal_facts: GoalFacts::default(),
             },
         }
@@ -168,6 +175,7 @@ impl Service {
             core.write_understanding();
         }
         request.bans.extend(round.avoided);
+        request.restore = round.restore;
         if core.is_written() {
             core.plan_for_team();
         } else {

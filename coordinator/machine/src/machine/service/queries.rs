@@ -350,6 +350,7 @@ impl ServiceView {
             now: self.logical_time(),
             subgoals,
             bans: [task.bans.clone(), self.rule_bans()].concat(),
+            on_request: self.unrequested().to_vec(),
             goal_facts: self.goal_facts.clone(),
             is_online: true,
             rule: core.config.rule,

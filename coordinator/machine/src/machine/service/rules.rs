@@ -14,10 +14,10 @@ impl ServiceView {
         self.core.fleet.view.status().monitors.iter().filter(|monitor| monitor.constraint.is_some())
     }
 
-    /// What the rules forbid among the objects that exist, and what is forbidden for a while.
+    /// What the rules forbid among the objects that exist, what is forbidden for a while, and what nobody has asked for.
     pub fn rule_bans(&self) -> Vec<Ban> {
         let by_rules = self.rules().flat_map(|rule| &rule.prohibitions).flat_map(|one| self.bans_of(one));
-        by_rules.chain(self.passing_bans.iter().cloned()).collect()
+        by_rules.chain(self.passing_bans.iter().chain(self.unrequested()).cloned()).collect()
     }
 
     /// What binds the steps that follow a state, which may include the ends of running steps.

@@ -81,6 +81,7 @@ impl Market<'_> {
             is_by_model,
             origin,
             left_out,
+            unrestored: Vec::new(),
             has_traffic: self.has_traffic,
             allocator: self.allocator,
             declined,

@@ -2,10 +2,12 @@
 
 mod constrained;
 mod delays;
+mod on_request;
 mod repair;
 mod search;
 pub(super) mod sorted;
 mod sparing;
+mod tidy;
 
 use std::sync::atomic::AtomicBool;
 
@@ -23,6 +25,8 @@ use super::stages::attempts::{Attempts, Failure, Sold};
 use super::stages::improver::{Grounding, Improvement, Improver, LocalSearch};
 use super::stages::insertion::{Insertion, Reinsertion, value};
 use super::stages::prospects::Prospects;
+use crate::conduct::restore::Unrestored;
+use crate::mission::bans::Ban;
 use crate::mission::result::Declined;
 use crate::operations::stranding;
 use crate::optimise::{self, Relocation, Shortest, Windows};
@@ -32,6 +36,7 @@ use crate::plan::model::Model;
 use crate::plan::request::{Effort, Planned, Request, Scope};
 use crate::plan::side_effects::without_side_effects;
 use crate::plan::stages::PlanningStage;
+use tidy::Tidier;
 
 /// The allocators, in the order of their use.
 fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
@@ -59,7 +64,14 @@ pub(super) async fn plan(
     cancel: &AtomicBool,
 ) -> Result<Planned, NoAllocation> {
     let countdown = Countdown::from(request.time);
-    let planned = allocate_and_improve(request, exchange, cancel).await?;
+    let mut planned = allocate_and_improve(request, Search::Full, exchange, cancel).await?;
+    if let Some(mut other) = tidy::with_other_robots(request, &planned) {
+        other.time = countdown.left().map_or(request.time, |left| left / 2);
+        let tidier = allocate_and_improve(&other, Search::OneAttempt, exchange, cancel).await.ok();
+        let is_tidier =
+            |it: &Planned| it.left_out.is_empty() && it.unrestored.len() < planned.unrestored.len();
+        planned = tidier.filter(is_tidier).unwrap_or(planned);
+    }
     if !repair::is_poor(request, &planned) {
         return Ok(planned);
     }
@@ -67,22 +79,37 @@ pub(super) async fn plan(
     // Half of the time is kept for carrying out the repair, in case no better plan is found.
     let time = countdown.left().map_or(request.time, |left| left / 2);
     let afresh = Request { kept: Vec::new(), time, ..request.clone() };
-    let fresh = allocate_and_improve(&afresh, exchange, cancel).await.ok();
+    let fresh = allocate_and_improve(&afresh, Search::Full, exchange, cancel).await.ok();
     let (chosen, entry) = repair::choose(planned, fresh, timer.entry_named("replanning"));
     exchange.stage_log().add(entry);
     Ok(chosen)
 }
 
+/// How hard a first plan is looked for.
+#[derive(Clone, Copy)]
+enum Search {
+    Full,
+    /// One sequential auction, where a plan is at hand already.
+    OneAttempt,
+}
+
 async fn allocate_and_improve(
     request: &Request,
+    search: Search,
     exchange: &Exchange,
     cancel: &AtomicBool,
 ) -> Result<Planned, NoAllocation> {
     let countdown = Countdown::from(request.time);
     let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
     let mut declined = Vec::new();
-    let attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
-    let Sold { mut market, mut plan } = allocate(attempts, &mut declined).await?;
+    let mut attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
+    let Sold { mut market, plan } = match search {
+        Search::Full => allocate(attempts, &mut declined).await?,
+        Search::OneAttempt => {
+            let sold = SequentialAuction::once(&mut attempts).await;
+            sold.map_err(|_| NoAllocation::GaveUp(attempts.why))?
+        }
+    };
     // Only steps from the scheduler are sure to leave each robot the charge to reach a charger.
     if request.is_online
         && market.scheduled_steps != plan.steps.len()
@@ -91,17 +118,7 @@ async fn allocate_and_improve(
         return Err(NoAllocation::GaveUp(why));
     }
     exchange.enter(Stage::Combining).await;
-    // A plan with a bound comes from joint search, which has improved it. Improvers know nothing of delays.
-    let may_change = request.scope != Scope::KeptOnly && !request.has_own_method();
-    if plan.bound == 0.0 && may_change && request.improvement.is_some() && request.delays.is_empty() {
-        plan = improve(&mut market, plan, countdown).await;
-    }
-    if may_change
-        && let Some(replaced) = without_side_effects(&market.task, &plan)
-        && !(request.is_online && stranding(request, model, &replaced.end).is_some())
-    {
-        plan = replaced;
-    }
+    let (plan, unrestored) = polish_and_tidy(&mut market, plan, countdown).await;
     declined.retain(|other| other.allocator != market.allocator);
     // Crews are tried within the scheduler's turn, and matter only if that has not planned everything.
     let crews =
@@ -112,7 +129,65 @@ async fn allocate_and_improve(
     if let Some(unfit) = &market.unscheduled {
         declined.insert(0, Declined::new(Scheduler.name(), unfit.to_string()));
     }
-    Ok(market.explain(plan, declined))
+    let mut planned = Planned { unrestored, ..market.explain(plan, declined) };
+    if request.restore.is_some() {
+        tidy::assign_restoring_steps(&mut planned, &request.subgoals);
+    }
+    Ok(planned)
+}
+
+/// The final plan, and what it does not put back.
+async fn polish_and_tidy(
+    market: &mut Market<'_>,
+    plan: Plan,
+    countdown: Countdown,
+) -> (Plan, Vec<Unrestored>) {
+    let extended = tidy::extended(market.request);
+    let tidier = extended.as_ref().and_then(|request| Tidier::new(request, &market.task, market.exchange));
+    let Some(mut tidier) = tidier else { return (polish(market, plan, countdown).await, Vec::new()) };
+    // The shortest tidy plan may reach a goal later than the shortest literal one.
+    let has_deadlines = market.request.bans.iter().any(Ban::is_deadline);
+    let is_improved_tidy = is_to_be_improved(market.request, &plan) && !has_deadlines;
+    let completed = if is_improved_tidy { tidier.completed(&plan).await } else { None };
+    let plan = match completed.and_then(|completed| tidier.market_for(market, &completed)) {
+        Some((mut wider, completed)) => {
+            let plan = polish(&mut wider, completed, countdown).await;
+            tidier.follow(&wider.task);
+            market.task.left_out = wider.task.left_out;
+            market.task.left_out.retain(|&lot, _| lot < market.task.lots.len());
+            plan
+        }
+        None => {
+            let plan = polish(market, plan, countdown).await;
+            tidier.follow(&market.task);
+            plan
+        }
+    };
+    tidier.finish(plan).await
+}
+
+fn may_change(request: &Request) -> bool {
+    request.scope != Scope::KeptOnly && !request.has_own_method()
+}
+
+/// A plan with a bound comes from joint search, which has improved it. Improvers know nothing of delays.
+fn is_to_be_improved(request: &Request, plan: &Plan) -> bool {
+    plan.bound == 0.0 && may_change(request) && request.improvement.is_some() && request.delays.is_empty()
+}
+
+/// The plan after the improvers, without needless side effects.
+async fn polish(market: &mut Market<'_>, mut plan: Plan, countdown: Countdown) -> Plan {
+    let (request, model) = (market.request, market.model);
+    if is_to_be_improved(request, &plan) {
+        plan = improve(market, plan, countdown).await;
+    }
+    if may_change(request)
+        && let Some(replaced) = without_side_effects(&market.task, &plan)
+        && !(request.is_online && stranding(request, model, &replaced.end).is_some())
+    {
+        plan = replaced;
+    }
+    plan
 }
 
 /// The plan after all improvers.

@@ -15,6 +15,7 @@ use lamma_structure::PartialState;
 
 use super::constrained;
 use crate::auction::bidding::exchange::Exchange;
+use crate::conduct::restore::{Asked, holds};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, NoAllocation};
 use crate::plan::request::{Planned, Request, Scope};
@@ -264,6 +265,11 @@ impl Search<'_> {
             ..self.request.clone()
         };
         request.bans.retain(|ban| !ban.is_preference() && !ban.is_deadline());
+        if let Some(restore) = &mut request.restore {
+            let asked = Asked::in_state(&self.request.subgoals, self.interpreter, &self.request.state);
+            restore.owed.retain(|it| !holds(it, &self.request.state.facts) && !asked.overrides(it));
+            restore.is_only_owed = true;
+        }
         let mut planned = constrained::plan(request.clone(), self.exchange, self.cancel).await.ok()?;
         if !self.reaches_a_view(&request, &planned) || !self.blind_facts(&request, &planned).is_empty() {
             return None;

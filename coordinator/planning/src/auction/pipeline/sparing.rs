@@ -1,5 +1,5 @@
 //! The layer of the auction that keeps a standing team's plan from undoing what other missions have asked for. It is
-//! called by `sorted`, and plans through `search`.
+//! called by `on_request`, and plans through `search`.
 //!
 //! Few plans touch that, and constraints slow a search. So only a plan that does is sought again, with those facts
 //! *spared*. If that fails, the first plan will do.

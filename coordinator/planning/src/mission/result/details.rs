@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use super::RunResult;
 use super::deviation::Deviation;
+use super::tidy::TidyResult;
 use crate::mission::reading::Reading;
 
 /// A [`RunResult`] and its [`Details`], flattened into one JSON object at every level.
@@ -31,6 +32,9 @@ pub struct Details {
     pub understood: UnderstoodDetails,
     /// Empty if the run went as it was asked for.
     pub deviations: Vec<Deviation>,
+    /// What was put back, if the run tidies and its world has something to restore.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tidy: Option<TidyResult>,
     /// A signal to the launcher has ended the run.
     #[doc(hidden)]
     #[serde(skip)]

@@ -2,6 +2,7 @@
 
 mod details;
 mod deviation;
+mod tidy;
 
 use serde::{Deserialize, Serialize};
 
@@ -10,6 +11,7 @@ pub use details::{Declined, Details, FullResult, Origin, PlanDetails, Understood
 #[doc(hidden)]
 pub use deviation::MemberLoss;
 pub use deviation::{Deviation, DeviationCode};
+pub use tidy::{LeftFact, TidyResult};
 
 /// How a run ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

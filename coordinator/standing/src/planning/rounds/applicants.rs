@@ -56,7 +56,7 @@ fn displaced(cx: &Context, missions: &Missions) -> BTreeMap<Key, Reason> {
 
 /// The next chore to admit. One at a time, so that it is clear which has no plan.
 pub(super) fn waiting_chore(progress: &Progress, missions: &Missions) -> Option<Key> {
-    let is_free = |chore: Chore| !progress.has_work(missions, chore.robot());
+    let is_free = |chore: Chore| chore.robot().is_none_or(|robot| !progress.has_work(missions, robot));
     let mut waiting = missions.chores().filter(|it| it.phase().is_admissible() && !it.is_running());
     waiting.find(|it| Chore::of(it.key).is_some_and(is_free)).map(|chore| chore.key)
 }

@@ -28,6 +28,7 @@ use crate::lifecycle::endings::{complete_reached, fail};
 use crate::lifecycle::goals::parts_of;
 use crate::lifecycle::loads::note_origins;
 use crate::lifecycle::steps::charge_refusal;
+use crate::lifecycle::tidying::{book_round, restore_for};
 use crate::lifecycle::verdicts::{self, block, obstruct, request_plan, verdict};
 use crate::missions::escalation::{Approach, Escalation};
 use crate::missions::lineup::Lineup;
@@ -244,8 +245,9 @@ impl Rounds {
     fn plan(&mut self, cx: &mut Context, missions: &mut Missions) {
         let choice = self.first_choice(cx, missions);
         if self.newcomers.iter().any(|key| missions.is(*key, |mission| !mission.is_chore())) {
-            let may_be_needed =
-                |chore: Chore| choice.as_ref().is_none_or(|choice| choice.contains(&chore.robot()));
+            let may_be_needed = |chore: Chore| {
+                choice.as_ref().zip(chore.robot()).is_none_or(|(choice, robot)| choice.contains(&robot))
+            };
             for key in missions.keys(|it| it.is_running() && Chore::of(it.key).is_some_and(may_be_needed)) {
                 missions.apply(key, Event::Waits(None));
             }
@@ -281,7 +283,17 @@ impl Rounds {
         let kept = self.kept_steps(&mut cx.core, &cx.progress, &cx.closures, missions, &lineup);
         let is_new_task = lineup != cx.progress.lineup;
         cx.epochs.spend(&cx.core);
-        cx.core.plan_round(Round { task, is_new_task, reached, kept, excluded, avoided, time_limit_ms });
+        let restore = restore_for(&cx.core, missions, &running);
+        cx.core.plan_round(Round {
+            task,
+            is_new_task,
+            reached,
+            kept,
+            excluded,
+            avoided,
+            restore,
+            time_limit_ms,
+        });
         cx.progress.lineup = lineup;
     }
 
@@ -382,6 +394,7 @@ impl Rounds {
             _ => return,
         };
         let steps = steps_of(core, vocabulary, progress, missions, plan);
+        book_round(core, missions, &steps);
         progress.begin_round(epoch, steps);
         // A plan that was restored from the journal had no round in this process.
         self.took_us = if self.began == Tick(0) { 0 } else { core.now().since_us(self.began) };
