@@ -237,6 +237,12 @@ BENCHMARKS = {
         "tests/benchmarks/mistakes/public_worlds.py {data}/public-worlds",
         higher=("of them ran",),
     ),
+    "conduct": Benchmark(
+        "an audit of the plans for 30 everyday instructions",
+        "tests/benchmarks/conduct/audit.py",
+        higher=("sensible",),
+    ),
+    "tidying": Benchmark("what putting things back costs on the 70 household tasks", "tests/benchmarks/conduct/tidying.py"),
     "record-cost": Benchmark("what the event log costs", f"{TEAMS}/record_cost.py"),
     "hosts": Benchmark("three network namespaces with a cut link", "tests/hosts.sh {lamma}"),
     "tls": Benchmark("600 deliveries over TLS", "tests/tls.sh {lamma}"),

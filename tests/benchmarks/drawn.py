@@ -67,7 +67,7 @@ def household(rng: random.Random) -> Drawn:
     tasks = [task for task in map(json.loads, lines) if all(isinstance(robot, str) for robot in task["team"])]
     task = rng.choice(tasks)
     arguments = [task["instruction"], f"--scene={task['scene']}", f"--team={','.join(task['team'])}"]
-    return Drawn(task["id"], lambda _lamma, _folder: arguments)
+    return Drawn(task["id"], lambda lamma, _folder: [*arguments, *lamma.literal()])
 
 
 def twist(rng: random.Random) -> Drawn:

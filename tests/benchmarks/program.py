@@ -44,6 +44,10 @@ class Lamma:
             raise SystemExit(f"lamma {' '.join(map(str, args))}: exit code {done.returncode}\n{done.stderr[-500:]}")
         return done.stdout
 
+    def literal(self) -> list[str]:
+        """The options with which a household's plan has no restoring steps. Releases before 0.1.8 need none."""
+        return ["--no-tidy"] if "--no-tidy" in self.output("solve", "--help") else []
+
     def measure(self, *args: object, folder: Path | None = None) -> Measured:
         """Runs a command that takes `--format`."""
         with tempfile.NamedTemporaryFile("r") as usage:

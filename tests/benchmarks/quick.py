@@ -53,7 +53,7 @@ def pddl(source: Path, *options: str) -> Task:
 
 
 def household(instruction: str, team: str, *options: str) -> Task:
-    return lambda _lamma, _folder: [instruction, "--scene=FloorPlan6", f"--team={team}", *options]
+    return lambda lamma, _folder: [instruction, "--scene=FloorPlan6", f"--team={team}", *options, *lamma.literal()]
 
 
 CHORES = "Wash the plate, slice the bread and put the egg in the microwave"

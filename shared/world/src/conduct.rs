@@ -222,7 +222,9 @@ impl Reader<'_> {
                 self.condition(&literal, text).map_err(|error| format!("{key}: {error}"))?
             }
             _ => {
-                return Err(format!("{key}: write a condition in quotes, or true to restore every such fact"));
+                return Err(format!(
+                    "{key}: write a condition in quotes, or true to restore every such fact"
+                ));
             }
         };
         Ok(RestoreRule { literal, condition })

@@ -119,8 +119,9 @@ def kill() -> Iterator[Row]:
 
 def household() -> Iterator[Row]:
     yield ["robots", "CPU, s", "of which start-up", "first step, s", "makespan"]
+    literal = program.find(LAMMA).literal()
     for team in ("robot1,robot17,robot24", "10", "100"):
-        runs = [run(SENTENCE, "--scene=6", "--team", team) for _ in range(5)]
+        runs = [run(SENTENCE, "--scene=6", "--team", team, *literal) for _ in range(5)]
         # A sentence that holds already costs the start of the processes, and reading it.
         idle = [run("Close the fridge", "--scene=6", "--team", team) for _ in range(5)]
         cpu, start_up = (statistics.median(one.cpu_s for one in each) for each in (runs, idle))

@@ -102,11 +102,20 @@ impl Coordinator {
     }
 
     /// What a run has put back and what it has left, if it ends now.
-    pub(crate) fn tidy_result(&self) -> Option<TidyResult> {
+    fn tidy_result(&self) -> Option<TidyResult> {
         let state = self.is_tidy_run().then(|| self.final_state())?;
         let mut ledger = self.mission.ledger.clone();
         ledger.forget(&Asked::in_state(self.known_subgoals(), &self.interpreter, &state));
         Some(ledger.report(self.surroundings(), &state, ENDED))
+    }
+
+    /// Enters that in the result.
+    pub(crate) fn report_tidying(&mut self) {
+        self.mission.details.tidy = self.tidy_result();
+        // The first plan's bound may count restoring steps that a fault has prevented.
+        if self.has_left_something() && !self.mission.faults.is_empty() {
+            self.mission.lower_bound = None;
+        }
     }
 
     pub(crate) fn has_left_something(&self) -> bool {

@@ -104,6 +104,11 @@ impl Ledger {
         })
     }
 
+    /// Whether something is left that no plan has given up.
+    pub fn expects_more(&self, world: Surroundings<'_>, state: &WorldState) -> bool {
+        self.left(world, state).any(|literal| !self.reasons.contains_key(&condition_of(literal).to_string()))
+    }
+
     /// What is restored and what is left in the mission's last state. `otherwise` is the reason where no plan gave one.
     pub fn report(&self, world: Surroundings<'_>, state: &WorldState, otherwise: &str) -> TidyResult {
         let mut result = TidyResult::default();

@@ -75,6 +75,18 @@ pub(crate) fn restore_for(core: &ServiceView, missions: &Missions, keys: &[Key])
     Some(restore)
 }
 
+/// Whether a mission whose plan was interrupted joins the next round for its restoring steps, even if its goal holds.
+/// After a failed step it does not, since further failures would count against it.
+pub(crate) fn has_restoring_steps_left(core: &ServiceView, mission: &Mission) -> bool {
+    if mission.ledger.is_empty() || mission.history.failures > 0 || core.roster().available().is_empty() {
+        return false;
+    }
+    let Some(state) = core.world_state() else { return false };
+    let mut ledger = mission.ledger.clone();
+    ledger.forget(&Asked::in_state(mission.subgoals(), core.interpreter(), &state));
+    ledger.expects_more(core.surroundings(), &state)
+}
+
 /// Closes the ledger of a mission that is about to end. The goal of one that `is_done` overrides what the team owes.
 pub(crate) fn settle(core: &ServiceView, missions: &mut Missions, key: Key, is_done: bool) {
     if core.conduct().restore.is_empty() {

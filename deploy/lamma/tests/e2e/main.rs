@@ -8,6 +8,7 @@ mod bench;
 mod browser;
 mod comebacks;
 mod commands;
+mod conduct;
 mod constraints;
 mod dialogue;
 mod endpoint;

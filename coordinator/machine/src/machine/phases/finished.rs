@@ -43,7 +43,7 @@ impl Coordinator {
         }
         self.record_last_plan();
         let (kind, reason) = self.despite_tidying(kind, reason);
-        self.mission.details.tidy = self.tidy_result();
+        self.report_tidying();
         let constraints = self.constraint_outcome();
         let given_up = self.given_up(&constraints);
         if kind == OutcomeKind::Success && !given_up.is_empty() {

@@ -31,6 +31,7 @@ use crate::mission::result::Declined;
 use crate::operations::stranding;
 use crate::optimise::{self, Relocation, Shortest, Windows};
 use crate::plan::Plan;
+use crate::plan::advance::LONG;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::model::Model;
 use crate::plan::request::{Effort, Planned, Request, Scope};
@@ -147,7 +148,9 @@ async fn polish_and_tidy(
     let Some(mut tidier) = tidier else { return (polish(market, plan, countdown).await, Vec::new()) };
     // The shortest tidy plan may reach a goal later than the shortest literal one.
     let has_deadlines = market.request.bans.iter().any(Ban::is_deadline);
-    let is_improved_tidy = is_to_be_improved(market.request, &plan) && !has_deadlines;
+    // Restoring steps at the end of a large plan leave most robots idle, and improvers would search long in vain.
+    let is_small = !market.is_scheduled && plan.steps.len() <= LONG;
+    let is_improved_tidy = is_to_be_improved(market.request, &plan) && is_small && !has_deadlines;
     let completed = if is_improved_tidy { tidier.completed(&plan).await } else { None };
     let plan = match completed.and_then(|completed| tidier.market_for(market, &completed)) {
         Some((mut wider, completed)) => {

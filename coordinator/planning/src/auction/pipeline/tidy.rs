@@ -20,6 +20,7 @@ use crate::plan::Plan;
 use crate::plan::advance::{advanced, missed_deadlines};
 use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
+use crate::plan::model::Model;
 use crate::plan::request::{Planned, Request};
 use crate::plan::task::DecomposedTask;
 
@@ -251,13 +252,20 @@ impl<'a> Tidier<'a> {
             if holds(&literal, &plan.end.facts) {
                 continue;
             }
-            let reason = self.failed.get(&literal).copied().unwrap_or(NO_WAY);
+            let mut reason = self.failed.get(&literal).copied().unwrap_or(NO_WAY).to_owned();
             let mut culprits = BTreeSet::new();
             if let Some(at) = undone_by.filter(|_| reason == NO_WAY) {
+                let (model, robot) = (self.task.model, plan.steps[at].agent);
                 let subgoals = plan.trace.serves[at].iter().map(|&lot| self.task.lots[lot].subgoal);
-                culprits.extend(subgoals.map(|subgoal| (subgoal, plan.steps[at].agent)));
+                culprits.extend(subgoals.map(|subgoal| (subgoal, robot)));
+                if !has_action_for(model, robot, &literal) {
+                    reason = format!(
+                        "{} cannot restore it, and no way was found for another robot",
+                        model.name(robot)
+                    );
+                }
             }
-            unrestored.push(Unrestored { literal, reason: reason.into(), culprits });
+            unrestored.push(Unrestored { literal, reason, culprits });
         }
         (plan, unrestored)
     }
@@ -332,19 +340,21 @@ async fn best_bid(
     Err(NO_WAY)
 }
 
-/// The robots with an action for the literal. The one that has last used its object comes first, then the one that is
-/// free soonest, and then those that are tied to the object.
-fn bidders(market: &Market<'_>, lot: &Lot, literal: &Literal) -> Vec<usize> {
+fn has_action_for(model: &Model, member: usize, literal: &Literal) -> bool {
     let restores = |effect: &Effect| match effect {
         Effect::Add(atom) => literal.holds && atom.predicate == literal.atom.predicate,
         Effect::Delete(atom) => !literal.holds && atom.predicate == literal.atom.predicate,
         _ => false,
     };
+    model.skills(member).any(|action| effects(&action.effect).into_iter().any(restores))
+}
+
+/// The robots with an action for the literal. The one that has last used its object comes first, then the one that is
+/// free soonest, and then those that are tied to the object.
+fn bidders(market: &Market<'_>, lot: &Lot, literal: &Literal) -> Vec<usize> {
     let (model, draft) = (market.model, &market.draft);
     let mut able = market.request.available.clone();
-    able.retain(|&member| {
-        model.skills(member).any(|action| effects(&action.effect).into_iter().any(restores))
-    });
+    able.retain(|&member| has_action_for(model, member, literal));
     able.sort_by(|&a, &b| draft.free(a).total_cmp(&draft.free(b)));
     let subject = literal.atom.args.first();
     let user = draft.steps.iter().rfind(|step| subject.is_some_and(|it| step.action.act.args.contains(it)));

@@ -28,7 +28,7 @@ use crate::lifecycle::endings::{complete_reached, fail};
 use crate::lifecycle::goals::parts_of;
 use crate::lifecycle::loads::note_origins;
 use crate::lifecycle::steps::charge_refusal;
-use crate::lifecycle::tidying::{book_round, restore_for};
+use crate::lifecycle::tidying::{book_round, has_restoring_steps_left, restore_for};
 use crate::lifecycle::verdicts::{self, block, obstruct, request_plan, verdict};
 use crate::missions::escalation::{Approach, Escalation};
 use crate::missions::lineup::Lineup;
@@ -463,7 +463,10 @@ impl Rounds {
             missions.edit(key, |mission| mission.reached.extend([index]));
         }
         let succeeded = matches!(end.outcome, Some((OutcomeKind::Success, _)));
-        let keys = missions.keys(|it| it.is_running() && (succeeded || is_past_intermediates(it)));
+        let is_interrupted = end.outcome.is_none() && end.refused.is_none();
+        let goes_on = |it: &Mission| is_interrupted && has_restoring_steps_left(&cx.core, it);
+        let keys =
+            missions.keys(|it| it.is_running() && (succeeded || is_past_intermediates(it)) && !goes_on(it));
         complete_reached(
             &mut cx.core,
             &cx.vocabulary,

@@ -1,0 +1,7 @@
+(define (problem parts) (:domain workshop)
+  (:objects r1 r2 - robot  bench hall store cellar - place  red blue safe - locker  bolt nut gear key - part)
+  (:init (at r1 bench) (at r2 hall) (free r1) (free r2)
+         (lane bench hall) (lane hall bench) (lane hall store) (lane store hall) (lane hall cellar) (lane cellar hall)
+         (stands red store) (stands blue cellar) (stands safe cellar) (unlocked red) (unlocked blue)
+         (in bolt red) (in nut red) (in gear blue) (in key safe))
+  (:goal (and (delivered bolt bench) (delivered nut bench) (delivered gear bench))))
