@@ -51,6 +51,7 @@ def parts(lamma: str) -> dict[str, list[Command]]:
         "service": [benchmark("service")],
         "suite-1": [[lamma, "fault", "suite", "1", "--out=suite-1"]],
         "suite-3": [[lamma, "fault", "suite", "3", "--out=suite-3"]],
+        "tidying": [benchmark("tidying")],
         "floor": [benchmark("floor")],
         "transports": [[lamma, "study", "inputs/transports.toml", "--out=transports"]],
         "instructions": [[*build, *packages, "--example=score_household"], *scores],

@@ -8,10 +8,11 @@ import threading
 from pathlib import Path
 from typing import Any
 
+from lamma import Tidy
 from lamma._team import command
 from mcp import Client, MCPError, StdioServerParameters
 from mcp.types import TextContent
-from support import HANG, InFolder, eventually
+from support import HANG, PACKAGE, InFolder, eventually
 from yard import Yard, box_facts, edit
 
 LAMMA = os.environ.get("LAMMA", "lamma")
@@ -107,6 +108,21 @@ class Tools(InFolder):
                 self.assertIn("The team is down", (await reader.call("search_world", query="tote1"))["notes"][0])
 
         asyncio.run(act(Agent(f"--run={team.run_dir}"), Agent("--read-only", mode="legacy")))
+
+    def test_plans_and_missions_put_things_back_unless_they_are_to_be_literal(self) -> None:
+        team = self.up(PACKAGE.parent / "lamma/tests/cases/conduct/workshop")
+        bolt, closed = "(delivered bolt bench)", {"restored": ["(not (open red))"], "left": []}
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                self.assertEqual((await agent.call("plan", goal=bolt))["tidy"], closed)
+                self.assertNotIn("tidy", await agent.call("plan", goal=bolt, tidy=False))
+                self.assertEqual((await agent.call("plan", goal="(delivered key bench)"))["outcome"], "infeasible")
+                self.assertNotIn("tidy", await agent.outcome(await agent.call("submit", goal="(open blue)", tidy=False)))
+
+        asyncio.run(act(Agent("--run", str(team.run_dir))))
+        self.assertEqual(team.submit(goal=bolt).wait(HANG).tidy, Tidy(["(not (open red))"], []))
+        self.assertIsNone(team.submit(goal="(delivered nut bench)", tidy=False).wait(HANG).tidy)
 
     def test_a_world_is_planned_in_and_refusals_say_what_to_do(self) -> None:
         command("new", "--world=w", "--robots=2")

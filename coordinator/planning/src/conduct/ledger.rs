@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_bidding::schema::{effects, fluents};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Effect, GroundAtom};
-use lamma_planner::{GroundCondition, Interpreter, Literal, WorldState};
+use lamma_planner::{GroundAct, GroundCondition, Interpreter, Literal, WorldState};
 use lamma_protocol::message::Act;
 use lamma_structure::requirements;
 use lamma_world::internal::Conduct;
@@ -16,7 +16,6 @@ use super::restore::{Asked, Unrestored, are_rivals, covers, holds, is_listed};
 use crate::mission::parts::condition_of;
 use crate::mission::result::{LeftFact, TidyResult};
 use crate::mission::text;
-use crate::plan::team_plan::ground_act;
 
 /// The world in which steps are booked, as the team knows it now.
 #[derive(Clone, Copy)]
@@ -140,7 +139,9 @@ impl Surroundings<'_> {
         if !schemas.any(|action| effects(&action.effect).into_iter().any(is_listed_predicate)) {
             return Vec::new();
         }
-        let Ok(action) = self.interpreter.instantiate(&ground_act(act)) else { return Vec::new() };
+        let Ok(action) = self.interpreter.instantiate(&GroundAct::new(&act.action, &act.args)) else {
+            return Vec::new();
+        };
         let mut changing = fluents(&self.domain.actions);
         changing.extend(self.domain.axioms.iter().map(|axiom| axiom.head.name.clone()));
         let required = requirements(&action.precondition);

@@ -64,7 +64,9 @@ fn one_step(task: &DecomposedTask<'_>, plan: &Plan, literal: &Literal, effort: &
     advance.first_accepted(effort, |draft, act| {
         let other = Plan::new(task, draft, plan.origin).ok()?;
         let sooner = before - start(&other, act);
-        let gains = sooner > NOISE || sooner > -NOISE && other.score(task.model) < plan.score(task.model);
+        let (new, old) = (other.score(task.model), plan.score(task.model));
+        let saves = new.work < old.work - NOISE || new.makespan < old.makespan - NOISE;
+        let gains = sooner > NOISE || sooner > -NOISE && saves;
         (gains && is_affordable(task, &other, plan, sooner)).then_some(other)
     })
 }

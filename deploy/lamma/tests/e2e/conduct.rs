@@ -59,6 +59,7 @@ fn the_first_command_closes_the_fridge_unless_it_is_to_be_literal() {
 }
 
 #[test]
+#[ignore = "long"]
 fn a_goal_in_pddl_and_an_experiment_are_literal_by_default() {
     let task = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/tasks/mat-thor.jsonl");
     for (flags, closings) in [(&["--no-improve"], 0), (&["--tidy"], 1)] {
@@ -71,6 +72,7 @@ fn a_goal_in_pddl_and_an_experiment_are_literal_by_default() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_instruction_wins() {
     for said in ["Put the apple in the fridge and leave the door open", "Put the knife in the sink"] {
         let result = kitchen("solve", "robot1", &[said, "--bus", "inproc", "--no-improve"]);
@@ -85,6 +87,7 @@ fn the_instruction_wins() {
 }
 
 #[test]
+#[ignore = "long"]
 fn things_are_put_back_after_their_last_use_and_not_in_a_final_tour() {
     let said = "Slice the tomato, then put the apple in the fridge, then switch off the light";
     let steps = steps(&kitchen("solve", "robot1", &[said, "--bus", "inproc", "--no-improve"]));
@@ -97,6 +100,7 @@ fn things_are_put_back_after_their_last_use_and_not_in_a_final_tour() {
 }
 
 #[test]
+#[ignore = "long"]
 fn the_knife_goes_to_a_robot_that_can_put_it_back() {
     // robot26 cannot put things down.
     let slice = ["Slice the apple", "--bus", "inproc", "--no-improve"];
@@ -106,6 +110,7 @@ fn the_knife_goes_to_a_robot_that_can_put_it_back() {
 }
 
 #[test]
+#[ignore = "long"]
 fn after_a_kill_another_robot_restores_or_the_run_succeeds_and_says_what_is_left() {
     let kill = |team, fault| kitchen("run", team, &[APPLE, "--fault", fault]);
     // robot23 opens and closes, and robot25 carries.
@@ -128,6 +133,7 @@ fn after_a_kill_another_robot_restores_or_the_run_succeeds_and_says_what_is_left
 }
 
 #[test]
+#[ignore = "long"]
 fn a_search_for_a_hidden_item_leaves_nothing_open() {
     let result = kitchen("run", "robot1", &["Put the pot on the counter", "--hide", "--bus", "inproc"]);
     assert!(count(&result, "OpenObject") > 1, "{result}");
@@ -186,6 +192,7 @@ fn a_dispatching_team_restores_within_each_mission_and_refuses_damage() {
 }
 
 #[test]
+#[ignore = "long"]
 fn what_a_cancelled_mission_has_left_is_restored_by_a_chore_after_a_restart() {
     let folder = Folder::new("conduct");
     let log = || std::fs::read_to_string(folder.0.join("run/record.jsonl")).unwrap();
@@ -213,4 +220,23 @@ fn what_a_cancelled_mission_has_left_is_restored_by_a_chore_after_a_restart() {
         json!([])
     );
     assert_eq!(team.achieve("(open Fridge_1)")["steps"], 0);
+}
+
+#[test]
+#[ignore = "long"]
+fn missions_that_interrupt_each_other_end_only_after_their_own_restoring_steps() {
+    let folder = Folder::new("conduct");
+    let team = Team::up(&folder, &["--scene", "FloorPlan6", "--team", "robot23,robot25", "--step-ms", "100"]);
+    let missions = [("a", APPLE), ("b", "Put the spoon in a drawer"), ("c", "Put the mug in the microwave")];
+    for (id, said) in missions {
+        team.ok(&["submit", said, "--id", id]);
+    }
+    for (id, _) in missions {
+        let tidy = team.until_done(id)["tidy"].take();
+        assert_eq!(
+            (tidy["restored"].as_array().unwrap().len(), &tidy["left"]),
+            (1, &json!([])),
+            "{id}: {tidy}"
+        );
+    }
 }

@@ -26,7 +26,8 @@ use crate::run::world::WorldSource;
 use crate::team::integrity::{Integrity, JournalFile};
 
 /// The keys of `world.toml` that planning reads. Others may name objects that have been removed.
-const PLANNING_SETTINGS: [&str; 6] = ["version", "agent_types", "on_lost", "phrases", "names", "time_unit"];
+const PLANNING_SETTINGS: [&str; 8] =
+    ["version", "agent_types", "on_lost", "phrases", "names", "time_unit", "on_request", "restore"];
 
 /// What the journal leads to.
 struct Replayed {
@@ -210,6 +211,20 @@ fn settings_text(stored: &[u8], gone: &BTreeSet<Name>) -> Result<String, Failure
     settings.retain(|key, _| PLANNING_SETTINGS.contains(&key));
     if let Some(toml::Value::Table(names)) = settings.get_mut("names") {
         names.retain(|name, _| !gone.contains(&Name::new(name)));
+    }
+    let names_gone =
+        |text: &str| text.split(['(', ')', ' ', '\t', '\n']).any(|word| gone.contains(&Name::new(word)));
+    if let Some(toml::Value::Table(steps)) = settings.get_mut("on_request") {
+        steps.retain(|step, _| !names_gone(step));
+        for (_, permits) in steps.iter_mut() {
+            let mut kept = permits.as_array().cloned().unwrap_or_else(|| vec![permits.clone()]);
+            kept.retain(|fact| !fact.as_str().is_some_and(names_gone));
+            *permits = kept.into();
+        }
+    }
+    if let Some(toml::Value::Table(literals)) = settings.get_mut("restore") {
+        literals
+            .retain(|literal, condition| !names_gone(literal) && !condition.as_str().is_some_and(names_gone));
     }
     Ok(settings.to_string())
 }
