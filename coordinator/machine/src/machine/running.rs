@@ -57,7 +57,7 @@ impl Coordinator {
         for (_, work) in unfinished.iter_mut().filter(|(id, _)| !open.contains(id)) {
             if let Some((act, result)) = work.result.take() {
                 self.note_success(&act);
-                self.mission.history.push(result);
+                self.record_ended(&act, result);
             }
         }
         for Setback { refusal, .. } in setbacks.iter().filter(|it| it.refusal.cause == Cause::Failed) {
@@ -104,7 +104,7 @@ impl Coordinator {
                     .insert(id, Work { kept, result: Some((step.act.clone(), result)), is_cut_short: false });
             } else {
                 self.note_success(&step.act);
-                self.mission.history.push(result);
+                self.record_ended(&step.act, result);
             }
         }
         // An epoch in which the team has only waited leaves the kept steps as they were.
@@ -187,7 +187,9 @@ impl Coordinator {
         lost.extend(self.continuity().iter().flat_map(|it| &it.setbacks).map(Setback::id));
         let ended =
             self.mission.carried.steps.iter_mut().filter(|carried| !lost.contains(&carried.step.id()));
-        self.mission.history.extend(ended.filter_map(|carried| Some(carried.work.result.take()?.1)));
+        for (act, result) in Vec::from_iter(ended.filter_map(|carried| carried.work.result.take())) {
+            self.record_ended(&act, result);
+        }
     }
 
     /// Why the next plan cannot start beside the running steps. `has_stalled` if the last plan was refused at its start.

@@ -9,6 +9,7 @@ mod bench;
 mod browser;
 mod comebacks;
 mod commands;
+mod conduct;
 mod constraints;
 mod dialogue;
 mod endpoint;

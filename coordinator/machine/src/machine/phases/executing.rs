@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::{GroundCondition, WorldState};
+use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::result::ActionResult;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 use lamma_protocol::internal::{Cause, Refusal, Setback, Step};
-use lamma_protocol::message::EventKind;
+use lamma_protocol::message::{Act, EventKind};
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::requirements;
 
@@ -243,8 +244,14 @@ impl Coordinator {
 
     pub(crate) fn add_to_history(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
         for step in self.as_carried_out(plan).iter().filter(|s| s.index < done[s.member]) {
-            self.mission.history.push(self.action_result(step));
+            self.record_ended(&step.act, self.action_result(step));
         }
+    }
+
+    /// Enters a step into the history, and into the ledger of what is to be put back.
+    pub(crate) fn record_ended(&mut self, act: &Act, result: ActionResult) {
+        self.book(std::iter::once(act), Ledger::note_done);
+        self.mission.history.push(result);
     }
 
     /// A step of the last plan as the history has it.

@@ -46,6 +46,8 @@ impl Coordinator {
             self.deviate(DeviationCode::TeamWaited, text);
         }
         self.record_last_plan();
+        let (kind, reason) = self.despite_tidying(kind, reason);
+        self.report_tidying();
         let constraints = self.constraint_outcome();
         let given_up = self.given_up(&constraints);
         if kind == OutcomeKind::Success && !given_up.is_empty() {
