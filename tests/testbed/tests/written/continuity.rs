@@ -37,7 +37,13 @@ fn steps(finished: &Finished) -> Vec<Step> {
             _ => return None,
         };
         let (start, end) = (thousandths(step.start), thousandths(step.end));
-        Some(Step { start, end, what: format!("{} {}", step.action, step.args.join(" ")), robot: step.robot, has_failed })
+        Some(Step {
+            start,
+            end,
+            what: format!("{} {}", step.action, step.args.join(" ")),
+            robot: step.robot,
+            has_failed,
+        })
     }));
     steps.sort();
     for (at, step) in steps.iter().enumerate() {
@@ -45,8 +51,11 @@ fn steps(finished: &Finished) -> Vec<Step> {
         assert!(next.is_none_or(|next| next.start >= step.end), "{step:?} overlaps {next:?}");
     }
     let told = result["plan"]["actions"].as_array().unwrap().iter();
-    let mut told = Vec::from_iter(told.map(|it| (thousandths(it["start"].as_f64().unwrap()), it["robot"].as_str().unwrap())));
-    let mut done = Vec::from_iter(steps.iter().filter(|it| !it.has_failed).map(|it| (it.start, it.robot.as_str())));
+    let mut told = Vec::from_iter(
+        told.map(|it| (thousandths(it["start"].as_f64().unwrap()), it["robot"].as_str().unwrap())),
+    );
+    let mut done =
+        Vec::from_iter(steps.iter().filter(|it| !it.has_failed).map(|it| (it.start, it.robot.as_str())));
     told.sort_unstable();
     done.sort_unstable();
     assert_eq!(told, done, "the result's steps are not those of the event log");
@@ -75,7 +84,11 @@ fn an_unconnected_site_changes_no_step(tier: Tier) {
         let (near, far) = (Site::line("near", 3, 9, 9, &mut rng).troubled(6, &mut rng), far_site(&mut rng));
         for style in [Style::Bench, Style::UnitSteps] {
             let alone = steps_of_site(&run_of(style, &[&near]), "near");
-            assert_eq!(steps_of_site(&run_of(style, &[&near, &far]), "near"), alone, "seed {seed}, {style:?}");
+            assert_eq!(
+                steps_of_site(&run_of(style, &[&near, &far]), "near"),
+                alone,
+                "seed {seed}, {style:?}"
+            );
         }
     }
 }
@@ -86,7 +99,8 @@ fn an_unconnected_site_changes_no_step_of_a_users_allocator(tier: Tier) {
         // Another site's event would let the allocator notice a slow robot sooner, and rightly give its jobs away.
         let near = Site::open("near", 2, 8, 9, &mut rng).arriving(3, &mut rng).troubled(15, &mut rng);
         let (near, far) = (Site { slow: Vec::new(), ..near }, far_site(&mut rng));
-        let steps = |sites: &[&Site]| steps_of_site(&FirstCome::allocate(run_of(Style::Bench, sites)).0, "near");
+        let steps =
+            |sites: &[&Site]| steps_of_site(&FirstCome::allocate(run_of(Style::Bench, sites)).0, "near");
         assert_eq!(steps(&[&near, &far]), steps(&[&near]), "seed {seed}");
     }
 }
@@ -107,7 +121,8 @@ in_both_tiers!(splitting_another_sites_long_step_changes_no_step);
 fn splitting_another_sites_long_step_changes_no_step(tier: Tier) {
     for (seed, mut rng) in seeds(tier) {
         let near = Site::line("near", 2, 8, 9, &mut rng).arriving(5, &mut rng).troubled(15, &mut rng);
-        let (mut whole, mut split) = (Site::line("far", 1, 1, 9, &mut rng), Site::line("far", 1, 2, 9, &mut rng));
+        let (mut whole, mut split) =
+            (Site::line("far", 1, 1, 9, &mut rng), Site::line("far", 1, 2, 9, &mut rng));
         whole.jobs[0].length = 100.0;
         split.jobs[1].length = 100.0 - split.jobs[0].length;
         let steps = |far: &Site| steps_of_site(&run_of(Style::Bench, &[&near, far]), "near");
@@ -120,7 +135,11 @@ fn a_goal_that_holds_on_arrival_changes_no_time(tier: Tier) {
     for (seed, mut rng) in seeds(tier) {
         let site = Site::open("near", 3, 8, 20, &mut rng).arriving(2, &mut rng);
         let mut extended = site.clone();
-        extended.jobs.push(Job { name: NONE.into(), arrival: rng.range(1, 12) as f64, ..site.jobs[0].clone() });
+        extended.jobs.push(Job {
+            name: NONE.into(),
+            arrival: rng.range(1, 12) as f64,
+            ..site.jobs[0].clone()
+        });
         for style in STYLES {
             let steps = |site: &Site| steps(&run_of(style, &[site]).run());
             assert_eq!(steps(&extended), steps(&site), "seed {seed}, {style:?}");
@@ -146,7 +165,8 @@ fn moving_an_event_later_changes_nothing_before_its_old_time(tier: Tier) {
                 let begun = steps.into_iter().filter(|step| step.start < thousandths(old));
                 let mut begun = Vec::from_iter(begun.map(|step| (step.start, step.robot, step.what)));
                 begun.sort();
-                let requests = allocator.0.lock().unwrap().clone().into_iter().filter(|(time, _)| *time < old);
+                let requests =
+                    allocator.0.lock().unwrap().clone().into_iter().filter(|(time, _)| *time < old);
                 (begun, Vec::from_iter(requests))
             };
             assert_eq!(before(&later), before(&site), "seed {seed}, {style:?}");
@@ -162,7 +182,11 @@ fn killing_the_coordinator_or_the_simulator_at_any_record_changes_no_step(tier: 
         for node in [Node::Coordinator, Node::Simulator] {
             for record in (1..=undisturbed.records[&node]).step_by(tier.pick(7, 1)) {
                 let crashed = TimedRun { crash: Some((node, record)), seed: record as u64, ..run.clone() };
-                assert_eq!(steps(&crashed.run()), steps(&undisturbed), "seed {seed}, record {record} of {node}");
+                assert_eq!(
+                    steps(&crashed.run()),
+                    steps(&undisturbed),
+                    "seed {seed}, record {record} of {node}"
+                );
             }
         }
     }
@@ -202,7 +226,11 @@ fn killing_any_share_makes_one_repair(tier: Tier) {
                 _ => None,
             });
             assert_eq!(Vec::from_iter(lost), [0, victims], "seed {seed}, {style:?}");
-            assert_eq!(json!(first.result)["recoveries"].as_array().unwrap().len(), 1, "seed {seed}, {style:?}");
+            assert_eq!(
+                json!(first.result)["recoveries"].as_array().unwrap().len(),
+                1,
+                "seed {seed}, {style:?}"
+            );
             assert_eq!(steps(&first), steps(&second), "seed {seed}, {style:?}");
         }
     }

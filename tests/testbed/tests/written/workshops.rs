@@ -83,7 +83,8 @@ impl Site {
         for at in 0..site.jobs.len() {
             site.jobs[at].robots = vec![site.robots[at % site.robots.len()].clone()];
             let earlier = [at.checked_sub(site.robots.len()), at.checked_sub(rng.range(1, 6) as usize)];
-            site.jobs[at].after = earlier.map(|job| job.map_or(NONE.into(), |job| site.jobs[job].name.clone()));
+            site.jobs[at].after =
+                earlier.map(|job| job.map_or(NONE.into(), |job| site.jobs[job].name.clone()));
         }
         site
     }
@@ -110,7 +111,8 @@ impl Site {
 }
 
 fn problem(sites: &[&Site]) -> String {
-    let (mut objects, mut init, mut goal) = (format!("{NONE} - job"), format!("(done {NONE})"), String::new());
+    let (mut objects, mut init, mut goal) =
+        (format!("{NONE} - job"), format!("(done {NONE})"), String::new());
     for Site { robots, jobs, .. } in sites {
         let home = format!("{}-home", robots[0]);
         write!(objects, " {} - robot {home} - place", robots.join(" ")).unwrap();
@@ -121,11 +123,15 @@ fn problem(sites: &[&Site]) -> String {
                 continue;
             }
             write!(objects, " {name} - job at-{name} - place").unwrap();
-            write!(init, " (open {name}) (= (length {name}) {length}) (follows {name} {a} {b}) (lies {name} at-{name})")
-                .unwrap();
+            write!(
+                init,
+                " (open {name}) (= (length {name}) {length}) (follows {name} {a} {b}) (lies {name} at-{name})"
+            )
+            .unwrap();
             robots.iter().for_each(|robot| write!(init, " (able {robot} {name})").unwrap());
             for (from, to) in [(&home, &format!("at-{name}")), (&format!("at-{name}"), &home)] {
-                write!(init, " (lane {from} {to}) (= (way {from} {to}) {})", 1.0 + f64::from(number) / 8.0).unwrap();
+                write!(init, " (lane {from} {to}) (= (way {from} {to}) {})", 1.0 + f64::from(number) / 8.0)
+                    .unwrap();
             }
         }
     }
@@ -151,7 +157,11 @@ pub fn run_of(style: Style, sites: &[&Site]) -> TimedRun {
             run.failures.insert(run.robot(robot), times.clone());
         }
         for (robot, factor) in &site.slow {
-            run.slow_spells.push(SlowSpell { agent: run.robot(robot), starts: 0.0..f64::INFINITY, factor: *factor });
+            run.slow_spells.push(SlowSpell {
+                agent: run.robot(robot),
+                starts: 0.0..f64::INFINITY,
+                factor: *factor,
+            });
         }
     }
     run
@@ -177,7 +187,8 @@ impl OwnAllocator for FirstCome {
         _: &AtomicBool,
     ) -> Result<Assignment, String> {
         self.0.lock().unwrap().push((request.time, format!("{request:?}")));
-        let waits = BTreeMap::from_iter(request.robots.iter().map(|it| (&it.name, it.free_at - request.time)));
+        let waits =
+            BTreeMap::from_iter(request.robots.iter().map(|it| (&it.name, it.free_at - request.time)));
         let (mut free, mut jobs) = (waits.clone(), Vec::new());
         for (position, job) in request.jobs.iter().enumerate() {
             let (robot, bid) = job.bids.iter().min_by(|a, b| free[a.0].total_cmp(&free[b.0])).unwrap();

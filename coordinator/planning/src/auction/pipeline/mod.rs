@@ -138,7 +138,12 @@ async fn allocate_and_improve(
     Ok(explained(&market, plan, declined, unrestored))
 }
 
-fn explained(market: &Market<'_>, plan: Plan, declined: Vec<Declined>, unrestored: Vec<Unrestored>) -> Planned {
+fn explained(
+    market: &Market<'_>,
+    plan: Plan,
+    declined: Vec<Declined>,
+    unrestored: Vec<Unrestored>,
+) -> Planned {
     let mut planned = Planned { unrestored, ..market.explain(plan, declined) };
     if market.request.restore.is_some() {
         tidy::assign_restoring_steps(&mut planned, &market.request.subgoals);
