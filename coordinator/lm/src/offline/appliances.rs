@@ -24,6 +24,7 @@ struct Method {
     preparation: Option<&'static str>,
 }
 
+const WITH_WATER: &str = "full of water";
 const BOILING: &str = "boil simmer poach tea";
 const BREWING: &str = "coffee espresso brew";
 
@@ -37,7 +38,7 @@ const METHODS: [Method; 6] = [
         objects: "",
         preparation: None,
     },
-    Method { words: BOILING, appliance: "Pot", objects: "", preparation: Some("full of water") },
+    Method { words: BOILING, appliance: "Pot", objects: "", preparation: Some(WITH_WATER) },
     Method { words: BREWING, appliance: "CoffeeMachine", objects: "", preparation: None },
     // The coffee machine would fill them too.
     Method { words: "heat warm reheat hot", appliance: "Microwave", objects: "Mug Cup", preparation: None },
@@ -73,8 +74,11 @@ pub fn imply(reading: &mut Reading, text: &str, room: &Room<'_>) {
         let implied = method.map(|method| appliance_for(method, wish, room));
         let appliance = named_cookware(&own).filter(is_usable).or(implied);
         let appliance = appliance.or_else(|| switched_on(reading, room).filter(is_usable));
+        let holds_water = wish.states.get("fillLiquid") == states_of(WITH_WATER).get("fillLiquid");
         reading.wishes[at].appliance = appliance;
-        if let Some(state) = method.and_then(|method| method.preparation) {
+        if let Some(state) =
+            method.and_then(|method| method.preparation).or(holds_water.then_some(WITH_WATER))
+        {
             prepare(reading, at, state, room);
         }
     }
@@ -91,8 +95,8 @@ fn heat_the_water(reading: &mut Reading, room: &Room<'_>) {
     for wish in reading.wishes.iter_mut().filter(is_kettle) {
         wish.states.remove("isCooked");
         wish.states.extend(states_of("hot"));
-        if !wish.states.contains_key("fillLiquid") {
-            wish.states.extend(states_of("full of water"));
+        for (property, value) in states_of(WITH_WATER) {
+            wish.states.entry(property).or_insert(value);
         }
     }
 }

@@ -120,7 +120,7 @@ fn subjects(clause: &Clause) -> impl Iterator<Item = &'static str> {
     clause.lists().take(1).flatten().map(|reference| reference.noun.kinds[0])
 }
 
-/// Whether a reading lacks a state of a clause's wish, or the destination that the clause names.
+/// Whether a reading lacks a state of a clause's wish, or the destination that the clause names or plainly implies.
 fn lacks(whole: &Reading, wish: &Wish, clause: &Clause, text: &str, room: &Room<'_>) -> bool {
     let same = || whole.wishes.iter().filter(|read| room.kind_of(&read.kind) == room.kind_of(&wish.kind));
     let lacks_place = wish.place.as_ref().map(|place| room.kind_of(place)).is_some_and(|place| {
@@ -128,7 +128,8 @@ fn lacks(whole: &Reading, wish: &Wish, clause: &Clause, text: &str, room: &Room<
             reference.noun.candidates(room).contains(&place)
                 && follows(text, reference.span.start, "in into inside on onto to")
         });
-        is_named && !same().flat_map(|read| &read.place).any(|read| room.kind_of(read) == place)
+        (is_named || asked(clause).is_some())
+            && !same().flat_map(|read| &read.place).any(|read| room.kind_of(read) == place)
     });
     // Picking up is part of putting.
     let mut states = wish.states.iter().filter(|(property, _)| *property != "isPickedUp");

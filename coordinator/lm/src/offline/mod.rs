@@ -80,7 +80,14 @@ fn add_implications(reading: &mut Reading, text: &str, room: &Room<'_>) {
         add_implications(other, text, room);
     }
     // "Boil the kettle" may be read as a full one or a cooked one, and both come to the same.
-    if !reading.others.is_empty() && reading.others.iter().all(|other| other.wishes == reading.wishes) {
+    let goals = |it: &Reading| {
+        Vec::from_iter(
+            it.wishes
+                .iter()
+                .map(|wish| (wish.kind.clone(), wish.states.clone(), wish.first.clone(), wish.place.clone())),
+        )
+    };
+    if !reading.others.is_empty() && reading.others.iter().all(|other| goals(other) == goals(reading)) {
         reading.others.clear();
         reading.sure = 0.0;
     }

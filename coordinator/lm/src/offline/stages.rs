@@ -27,8 +27,12 @@ const SET_IN_PLACE: [(&str, &str); 6] = [
 ];
 
 /// Verbs for a state, besides those of its plain commands.
-const VERBS: [(&str, &str); 3] =
-    [("sliced", "cut dice"), ("broken", "crack"), ("cooked", "fry boil toast bake microwave")];
+const VERBS: [(&str, &str); 4] = [
+    ("sliced", "cut dice"),
+    ("broken", "crack"),
+    ("hot", "warm reheat microwave"),
+    ("cooked", "fry boil toast bake microwave"),
+];
 
 /// Divides each wish that several clauses have made into a sequence of stages.
 pub fn divide(reading: &mut Reading, text: &str, room: &Room<'_>) {
@@ -37,6 +41,20 @@ pub fn divide(reading: &mut Reading, text: &str, room: &Room<'_>) {
     // From the last, since stages move the wishes after them.
     for at in (0..reading.wishes.len()).rev() {
         let has_stages = !reading.hint && stages(&reading.wishes[at], &clauses, room).len() > 1;
+        if passes_only_one(&reading.wishes[at], &clauses, room) {
+            let wish = reading.wishes[at].clone();
+            let one = Wish {
+                states: wish.first.clone(),
+                first: States::new(),
+                count: Count::Some(1),
+                intermediate: true,
+                ..wish.clone()
+            };
+            reading.wishes[at].first.clear();
+            replace(reading, at, vec![one, Wish { first: States::new(), ..wish }]);
+            choose_object(reading, at, room);
+            continue;
+        }
         if has_stages || !reading.wishes[at].first.is_empty() {
             choose_object(reading, at, room);
         }
@@ -48,6 +66,20 @@ pub fn divide(reading: &mut Reading, text: &str, room: &Room<'_>) {
     }
 }
 
+/// "Turn the stove on and off again" is read as all knobs off, but only one has to be on before.
+fn passes_only_one(wish: &Wish, clauses: &[Clause], room: &Room<'_>) -> bool {
+    let names_all =
+        clauses.iter().flat_map(Clause::references).any(|reference| reference.count == Count::All);
+    let has_several = wish.count == Count::All && room.all(&wish.kind).len() > 1;
+    has_several
+        && !wish.first.is_empty()
+        && wish.place.is_none()
+        && !names_all
+        && !clauses
+            .iter()
+            .any(|clause| clause.pattern().split(' ').any(|word| listed("all every everything both", word)))
+}
+
 /// A wish's stages in their order. There is only one if the order of its parts does not matter.
 fn stages(wish: &Wish, clauses: &[Clause], room: &Room<'_>) -> Vec<Wish> {
     let is_set_in_place =
@@ -55,17 +87,15 @@ fn stages(wish: &Wish, clauses: &[Clause], room: &Room<'_>) -> Vec<Wish> {
     let Some(last) = clauses.iter().rposition(|clause| is_about(clause, wish, room)) else {
         return Vec::new();
     };
-    if !SET_IN_PLACE.iter().any(is_set_in_place) {
+    // A plate can go into the microwave or the fridge with its food, so that the order is open there too.
+    let is_in_vessel = wish.place.as_ref().is_some_and(|place| room.affords(place, "pickupable"));
+    if !is_in_vessel && !SET_IN_PLACE.iter().any(is_set_in_place) {
         return Vec::new();
     }
     let placing = wish.place.as_ref().and_then(|place| clauses.iter().rposition(|it| names(it, place, room)));
     let placing = placing.unwrap_or(last);
     // What lies in a bowl cannot be worked on, so it is put there last.
-    let latest = if wish.place.as_ref().is_some_and(|place| room.affords(place, "pickupable")) {
-        placing
-    } else {
-        usize::MAX
-    };
+    let latest = if is_in_vessel { placing } else { usize::MAX };
     let empty = Wish { states: States::new(), first: States::new(), place: None, ..wish.clone() };
     let mut by_clause: BTreeMap<usize, Wish> = BTreeMap::new();
     if wish.place.is_some() {
@@ -81,7 +111,7 @@ fn stages(wish: &Wish, clauses: &[Clause], room: &Room<'_>) -> Vec<Wish> {
                 && states_named(&words).chain(by_other_verb.map(|(state, _)| *state)).any(is_it)
         };
         // The destination may change the temperature, which `subtasks` can only tell within one wish.
-        let is_bound = wish.place.is_some() && property == "temperature";
+        let is_bound = wish.place.is_some() && !is_in_vessel && property == "temperature";
         clauses.iter().rposition(asks).filter(|_| !is_bound)
     };
     let first = wish.states.iter().filter_map(|(property, value)| clause_of(property, value)).min();

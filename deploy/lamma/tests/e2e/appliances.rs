@@ -56,10 +56,11 @@ fn the_burner_that_has_the_pot_is_lit() {
         "Put the pot on the stove and turn it on",
         "Put the pot on burner 3 and turn on the stove",
         "Put the pot on the stove and turn on knob 3",
+        "Put the pot on the stove, turn it on, and turn it off afterwards",
         "Put the pot and the pan on the stove and turn it on",
     ]
     .map(Solved::in_kitchen);
-    for (solved, pots) in solved.iter().zip([1, 1, 1, 2]) {
+    for (solved, pots) in solved.iter().zip([1, 1, 1, 1, 2]) {
         solved.has(&["PutObject Pot_1 StoveBurner", "SwitchOn StoveKnob"]);
         let lit = BTreeSet::from_iter(solved.objects("SwitchOn").into_iter().map(burner_of));
         let used = BTreeSet::from_iter(solved.objects("PutObject"));

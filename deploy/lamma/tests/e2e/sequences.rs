@@ -19,6 +19,12 @@ fn an_object_goes_to_each_place_and_through_each_state() {
             "Take the cup to the sink, then to the fridge, then back to the sink",
             &["PutObject Cup_1 Sink", "PutObject Cup_1 Fridge_1", "PutObject Cup_1 Sink"],
         ),
+        ("Heat the potato and put it on a plate", &["SwitchOn", "PutObject Potato_1 Plate_1"]),
+        (
+            "Put the bread in the fridge, then throw it away",
+            &["PutObject Bread_1 Fridge_1", "PutObject Bread_1 Garbage"],
+        ),
+        ("Heat some water in the pot", &["PutObject Pot_1 Sink", "PutObject Pot_1 StoveBurner"]),
         ("Open and close the fridge", &["OpenObject Fridge_1", "CloseObject Fridge_1"]),
         ("Turn the toaster on and off again", &["SwitchOn Toaster_1", "SwitchOff Toaster_1"]),
         (
