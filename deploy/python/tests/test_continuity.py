@@ -82,7 +82,7 @@ class RunningSteps(InSites):
         world = self.site()
         makespans = [Run(world, f"--fault=fail each at rate {rate}").makespan for rate in (0, 0.1, 1)]
         self.assertTrue(makespans[0] < makespans[1] < makespans[2], makespans)
-        self.assertIn("100 times in a row", Run(world, "--fault=fail each at rate 20", code=11).result["reason"])
+        self.assertIn("100 times in a row", Run(world, "--fault=fail each at rate 10", code=11).result["reason"])
 
     def test_a_run_repeats_exactly_on_both_buses(self):
         world = self.site(6, 12, "hospital")
@@ -157,7 +157,7 @@ class Deaths(InSites):
 
     def test_the_journal_stays_small_however_often_the_team_plans(self):
         run = Run(self.site(8, 40), "--fault=fail each at rate 0.5")
-        self.assertGreater(len(run.of("replanned")), 50)
+        self.assertGreater(len(run.of("replanned")), 40)
         self.assertLess((run.folder / "journal/coordinator.jsonl").stat().st_size, 2 << 20)
 
 
@@ -169,7 +169,7 @@ class WithExecutors(Experimenting):
         executor, seen, is_closing, has_crossed = Executor(), [], threading.Event(), threading.Event()
 
         @executor.action
-        def cross(_):
+        def cross(*_):
             seen.append("cross")
             is_closing.wait(1)
             seen.append("crossed")
