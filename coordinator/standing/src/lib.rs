@@ -65,6 +65,7 @@ use journal::Journal;
 use lifecycle::circumstances::Circumstances;
 use lifecycle::renewal::Renewals;
 use lifecycle::stays::Stays;
+use lifecycle::tidying::has_restoring_steps_left;
 use lifecycle::waiting::Explanations;
 use lifecycle::{endings, loads, outages, series, steps, workers};
 pub use metrics::{Metrics, Shares, Times};
@@ -275,7 +276,9 @@ impl Standing {
             return;
         }
         steps::follow(cx, missions, outbox);
-        let finished = Rounds::finished_missions(&cx.core, &cx.progress);
+        let mut finished = Rounds::finished_missions(&cx.core, &cx.progress);
+        // The step that closes a mission's door may be listed under another mission of the round.
+        finished.retain(|key| !missions.is(*key, |it| has_restoring_steps_left(&cx.core, it)));
         planning.rounds.follow_deadlines(cx, missions).carry_out(&mut cx.core, &mut cx.epochs);
         if endings::complete_reached(
             &mut cx.core,

@@ -111,7 +111,7 @@ class Tools(InFolder):
 
     def test_plans_and_missions_put_things_back_unless_they_are_to_be_literal(self) -> None:
         team = self.up(PACKAGE.parent / "lamma/tests/cases/conduct/workshop")
-        bolt, closed = "(delivered bolt bench)", {"restored": ["(not (open red))"], "left": []}
+        bolt, closed = "(delivered bolt bench)", {"restored": ["(not (open red))"]}
 
         async def act(agent: Agent) -> None:
             async with agent.client:

@@ -75,8 +75,8 @@ pub(crate) fn restore_for(core: &ServiceView, missions: &Missions, keys: &[Key])
     Some(restore)
 }
 
-/// Whether a mission whose plan was interrupted joins the next round for its restoring steps, even if its goal holds.
-/// After a failed step it does not, since further failures would count against it.
+/// Whether a mission stays in this round, or joins the next, for its restoring steps, even if its goal holds. After a
+/// failed step it does not, since further failures would count against it.
 pub(crate) fn has_restoring_steps_left(core: &ServiceView, mission: &Mission) -> bool {
     if mission.ledger.is_empty() || mission.history.failures > 0 || core.roster().available().is_empty() {
         return false;
