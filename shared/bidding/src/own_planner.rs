@@ -9,6 +9,7 @@ use crate::bidder::{found, under};
 use crate::call::Call;
 use crate::classical::classical;
 use crate::reserve::{until_done, with_refill};
+use crate::schema::objects_in;
 
 /// From the texts of a domain and a problem to that of a plan, or `None` if it has found none. An error says what the
 /// planner did instead, such as "ended with status 3".
@@ -51,7 +52,8 @@ fn checked_plan(
     problem: &Problem,
     is_priced: bool,
 ) -> Result<Option<Vec<GroundAct>>, String> {
-    let (domain, problem) = classical(domain, problem, is_priced);
+    let (mut domain, mut problem) = classical(domain, problem, is_priced);
+    declare_constants(&mut domain, &mut problem);
     let Some(text) = solve(&domain.to_string(), &problem.to_string())? else { return Ok(None) };
     let mut acts = read_plan(&Source::new("plan", text))
         .map_err(|_| "wrote a file that is no plan: each line must be (ACTION ARGUMENT ...)".to_owned())?;
@@ -60,6 +62,18 @@ fn checked_plan(
         Ok(verdict) if verdict.is_valid() => Ok(Some(acts)),
         Ok(verdict) => Err(format!("wrote a plan that is not valid ({verdict})")),
         Err(error) => Err(format!("wrote a plan that is not valid ({error})")),
+    }
+}
+
+/// A prohibition names objects of the problem in a precondition, where PDDL allows only the domain's constants.
+fn declare_constants(domain: &mut Domain, problem: &mut Problem) {
+    let named = objects_in(domain);
+    for object in std::mem::take(&mut problem.objects) {
+        if !named.contains(&object.name) {
+            problem.objects.push(object);
+        } else if domain.constants.iter().all(|constant| constant.name != object.name) {
+            domain.constants.push(object);
+        }
     }
 }
 
