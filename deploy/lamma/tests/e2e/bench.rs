@@ -86,7 +86,8 @@ fn events_are_planned_around() {
     );
     let mut seen = Vec::new();
     for _ in 0..2 {
-        let args = run_args("Put the tomato in the fridge", "robot1,robot2", &["--events", &script]);
+        let args =
+            run_args("Put the tomato in the fridge", "robot1,robot2", &["--no-tidy", "--events", &script]);
         let (code, result) = json(&output(&folder, &args));
         assert_eq!(code, 0, "{result:#}");
         assert!(result["metrics"]["exe"].as_f64().unwrap() < 1.0, "a step was refused: {result:#}");
