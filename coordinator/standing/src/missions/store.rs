@@ -42,6 +42,13 @@ pub(crate) struct Changes {
     /// All of [`Missions::untidy`], if that has changed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     untidy: Option<Vec<Untidy>>,
+    /// The `tidy` of the finished submissions, which a status omits. An answer queues such a submission again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    tidy: Vec<(Key, bool)>,
+}
+
+fn tidy_flags<'a>(finished: impl IntoIterator<Item = &'a (Key, MissionStatus)>) -> Vec<(Key, bool)> {
+    finished.into_iter().filter_map(|(key, status)| Some((*key, status.submission.tidy?))).collect()
 }
 
 #[derive(Debug, Default)]
@@ -360,6 +367,7 @@ impl Missions {
         let edited = std::mem::take(&mut self.edited);
         Changes {
             open: edited.iter().filter_map(|key| self.open.get(key)).map(MissionRecord::from).collect(),
+            tidy: tidy_flags(&self.ended),
             finished: std::mem::take(&mut self.ended),
             forgotten: std::mem::take(&mut self.forgotten),
             unrestored: std::mem::take(&mut self.has_other_unrestored).then(|| self.unrestored.clone()),
@@ -370,6 +378,7 @@ impl Missions {
     pub fn snapshot(&self) -> Changes {
         Changes {
             open: self.submitted().map(MissionRecord::from).collect(),
+            tidy: tidy_flags(&self.finished),
             finished: self.finished.iter().cloned().collect(),
             forgotten: Vec::new(),
             unrestored: Some(self.unrestored.clone()).filter(|facts| !facts.is_empty()),
@@ -392,7 +401,9 @@ impl Missions {
             self.next = self.next.max(mission.key + 1);
             self.insert(mission);
         }
-        for (key, status) in changes.finished {
+        let tidy = BTreeMap::from_iter(changes.tidy);
+        for (key, mut status) in changes.finished {
+            status.submission.tidy = tidy.get(&key).copied();
             self.next = self.next.max(key + 1);
             self.remove(key);
             if self.finished.len() == MAX_FINISHED {
@@ -415,6 +426,18 @@ mod tests {
     use crate::api::Objective;
     use crate::missions::reason::Reason;
     use lamma_rolling::Outage;
+
+    #[test]
+    fn a_mission_that_awaits_an_answer_keeps_its_tidy_flag_through_a_restart() {
+        let mut missions = Missions::default();
+        let key = missions.add(Submission { tidy: Some(false), ..submission() });
+        missions.end(key, State::NeedsClarification, OutcomeKind::NeedsClarification, None);
+        for changes in [missions.snapshot(), missions.take_changes()] {
+            let mut restarted = Missions::default();
+            restarted.restore(serde_json::from_str(&serde_json::to_string(&changes).unwrap()).unwrap());
+            assert_eq!(restarted.find("m").unwrap().submission.tidy, Some(false));
+        }
+    }
 
     fn submission() -> Submission {
         Submission::new("m", Objective::Goal("(and)".into()))
