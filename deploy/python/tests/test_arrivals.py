@@ -66,7 +66,7 @@ class Arrivals(InWorlds):
     def test_a_goal_that_comes_too_late_stops_no_other_and_proves_nothing(self):
         write_visits({"ha": 5, "hb": 5, "hc": 5}, a=(1, 2))
         for seed in range(2):
-            run = Run("w", "--arrivals=1 every 20", f"--seed={seed}", f"--fault=fail each at rate {seed}", code=11)
+            run = Run("w", "--arrivals=1 every 20", f"--seed={seed}", f"--fault=fail each at rate {seed / 10}", code=11)
             self.assertEqual(run.result["goal"]["missing"], ["(visited a)"])
 
     def test_a_restarted_coordinator_knows_all_arrivals_and_steps(self):

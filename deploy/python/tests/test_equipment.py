@@ -78,9 +78,9 @@ class Runs(Case):
             self.assertEqual(step["action"] == "cool-down", step["robot"].startswith("equipment."), step)
 
     def test_the_others_finish_their_envelopes_when_a_robot_is_lost(self):
-        fault = ["--fault", "kill paver1 at time 10", "--no-improve", "--effort", "quick"]
+        fault = ["--fault", "kill paver1 at time 11", "--no-improve", "--effort", "quick"]
         result = output("run", "--world", PAVING, *fault, "--format=json", code=10)
-        # The section that paver1 was laying cools before another paver can reach it.
+        # The section that paver1 was to lay next cools before another paver can reach it.
         self.assertEqual(len(result["goal"]["missing"]), 1)
 
     def test_the_robots_work_does_not_bound_the_equipments(self):

@@ -2,10 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+pub use crate::cause::FAILED;
 use crate::status::Session;
-
-/// How the reason of a refusal begins when the step was tried and failed.
-pub const FAILED: &str = "the action has failed";
 
 /// How the vehicles' driver begins the reason of a failure that it has waited out already. Plans avoid that step at once.
 #[doc(hidden)]

@@ -3,7 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::attempt::FAILED;
+/// How the reason of a refusal begins when the step was tried and failed.
+pub const FAILED: &str = "the action has failed";
 
 /// Why a step was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

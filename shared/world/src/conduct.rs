@@ -13,6 +13,7 @@ use crate::actors::Skill;
 use crate::agent_types::changed;
 use crate::error::{WorldError, unknown};
 use crate::goal::check_condition;
+use crate::settings::Table;
 
 /// The two tables, checked against a world.
 #[derive(Clone, Debug, Default)]
@@ -100,9 +101,6 @@ impl Pattern {
         Some(Pattern { name: Name::new(words.next()?), args: words.map(argument).collect(), holds })
     }
 }
-
-/// The tables as they are written.
-pub(crate) type Table = BTreeMap<String, Value>;
 
 impl Conduct {
     /// Reads the two tables from the text of a `world.toml`, for a domain whose actions have their actor first.

@@ -48,10 +48,9 @@ impl Coordinator {
     /// others are expected to be so too: a new plan would gain nothing.
     fn paces(&self) -> Vec<Paces> {
         let status = self.fleet.view.status();
-        // Steps that continue may be slow without anybody knowing it yet.
-        let now = self.continuity().map(|_| Time::from_units(status.time));
+        // A step that continues may be slow without being late yet.
+        let now = status.paused_at.or(self.continuity().map(|_| Time::from_units(status.time)));
         let measured = |agent: AgentId, by: Option<Time>| {
-            let by = by.or(now);
             let is_known = |pace: &&Pace| pace.agent == agent && by.is_none_or(|now| pace.known_at <= now);
             let last = status.paces.iter().rfind(is_known);
             let pace = last.map_or(self.fleet.tempo.pace(agent), |pace| pace.factor);
@@ -74,7 +73,7 @@ impl Coordinator {
         let paces = |member: usize| {
             let allowed = self.mission.allowance.paces.iter().find(|(other, _)| *other == member);
             Paces {
-                expected: measured(AgentId(member as u16), status.paused_at).max(common),
+                expected: measured(AgentId(member as u16), now).max(common),
                 allowed: allowed.map_or(common, |(_, pace)| pace.max(common)),
             }
         };

@@ -403,7 +403,7 @@ impl Missions {
         }
         let tidy = BTreeMap::from_iter(changes.tidy);
         for (key, mut status) in changes.finished {
-            status.submission.tidy = tidy.get(&key).copied();
+            status.submission.tidy = status.submission.tidy.or(tidy.get(&key).copied());
             self.next = self.next.max(key + 1);
             self.remove(key);
             if self.finished.len() == MAX_FINISHED {

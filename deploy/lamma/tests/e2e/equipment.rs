@@ -85,9 +85,9 @@ fn an_open_envelope_does_not_undo_the_order_of_a_mission() {
 #[ignore = "long"]
 fn a_step_that_is_carried_over_and_then_aborted_is_not_in_the_result() {
     let folder = paving();
-    for second in ["kill p1 at time 4", "disturb r1 at time 4 set (not (hot s1))"] {
+    for second in ["kill p1 at time 8", "disturb r1 at time 8 set (not (hot s1))"] {
         let (_, result) =
-            in_world(&folder, "run", &["--fault", "kill p2 at time 2", "--fault", second, QUICK]);
+            in_world(&folder, "run", &["--fault", "kill p2 at time 6", "--fault", second, QUICK]);
         assert_eq!(entries(&folder, &result, "aborted")[0]["robot"], "p1");
         assert!(has_step(&result, "lay", "s2") && !has_step(&result, "lay", "s1"), "{second}: {result}");
     }

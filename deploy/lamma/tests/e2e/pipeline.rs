@@ -128,7 +128,7 @@ fn a_failed_step_costs_little_and_never_the_goal() {
 /// The scheduler gives all of a total to one robot, in the first plan and in the repair.
 #[test]
 #[ignore = "long"]
-fn improvers_log_their_gain_and_share_out_a_total_again_after_a_failed_step() {
+fn improvers_log_their_gain_which_a_failed_step_does_not_lose() {
     let folder = Folder::new("repair-of-a-total");
     let (code, result) =
         run(&folder, &case("repair-of-a-total"), &["--time-limit=600", "--fault=fail tanker1 at time 20"]);
@@ -141,8 +141,8 @@ fn improvers_log_their_gain_and_share_out_a_total_again_after_a_failed_step() {
     assert!(after < before && number(first("reinsertion"), "us") > 0.0, "{stages:?}");
     assert!((number(first("reinsertion"), "gain") - (1.0 - after / before)).abs() < 1e-6, "{stages:?}");
 
-    let resumed = stages.iter().rfind(|entry| entry["stage"] == "reinsertion").unwrap();
-    assert!(resumed != first("reinsertion") && number(resumed, "gain") > 0.5, "{stages:?}");
+    // The rest of the plan still holds, so the team goes on with it.
+    assert_eq!(stages.iter().filter(|entry| entry["stage"] == "reinsertion").count(), 1, "{stages:?}");
     let clean = number(&entries(&folder, &result, "plan")[0], "makespan");
     assert!(number(&result["plan"], "makespan") <= 1.25 * clean, "{clean}: {stages:?}");
 }

@@ -61,7 +61,7 @@ impl TimedInterpreter {
         let predecessors = constraints.predecessors(steps.len());
         let mut users: BTreeMap<Target, Users> = BTreeMap::new();
         let mut latest: Vec<Option<usize>> = vec![None; steps.len()];
-        let running = RunningUses::of(self, state, constraints);
+        let running = RunningUses::of(self, state, constraints.running, |act| constraints.occupied(act));
         let mut all = Vec::new();
         while let Some(moment) = run.next_moment()? {
             for Executed { event, time, mut uses } in serialise(moment) {

@@ -7,8 +7,7 @@ use lamma_pddl::durative::Moment;
 
 use super::action::{TimedAction, TimedInterpreter};
 use super::clock::{Ticks, seconds, ticks_above};
-use super::footprint::{Footprint, Release, Target};
-use super::schedule::Constraints;
+use super::footprint::{Footprint, Release, Target, Use};
 use crate::interpreter::WorldState;
 use crate::plan::GroundAct;
 
@@ -54,13 +53,19 @@ impl TimedInterpreter {
 pub(super) struct RunningUses(BTreeMap<Target, Vec<(usize, Moment, Release)>>);
 
 impl RunningUses {
-    pub fn of(timed: &TimedInterpreter, state: &WorldState, constraints: &Constraints<'_>) -> Self {
+    /// `occupied` gives the robots of an action, as targets.
+    pub fn of<I: Iterator<Item = (Target, Use)>>(
+        timed: &TimedInterpreter,
+        state: &WorldState,
+        running: &[Running],
+        occupied: impl Fn(&GroundAct) -> I,
+    ) -> Self {
         let mut all = RunningUses::default();
-        for (position, step) in constraints.running.iter().enumerate() {
+        for (position, step) in running.iter().enumerate() {
             let Ok(action) = timed.action(&step.act) else { continue };
             let ([at_start, mut at_end], [start, end]) =
                 (timed.running_footprints(state, &action), step.ticks());
-            at_end.extend(constraints.occupied(&step.act));
+            at_end.extend(occupied(&step.act));
             for (uses, moment, time) in [(at_start, Moment::Start, start), (at_end, Moment::End, end)] {
                 for (target, how) in uses {
                     let mut release = Release::default();
