@@ -35,7 +35,7 @@ pub struct SlowSpell {
 }
 
 /// The ascending times at which a robot fails. A restarted process must get the same ones.
-pub type FailureTimes = Box<dyn Iterator<Item = f64> + Send>;
+pub type FailureTimes = Box<dyn Iterator<Item = f64> + Send + Sync>;
 
 /// What the sequencer brings about.
 #[derive(Default)]

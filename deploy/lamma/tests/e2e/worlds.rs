@@ -111,7 +111,11 @@ fn the_explanation_follows_the_final_plan() {
                 texts(awards.iter().filter(|award| award["subtask"] == subtask["id"]), "winner"),
                 acting
             );
-            assert_eq!(subtask["robots"], serde_json::json!(acting), "{result}");
+            let works = |award: &&Value| {
+                award["subtask"] == subtask["id"] && award["why"] != "it puts back what the work has changed"
+            };
+            let working = texts(awards.iter().filter(works), "winner");
+            assert_eq!(subtask["robots"], serde_json::json!(working), "{result}");
         }
     }
 }

@@ -146,7 +146,7 @@ fn explained(
 ) -> Planned {
     let mut planned = Planned { unrestored, ..market.explain(plan, declined) };
     if market.request.restore.is_some() {
-        tidy::assign_restoring_steps(&mut planned, &market.request.subgoals);
+        tidy::assign_restoring_steps(&mut planned, market.request);
     }
     planned
 }

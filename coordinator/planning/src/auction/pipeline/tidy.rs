@@ -10,6 +10,7 @@ use lamma_bidding::schema::effects;
 use lamma_pddl::ast::{Condition, Effect};
 use lamma_planner::timed::SEPARATION;
 use lamma_planner::{GroundCondition, Literal, WorldState};
+use lamma_protocol::record::Awarded;
 
 use crate::auction::bidding::exchange::Exchange;
 use crate::auction::bidding::market::{BidRecord, Market, View};
@@ -18,6 +19,7 @@ use crate::mission::understand::{MissionSpec, Subgoal};
 use crate::operations::stranding;
 use crate::plan::Plan;
 use crate::plan::advance::{advanced, missed_deadlines};
+use crate::plan::award::Award;
 use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
@@ -385,8 +387,8 @@ fn bidders(market: &Market<'_>, lot: &Lot, literal: &Literal) -> Vec<usize> {
 
 /// Gives each run of restoring steps to the lasting sub-goal after whose work it tidies up, so that a standing team's
 /// mission ends only after them. An intermediate sub-goal is reached with its own steps, and gets no further ones.
-pub(super) fn assign_restoring_steps(planned: &mut Planned, subgoals: &[Subgoal]) {
-    let plan = &mut planned.plan;
+pub(super) fn assign_restoring_steps(planned: &mut Planned, request: &Request) {
+    let (plan, subgoals) = (&mut planned.plan, &request.subgoals);
     let lasting_after = |first: usize| {
         let mut followers = BTreeSet::from([first]);
         for (index, subgoal) in subgoals.iter().enumerate().skip(first) {
@@ -409,8 +411,22 @@ pub(super) fn assign_restoring_steps(planned: &mut Planned, subgoals: &[Subgoal]
             step.act.args.iter().any(|arg| objects.contains(arg)).then_some(*subgoal)
         });
         let owner = served.and_then(lasting_after).or_else(|| subgoals.iter().rposition(|it| it.lasting));
-        plan.ends[index].subgoals.extend(owner);
+        let (Some(subgoal), member) = (owner, end.member) else { continue };
+        if !plan.ends.iter().any(|it| it.member == member && !it.idle && it.subgoals.contains(&subgoal)) {
+            planned.awards.push(award_for_restoring(request, subgoal, member));
+        }
+        plan.ends[index].subgoals.push(subgoal);
     }
+}
+
+/// Explains why a robot has steps for a sub-goal whose work others do.
+fn award_for_restoring(request: &Request, subgoal: usize, winner: usize) -> Awarded {
+    let Subgoal { id, goal, .. } = &request.subgoals[subgoal];
+    let (bids, unable, example) = Default::default();
+    let award = Award { subgoal, goal: goal.clone(), winner, named: false, bids, unable, example };
+    let mut entry = award.tell(&request.team, id);
+    entry.why = "it puts back what the work has changed".into();
+    entry
 }
 
 /// The request in which other robots do the work after which its robots could not tidy up. A robot that cannot put
