@@ -10,6 +10,8 @@ use super::text::{follows, has_word, listed};
 
 /// With one of these, a later clause may replace an earlier one instead of following it.
 const ALTERNATIVES: &str = "no not t actually instead sorry rather wait mean or if otherwise unless";
+/// With one of these, a clause may only refer to a step, as in "and let robot2 do it", or report an earlier one.
+const REFERENCES: &str = "do does did yesterday earlier ago previously";
 
 /// The readings of the single clauses, if one of them has a step that the `whole` reading lacks, and all are clear.
 pub fn stages(
@@ -27,7 +29,8 @@ pub fn stages(
     commands.retain(|clause| clause.references().next().is_some() || clause.pieces.len() > 1);
     let subjects = Vec::from_iter(commands.iter().flat_map(subjects));
     let recurs = |kind: &str| subjects.iter().filter(|subject| **subject == kind).count() > 1;
-    if whole.hint || has_word(text, ALTERNATIVES) || !subjects.iter().any(|kind| recurs(kind)) {
+    let is_plain_sequence = !has_word(text, ALTERNATIVES) && !has_word(text, REFERENCES);
+    if whole.hint || !is_plain_sequence || !subjects.iter().any(|kind| recurs(kind)) {
         return None;
     }
     let (mut stages, mut is_lost) = (Vec::new(), false);
