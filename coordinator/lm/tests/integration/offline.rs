@@ -249,7 +249,8 @@ fn other_languages_are_asked_for_in_english() {
 in_both_tiers!(any_text_is_survived);
 /// Whatever is said, only what is there is named, and the same is read again.
 fn any_text_is_survived(tier: Tier) {
-    proptest!(ProptestConfig::with_cases(tier.pick(2, 60)), |(text in "[ -~\u{e9}\u{4e00}\n]{0,200}")| {
+    let rng_seed = proptest::test_runner::RngSeed::Fixed(20_251);
+    proptest!(ProptestConfig { rng_seed, ..ProptestConfig::with_cases(tier.pick(2, 60)) }, |(text in "[ -~\u{e9}\u{4e00}\n]{0,200}")| {
         let objects = room("FloorPlan301");
         let answer = read(&text, objects.clone());
         prop_assert_eq!(&answer, &read(&text, objects.clone()));

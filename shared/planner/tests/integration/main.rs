@@ -7,6 +7,7 @@ mod numbers;
 mod partial_order;
 mod plain_makespan;
 mod random_tasks;
+mod seeded;
 mod shared_data;
 mod support;
 mod temporal;

@@ -20,6 +20,8 @@ use lamma_planner::{
 use lamma_tiers::{Tier, in_both_tiers};
 use proptest::prelude::*;
 
+use crate::seeded::seeded;
+
 const DOMAIN: &str = "(define (domain flat)
   (:requirements :typing :negative-preconditions :conditional-effects :disjunctive-preconditions)
   (:types robot thing place)
@@ -195,50 +197,83 @@ fn cases() -> u32 {
     std::env::var("LAMMA_CASES").ok().and_then(|n| n.parse().ok()).unwrap_or(40)
 }
 
+/// The linear plans that a schedule stands for. Two robots give each step at most two orders.
+fn linear_plans(steps: &[Vec<OperatorId>]) -> Vec<Vec<OperatorId>> {
+    let mut plans = vec![Vec::new()];
+    for step in steps {
+        let orders = BTreeSet::from([step.clone(), step.iter().rev().copied().collect()]);
+        let longer =
+            |plan: &Vec<OperatorId>| Vec::from_iter(orders.iter().map(|it| [&plan[..], it].concat()));
+        plans = plans.iter().flat_map(longer).collect();
+    }
+    plans
+}
+
+fn check_shortest_schedule(bits: u32, wanted: &BTreeSet<usize>) -> Result<(), TestCaseError> {
+    const LENGTH: usize = 4;
+    let goal = Condition::And(wanted.iter().map(|&g| parse_condition(GOALS[g]).unwrap()).collect());
+    let world = world(bits, goal.clone());
+    let domain = parse_domain(&Source::new("flat.pddl", DOMAIN)).unwrap().value;
+    let task = ground(&domain, &world.problem, &GroundLimits::default()).unwrap();
+    let free = Order::new(&world, GroundCondition::TRUE, &GroundCondition::TRUE);
+    let expected = brute_force(&world, &goal, &free, LENGTH);
+    let of = agents(&task);
+    let limits = MakespanLimits::default();
+    let Some(scheduler) = Scheduler::new(&task, &of) else {
+        prop_assert_eq!(expected, None, "a plan where the scheduler sees none");
+        return Ok(());
+    };
+    let found = scheduler.shortest(0, Some(12), &limits, &AtomicBool::new(false));
+    let bound = found.lower_bound.unwrap();
+    if let Some(expected) = expected {
+        prop_assert!(f64::from(bound) <= expected, "bound {} above a plan of {}", bound, expected);
+        let work = scheduler.work(16);
+        prop_assert!(f64::from(work) <= expected, "bound by work {} above a plan of {}", work, expected);
+    }
+    let Some(schedule) = found.schedule else { return Ok(()) };
+    prop_assert_eq!(schedule.makespan(), bound, "the first schedule on the way up meets the bound");
+    let ground = world.interpreter.ground_condition(&goal).unwrap();
+    // Deordering links a fact to its first maker, so a spare maker can lengthen some of the linear plans.
+    let mut shortest = f64::INFINITY;
+    for plan in linear_plans(&schedule.steps) {
+        let mut steps = Vec::new();
+        let mut state = world.initial.clone();
+        for operator in plan {
+            let action = world.interpreter.instantiate(&task.act(operator)).unwrap();
+            prop_assert!(
+                world.interpreter.apply(&mut state, &action).is_ok(),
+                "{} fails",
+                task.act(operator)
+            );
+            steps.push(TeamStep { agent: of[operator.index()] as usize, action: Arc::new(action) });
+        }
+        prop_assert!(world.interpreter.holds(&state, &ground), "an order of the steps misses the goal");
+        let order = deorder(&world.interpreter, &world.initial, steps, &ground, &[]).unwrap();
+        shortest = shortest.min(order.makespan());
+    }
+    prop_assert!(shortest <= f64::from(bound), "deordered {} of {}", shortest, bound);
+    Ok(())
+}
+
 in_both_tiers!(the_shortest_schedule_is_what_brute_force_finds);
 fn the_shortest_schedule_is_what_brute_force_finds(tier: Tier) {
-    proptest!(ProptestConfig::with_cases(tier.pick(1, cases())), |(
+    proptest!(seeded(tier.pick(1, cases())), |(
         bits in any::<u32>(),
         wanted in proptest::collection::btree_set(0usize..GOALS.len(), 1..4),
     )| {
-        const LENGTH: usize = 4;
-        let goal = Condition::And(wanted.iter().map(|&g| parse_condition(GOALS[g]).unwrap()).collect());
-        let world = world(bits, goal.clone());
-        let domain = parse_domain(&Source::new("flat.pddl", DOMAIN)).unwrap().value;
-        let task = ground(&domain, &world.problem, &GroundLimits::default()).unwrap();
-        let free = Order::new(&world, GroundCondition::TRUE, &GroundCondition::TRUE);
-        let expected = brute_force(&world, &goal, &free, LENGTH);
-        let of = agents(&task);
-        let limits = MakespanLimits::default();
-        let Some(scheduler) = Scheduler::new(&task, &of) else {
-            prop_assert_eq!(expected, None, "a plan where the scheduler sees none");
-            return Ok(());
-        };
-        let found = scheduler.shortest(0, Some(12), &limits, &AtomicBool::new(false));
-        let bound = found.lower_bound.unwrap();
-        if let Some(expected) = expected {
-            prop_assert!(f64::from(bound) <= expected, "bound {} above a plan of {}", bound, expected);
-            let work = scheduler.work(16);
-            prop_assert!(f64::from(work) <= expected, "bound by work {} above a plan of {}", work, expected);
-        }
-        if let Some(schedule) = found.schedule {
-            prop_assert_eq!(schedule.makespan(), bound, "the first schedule on the way up meets the bound");
-            let mut steps = Vec::new();
-            for operator in schedule.operators() {
-                let action = world.interpreter.instantiate(&task.act(operator)).unwrap();
-                steps.push(TeamStep { agent: of[operator.index()] as usize, action: Arc::new(action) });
-            }
-            let ground = world.interpreter.ground_condition(&goal).unwrap();
-            let order = deorder(&world.interpreter, &world.initial, steps, &ground, &[])
-                .map_err(|(i, v)| TestCaseError::fail(format!("step {i}: {v}")))?;
-            prop_assert!(order.makespan() <= f64::from(bound), "deordered {} of {}", order.makespan(), bound);
-        }
+        check_shortest_schedule(bits, &wanted)?;
     });
+}
+
+/// Its schedule lights `b` twice, once at the same time as `x` is put there.
+#[test]
+fn a_schedule_may_have_a_spare_maker() {
+    check_shortest_schedule(0b11_0100_0000, &BTreeSet::from([0, 1, 4])).unwrap();
 }
 
 in_both_tiers!(windows_shorten_plans_and_keep_them_valid);
 fn windows_shorten_plans_and_keep_them_valid(tier: Tier) {
-    proptest!(ProptestConfig::with_cases(tier.pick(1, cases())), |(
+    proptest!(seeded(tier.pick(1, cases())), |(
         draws in proptest::collection::vec(any::<u8>(), 5..60),
         wanted in proptest::collection::vec(any::<u8>(), 1..5),
     )| {
@@ -423,7 +458,7 @@ fn need(task: &Task, world: &World, condition: &GroundCondition) -> Need {
 
 in_both_tiers!(no_schedule_in_order_is_shorter_than_the_bound_says);
 fn no_schedule_in_order_is_shorter_than_the_bound_says(tier: Tier) {
-    proptest!(ProptestConfig::with_cases(tier.pick(1, cases())), |(
+    proptest!(seeded(tier.pick(1, cases())), |(
         bits in any::<u32>(),
         first in 0usize..GOALS.len(),
         then in 0usize..GOALS.len(),

@@ -16,6 +16,8 @@ use lamma_planner::{GroundAct, GroundCondition, Interpreter, WorldState};
 use lamma_tiers::{Tier, in_both_tiers};
 use proptest::prelude::*;
 
+use crate::seeded::seeded;
+
 const DOMAIN: &str = "(define (domain flat)
   (:requirements :typing :negative-preconditions :conditional-effects :universal-preconditions)
   (:types robot thing place lamp)
@@ -176,7 +178,7 @@ fn carry_out(
 
 in_both_tiers!(every_allowed_order_reaches_the_goal);
 fn every_allowed_order_reaches_the_goal(tier: Tier) {
-    proptest!(ProptestConfig::with_cases(tier.pick(8, 400)), |(
+    proptest!(seeded(tier.pick(8, 400)), |(
         draws in proptest::collection::vec(any::<usize>(), 20..400),
         wanted in proptest::collection::vec(any::<usize>(), 1..4),
         orders in proptest::collection::vec(proptest::collection::vec(any::<usize>(), 7..30), 6),
@@ -233,7 +235,7 @@ fn all_interleavings(world: &World, order: &PartialOrder, goal: &GroundCondition
 
 in_both_tiers!(every_interleaving_that_the_gates_allow_reaches_the_goal);
 fn every_interleaving_that_the_gates_allow_reaches_the_goal(tier: Tier) {
-    proptest!(ProptestConfig::with_cases(tier.pick(4, 200)), |(
+    proptest!(seeded(tier.pick(4, 200)), |(
         draws in proptest::collection::vec(any::<usize>(), 20..400),
         wanted in proptest::collection::vec(any::<usize>(), 1..4),
     )| {

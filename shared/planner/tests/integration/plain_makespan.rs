@@ -119,7 +119,7 @@ fn first(task: &Task) -> Option<Vec<OperatorId>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 40, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(crate::seeded::seeded(40))]
 
     #[test]
     fn the_planning_graph_excludes_no_schedule(
