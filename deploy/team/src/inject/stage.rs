@@ -21,6 +21,11 @@ use crate::run::spec::RunSpec;
 const TAKES: [&str; 2] = ["PickupObject", "PickupTogether"];
 const LEAVES: [&str; 4] = ["PutObject", "PutTogether", "DropHandObject", "ThrowObject"];
 
+/// Logical time stands still until the victims of a timed kill are dead, so they need not notice it at once. Each looks for
+/// its mark once in this interval times their number, which keeps their total load constant.
+const LOOK_PER_VICTIM: Duration = Duration::from_millis(2);
+const LONGEST_LOOK: Duration = Duration::from_millis(250);
+
 /// Puts the faults of a run in front of the endpoint of one of its nodes; gives it back as it is if there are none.
 pub fn staged<B: Bus>(
     bus: B,
@@ -38,6 +43,18 @@ pub fn staged<B: Bus>(
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
     let sequenced = hides || super::sequencer::has_timed_faults(spec)?;
     let traps = traps(spec, &faults, bus.node());
+    // The coordinator's endpoint also tells the others of phases and schedules.
+    let has_bad_links = always.is_some() || faults.iter().any(|fault| matches!(fault, Fault::Link(..)));
+    if traps.is_empty() && !has_bad_links && bus.node() != Node::Coordinator {
+        return Ok(Err(bus));
+    }
+    let is_timed = |trap: &Trap| trap.when == When::Phase(kill_mark(trap.id));
+    let victims = faults.iter().filter(|fault| matches!(fault, Fault::Process(_, _, Point::Time(_)))).count();
+    let look_every = if traps.iter().all(is_timed) {
+        (LOOK_PER_VICTIM * victims as u32).min(LONGEST_LOOK)
+    } else {
+        Duration::ZERO
+    };
     let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
     let tell = move |landing: &Landing| {
         let fault = faults.get(landing.fault as usize - 1).map(ToString::to_string).unwrap_or_default();
@@ -48,7 +65,7 @@ pub fn staged<B: Bus>(
     };
     let always = always.unwrap_or_default();
     let staged = StagedBus::new(bus, always, spec.seed, traps, board, life).telling(Box::new(tell));
-    Ok(Ok(ScheduleTap::new(staged, sequenced.then_some(folder))))
+    Ok(Ok(ScheduleTap::new(staged.looking_every(look_every), sequenced.then_some(folder))))
 }
 
 /// Who is started again after a kill, and how long after it. Who holds a thing is not known yet: any robot may be hit.

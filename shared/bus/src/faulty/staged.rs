@@ -45,6 +45,8 @@ pub struct StagedBus<B: Bus> {
     phase: String,
     state: State,
     tell: Option<Teller>,
+    /// How often the board is looked at.
+    look_every: Duration,
 }
 
 /// Hears of a fault just before it lands.
@@ -102,6 +104,7 @@ impl<B: Bus> StagedBus<B> {
             phase: String::new(),
             state: State::Alive,
             tell: None,
+            look_every: LOOK,
         }
     }
 
@@ -109,6 +112,14 @@ impl<B: Bus> StagedBus<B> {
     #[must_use]
     pub fn telling(mut self, tell: Teller) -> Self {
         self.tell = Some(tell);
+        self
+    }
+
+    /// The same, but it looks at the board only this often. For traps that need not spring at once.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn looking_every(mut self, interval: Duration) -> Self {
+        self.look_every = interval.max(LOOK);
         self
     }
 
@@ -330,7 +341,7 @@ impl<B: Bus> StagedBus<B> {
             (Stage::Waiting, When::At(time)) if *time > self.opened.elapsed() => {
                 Some(*time - self.opened.elapsed())
             }
-            (Stage::Waiting, When::Phase(_) | When::Following(..)) => Some(LOOK),
+            (Stage::Waiting, When::Phase(_) | When::Following(..)) => Some(self.look_every),
             (Stage::Waiting | Stage::Over, _) => None,
         };
         let still = if let State::Still(until, _) = &self.state { until.map(left) } else { None };
@@ -425,7 +436,10 @@ impl<B: Bus> Bus for StagedBus<B> {
 
     fn follow(&mut self, interest: &dyn Fn() -> Option<Interest>) {
         // A trap may cut the link later, or wait until the whole team stands still.
-        if self.traps.is_empty() {
+        let ignores_frames = |Set { trap, .. }: &Set| {
+            matches!((&trap.harm, &trap.when), (Harm::Kill, When::Phase(_))) && trap.holding.is_none()
+        };
+        if self.traps.iter().all(ignores_frames) {
             self.inner.follow(interest);
         }
     }
