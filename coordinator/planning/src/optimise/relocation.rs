@@ -43,7 +43,7 @@ impl Optimiser for Relocation {
     fn propose(&self, space: &Space<'_>, plan: &Plan) -> Proposal {
         let mut search = Search { space, reserved: Reserved::of(space.task), budget: BUDGET };
         let mut best: Option<Plan> = None;
-        while let Some(better) = search.first_better(best.as_ref().unwrap_or(plan)) {
+        while let Some(better) = search.better(best.as_ref().unwrap_or(plan)) {
             best = Some(better);
         }
         Proposal { plan: best, bound: 0 }
@@ -57,18 +57,28 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    fn first_better(&mut self, plan: &Plan) -> Option<Plan> {
+    /// The steps are tried in their given order, and then in the order of their starts. Only there can a robot that waits
+    /// for another one take over the step that it waits for.
+    fn better(&mut self, plan: &Plan) -> Option<Plan> {
+        self.first_better(&plan.steps, plan).or_else(|| {
+            let in_time = Draft::of(self.space.task.model, &plan.acts())?;
+            let is_same = in_time.acts().eq(plan.steps.iter().map(|step| &step.action.act));
+            if is_same { None } else { self.first_better(&in_time.steps, plan) }
+        })
+    }
+
+    fn first_better(&mut self, order: &[TeamStep], plan: &Plan) -> Option<Plan> {
         let model = self.space.task.model;
         let mut states = vec![model.start.clone()];
-        for step in &plan.steps {
+        for step in order {
             let mut next = states.last()?.clone();
             model.interpreter.apply(&mut next, &step.action).ok()?;
             states.push(next);
         }
-        for block in blocks(&plan.steps) {
-            let moved = Vec::from_iter(block.iter().map(|&at| plan.steps[at].clone()));
-            let rest = (0..plan.steps.len()).filter(|at| !block.contains(at));
-            let rest = Vec::from_iter(rest.map(|at| plan.steps[at].clone()));
+        for block in blocks(order) {
+            let moved = Vec::from_iter(block.iter().map(|&at| order[at].clone()));
+            let rest = (0..order.len()).filter(|at| !block.contains(at));
+            let rest = Vec::from_iter(rest.map(|at| order[at].clone()));
             let by_each = Vec::from_iter(self.space.members.iter().filter_map(|&m| self.done_by(m, &moved)));
             let insertions =
                 (0..=rest.len()).flat_map(|at| by_each.iter().map(move |steps| (at, &steps[..])));
