@@ -24,7 +24,7 @@ pub(crate) const LONG: usize = 100;
 /// The work for all literals together, in replayed steps.
 const EFFORT: usize = 300_000;
 /// Dependent steps of a timed plan are a thousandth apart, which makes no difference.
-const NOISE: f64 = 0.05;
+pub(super) const NOISE: f64 = 0.05;
 
 /// The plan with the steps that restore these literals as early as is worthwhile. The task has a lot for each.
 pub(crate) fn advanced(task: &DecomposedTask<'_>, mut plan: Plan, literals: &[Literal]) -> Plan {
@@ -49,7 +49,7 @@ pub(crate) fn missed_deadlines(task: &DecomposedTask<'_>, plan: &Plan) -> usize 
 }
 
 /// The steps in the order of their starts, so that a position among them is a point in time.
-fn in_time(task: &DecomposedTask<'_>, plan: &Plan) -> Option<Draft> {
+pub(super) fn in_time(task: &DecomposedTask<'_>, plan: &Plan) -> Option<Draft> {
     Draft::of(task.model, &plan.acts())
 }
 
@@ -88,8 +88,15 @@ fn is_affordable(task: &DecomposedTask<'_>, new: &Plan, old: &Plan, sooner: f64)
     let (after, before) = (new.score(task.model), old.score(task.model));
     let longer = after.makespan - before.makespan;
     let is_worth_it = longer <= NOISE || sooner + before.work - after.work > PATIENCE * longer + NOISE;
-    let costs_more = !task.model.objective.is_makespan() && after.objective > before.objective;
-    is_worth_it && !costs_more && missed_deadlines(task, new) <= missed_deadlines(task, old)
+    is_worth_it && is_as_good_but_for_time(task, new, old)
+}
+
+/// Whether a plan has no worse metric, and misses no more deadlines.
+pub(super) fn is_as_good_but_for_time(task: &DecomposedTask<'_>, new: &Plan, old: &Plan) -> bool {
+    let model = task.model;
+    let costs_more =
+        !model.objective.is_makespan() && new.score(model).objective > old.score(model).objective;
+    !costs_more && missed_deadlines(task, new) <= missed_deadlines(task, old)
 }
 
 /// The plan in which an object that is put aside between two uses goes to its own place, if that is no longer. A
@@ -294,7 +301,7 @@ impl<'a> Advance<'a> {
 }
 
 /// Whether a step takes its robot to one of its arguments. `Model::moves` also has actions that count free hands.
-fn is_move(model: &Model, act: &GroundAct) -> bool {
+pub(super) fn is_move(model: &Model, act: &GroundAct) -> bool {
     let Some(action) = model.team.domain.actions.iter().find(|it| it.name == act.action) else {
         return false;
     };
@@ -305,7 +312,7 @@ fn is_move(model: &Model, act: &GroundAct) -> bool {
     destinations(action).iter().any(|place| place.args.iter().all(is_given))
 }
 
-fn with_actor(model: &Model, act: &GroundAct, robot: usize) -> GroundAct {
+pub(super) fn with_actor(model: &Model, act: &GroundAct, robot: usize) -> GroundAct {
     let mut act = act.clone();
     if let Some(actor) = act.args.first_mut() {
         *actor = model.name(robot).clone();

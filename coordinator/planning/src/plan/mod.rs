@@ -9,6 +9,7 @@
 pub(crate) mod access;
 pub(crate) mod advance;
 pub mod allocation;
+pub(crate) mod approach;
 pub mod award;
 pub(crate) mod canonical;
 mod causal;
@@ -25,6 +26,7 @@ pub mod lots;
 pub mod model;
 pub mod order;
 pub mod own_methods;
+pub(crate) mod postpone;
 pub mod request;
 mod resource;
 pub mod retime;

@@ -2,7 +2,7 @@
 //!
 //! The goal is planned for first, so tidying cannot make a mission fail. Robots then bid for each undone literal from
 //! the end of that plan. While the plan is improved, the literals are further lots of the task, so a bound refers to
-//! tidy plans. At last the restoring steps are advanced.
+//! tidy plans. At last the restoring steps are advanced, and appliances are switched on later.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,10 +19,12 @@ use crate::mission::understand::{MissionSpec, Subgoal};
 use crate::operations::stranding;
 use crate::plan::Plan;
 use crate::plan::advance::{advanced, missed_deadlines};
+use crate::plan::approach::with_plain_moves;
 use crate::plan::award::Award;
 use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
+use crate::plan::postpone::postponed;
 use crate::plan::request::{Planned, Request};
 use crate::plan::task::DecomposedTask;
 
@@ -103,6 +105,18 @@ impl<'a> Tidier<'a> {
     /// The wanted literals that are false at some point of the plan. Objects come first, since they go back through
     /// doors that are closed afterwards.
     fn touched(&self, plan: &Plan) -> Vec<Touched> {
+        let (model, mut touched) = (self.task.model, self.changed(plan));
+        let end = model.whole(&plan.end);
+        let asked = Asked::in_state(&self.task.request.subgoals, &model.interpreter, &end);
+        touched.retain(|literal, _| self.is_wanted(literal, &asked, &end));
+        let mut touched =
+            Vec::from_iter(touched.into_iter().map(|(literal, undone_by)| Touched { literal, undone_by }));
+        touched.sort_by_key(|it| !it.literal.holds);
+        touched
+    }
+
+    /// The same with those that the goal has a say in, each with the step that has last undone it.
+    fn changed(&self, plan: &Plan) -> BTreeMap<Literal, Option<usize>> {
         let (model, restore) = (self.task.model, self.restore);
         let end = model.whole(&plan.end);
         let is_undone = |it: &&Literal| !holds(it, &model.start.facts) || !holds(it, &end.facts);
@@ -124,11 +138,6 @@ impl<'a> Tidier<'a> {
                 }
             }
         }
-        let asked = Asked::in_state(&self.task.request.subgoals, &model.interpreter, &end);
-        touched.retain(|literal, _| self.is_wanted(literal, &asked, &end));
-        let mut touched =
-            Vec::from_iter(touched.into_iter().map(|(literal, undone_by)| Touched { literal, undone_by }));
-        touched.sort_by_key(|it| !it.literal.holds);
         touched
     }
 
@@ -245,6 +254,11 @@ impl<'a> Tidier<'a> {
         let task = self.task_with(&restored);
         if let Some(traced) = retraced(&task, &plan).filter(|_| !restored.is_empty()) {
             plan = advanced(&task, traced, &restored);
+        }
+        if !task.request.has_own_method() {
+            let changed = Vec::from_iter(self.changed(&plan).into_keys());
+            plan = postponed(&task, plan, &changed);
+            plan = with_plain_moves(&task, &plan).unwrap_or(plan);
         }
         self.settle(plan)
     }
