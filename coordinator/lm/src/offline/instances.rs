@@ -69,6 +69,9 @@ pub fn bind(reading: &mut Reading, text: &str, references: &[&Reference], room: 
 
 /// "The pillow from the bed" is a pillow that lies there.
 pub fn select_by_source(reading: &mut Reading, text: &str, references: &[&Reference], room: &Room<'_>) {
+    for source in references.iter().filter(|it| follows(text, it.span.start, "from off")) {
+        drop_members_elsewhere(reading, source, references, room);
+    }
     for pair in references.windows(2).filter(|pair| follows(text, pair[1].span.start, "from off")) {
         let (Some(kind), Some(places)) = (pair[0].noun.kind(room), names(pair[1], room)) else { continue };
         let there: Vec<_> = room
@@ -83,4 +86,31 @@ pub fn select_by_source(reading: &mut Reading, text: &str, references: &[&Refere
             single.for_each(|wish| wish.kind.clone_from(&one.name));
         }
     }
+}
+
+/// "The cutlery off the table" is not the knife on the counter. The network gives a class as one wish for each member.
+fn drop_members_elsewhere(
+    reading: &mut Reading,
+    source: &Reference,
+    references: &[&Reference],
+    room: &Room<'_>,
+) {
+    let places = source.noun.candidates(room);
+    let previous = references.iter().map(|it| it.span.end).filter(|end| *end <= source.span.start).max();
+    let words = previous.unwrap_or(0)..source.span.start;
+    let is_member = |wish: &Wish| {
+        let is_named =
+            references.iter().any(|it| it.noun.candidates(room).contains(&room.kind_of(&wish.kind)));
+        !is_named && wish.place.is_some() && wish.said.first().is_some_and(|at| words.contains(at))
+    };
+    let is_there = |wish: &Wish| {
+        room.all(&wish.kind).iter().any(|thing| places.iter().any(|place| room.lies_in(thing, place)))
+    };
+    if !reading.wishes.iter().any(|wish| is_member(wish) && is_there(wish)) {
+        return;
+    }
+    let kept = reading.wishes.drain(..).enumerate().filter(|(_, wish)| !is_member(wish) || is_there(wish));
+    let (origins, wishes): (Vec<usize>, Vec<Wish>) = kept.unzip();
+    reading.wishes = wishes;
+    reading.renumber(&origins);
 }

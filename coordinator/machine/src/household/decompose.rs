@@ -22,8 +22,10 @@ pub use super::grounding::{given, ground, score_goal};
 use super::needs::TeamPlanner;
 use super::read_back::read_back;
 use super::restrictions::{further_bans, keep_states};
+use super::rinsing::with_rinsing;
 use super::switches::with_paired_switches;
 use super::unseen::Knowledge;
+use super::worktops::with_worktops;
 use crate::baselines::written::{NotWritten, WriteInput};
 use crate::language::interpreted::{Candidate, Interpreted};
 use lamma_planning::mission::instruction::Instruction;
@@ -39,30 +41,33 @@ pub fn decompose(
     instruction: &Instruction,
     cancel: &AtomicBool,
 ) -> Understood {
-    interpret_in_household(model, world, facts, instruction, cancel).into_understood()
+    interpret_in_household(model, world, facts, instruction, false, cancel).into_understood()
 }
 
 /// The same, with the read-back or the readings that a question offers. Markers among the facts say which are unknown.
+/// A mission that `is_tidy` also has its items worked on in a fit place.
 #[doc(hidden)]
 pub fn interpret_in_household(
     model: &mut dyn LanguageModel,
     world: &WorldSetup,
     facts: &BTreeSet<GroundAtom>,
     instruction: &Instruction,
+    is_tidy: bool,
     cancel: &AtomicBool,
 ) -> Interpreted {
     let knowledge = Knowledge::of(facts);
+    let alternatives = knowledge.alternatives(world, &instruction.text);
+    let scene = |facts| Scene { world, facts, adds_stages: is_tidy && knowledge.is_complete() };
     if model.name() != "offline" {
         let mut request = request(world, &knowledge.known(), instruction);
         knowledge.label(&mut request.objects);
-        let interpreted = read(model, world, &knowledge.believed, request, instruction, cancel);
+        let interpreted = read(model, scene(&knowledge.believed), request, instruction, cancel);
         return Interpreted { stand_in: model.stand_in(), ..interpreted };
     }
     // The built-in model takes every place for certain, so its reading must be the same wherever the unseen items are.
     let mut read_in =
-        |facts| read(model, world, facts, request(world, facts, instruction), instruction, cancel);
+        |facts| read(model, scene(facts), request(world, facts, instruction), instruction, cancel);
     let mut likeliest = read_in(&knowledge.believed);
-    let alternatives = knowledge.alternatives(world, &instruction.text);
     if alternatives.iter().all(|facts| means_the_same(&likeliest, &read_in(facts))) {
         return likeliest;
     }
@@ -90,18 +95,27 @@ fn means_the_same(one: &Interpreted, other: &Interpreted) -> bool {
     }
 }
 
+/// What a reading is grounded in.
+#[derive(Clone, Copy)]
+struct Scene<'a> {
+    world: &'a WorldSetup,
+    facts: &'a BTreeSet<GroundAtom>,
+    /// Whether sub-tasks are added that a careful person would take for granted.
+    adds_stages: bool,
+}
+
 fn read(
     model: &mut dyn LanguageModel,
-    world: &WorldSetup,
-    facts: &BTreeSet<GroundAtom>,
+    scene: Scene<'_>,
     mut request: Request,
     instruction: &Instruction,
     cancel: &AtomicBool,
 ) -> Interpreted {
+    let Scene { world, facts, .. } = scene;
     let (said, answers) = split(&instruction.text);
     if let Some(last) = answers.last().filter(|_| model.name() == "offline") {
         let completed = completed(model, &request, cancel);
-        let rivals = distinct_missions(world, facts, &completed);
+        let rivals = distinct_missions(scene, &completed);
         if rivals.len() > 1 && !instruction.assume {
             let question = format!("Where does \"{last}\" belong?");
             return Interpreted::asking(Clarification { question, ..Clarification::default() }, rivals);
@@ -130,9 +144,8 @@ fn read(
         Ok(answer) => answer,
         Err(error) => return Understood::from(error).into(),
     };
-    let candidate = |reading: &Decomposition, supplement: &Supplement| {
-        candidate(world, facts, &request, supplement, reading)
-    };
+    let candidate =
+        |reading: &Decomposition, supplement: &Supplement| candidate(scene, &request, supplement, reading);
     let mut decomposition = match answer {
         Answer::Understood(decomposition) => decomposition,
         Answer::Clarify(question) => {
@@ -197,15 +210,11 @@ fn completed(
     understood
 }
 
-fn distinct_missions(
-    world: &WorldSetup,
-    facts: &BTreeSet<GroundAtom>,
-    readings: &[(Request, Decomposition)],
-) -> Vec<Candidate> {
+fn distinct_missions(scene: Scene<'_>, readings: &[(Request, Decomposition)]) -> Vec<Candidate> {
     let mut distinct: Vec<Candidate> = Vec::new();
     for (request, reading) in readings {
         let supplement = Supplement::of(&Constraints::of(request));
-        let Ok(next) = candidate(world, facts, request, &supplement, reading) else {
+        let Ok(next) = candidate(scene, request, &supplement, reading) else {
             continue;
         };
         let is_known = distinct.iter().any(|known| known.mission.asks_the_same(&next.mission));
@@ -217,13 +226,20 @@ fn distinct_missions(
 }
 
 fn candidate(
-    world: &WorldSetup,
-    facts: &BTreeSet<GroundAtom>,
+    Scene { world, facts, adds_stages }: Scene<'_>,
     request: &Request,
     supplement: &Supplement,
     decomposition: &Decomposition,
 ) -> Result<Candidate, String> {
-    let decomposition = &with_paired_switches(world, facts, &request.instruction, decomposition);
+    let mut decomposition = with_paired_switches(world, facts, &request.instruction, decomposition);
+    // Further steps could break these.
+    let is_restricted =
+        supplement.has_deadline() || !supplement.prohibitions.is_empty() || !supplement.avoided.is_empty();
+    if adds_stages && !is_restricted {
+        decomposition = with_rinsing(world, facts, &request.instruction, &decomposition);
+        decomposition = with_worktops(world, facts, &decomposition);
+    }
+    let decomposition = &decomposition;
     let mut mission = MissionSpec::from(ground(world, decomposition)?);
     let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
     let named = [named_in(&request.instruction, &team), named_robots(request)].concat();

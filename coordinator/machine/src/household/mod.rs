@@ -6,6 +6,8 @@ mod grounding;
 mod needs;
 mod read_back;
 mod restrictions;
+mod rinsing;
 mod switches;
 pub mod team;
 mod unseen;
+mod worktops;

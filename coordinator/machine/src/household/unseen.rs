@@ -30,6 +30,10 @@ impl Knowledge {
         knowledge
     }
 
+    pub fn is_complete(&self) -> bool {
+        self.unknown.is_empty()
+    }
+
     /// The believed facts without the assumed ones.
     pub fn known(&self) -> BTreeSet<GroundAtom> {
         self.believed.difference(&self.unknown).cloned().collect()

@@ -35,6 +35,8 @@ pub struct TurnReading {
     /// The instruction, with the answers to questions about it.
     pub text: String,
     pub assume: bool,
+    /// Whether the team will tidy up after the mission.
+    pub is_tidy: bool,
     pub state: WorldState,
     /// A marker atom for each hidden fact that is unknown.
     pub markers: Vec<GroundAtom>,

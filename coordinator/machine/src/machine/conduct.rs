@@ -49,6 +49,12 @@ impl Coordinator {
         wish.unwrap_or(by_default) && !self.care.conduct.restore.is_empty() && !self.is_written()
     }
 
+    /// Whether a run's instruction is to be read for a team that tidies up.
+    #[doc(hidden)]
+    pub fn tidies_after_instructions(&self) -> bool {
+        self.tidies(true, None)
+    }
+
     fn is_tidy_run(&self) -> bool {
         self.fleet.policy.gives_result
             && self.tidies(matches!(self.config.mission, Mission::Divide(None)), None)

@@ -129,6 +129,7 @@ impl Dialogue {
         let reading = TurnReading {
             text: full_text(&mission.status),
             assume: mission.status.submission.assume,
+            is_tidy: core.tidies(true, mission.status.submission.tidy),
             state: core.expected_state()?,
             markers: core.markers(),
             team: core.team().clone(),

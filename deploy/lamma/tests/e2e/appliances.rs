@@ -79,3 +79,52 @@ fn the_tap_of_the_named_basin_is_turned_on() {
     assert_ne!(of_sink, of_bathtub);
     assert_eq!(tap("Turn on the bathtub faucet"), of_bathtub);
 }
+
+#[test]
+fn an_appliance_is_switched_on_only_when_its_load_is_there() {
+    let coffee = Solved::new("FloorPlan2", "robot1", "Make me a cup of coffee in the mug");
+    coffee.has(&["PutObject Mug_1 CoffeeMachine_1", "SwitchOn CoffeeMachine_1", "SwitchOff CoffeeMachine_1"]);
+}
+
+#[test]
+#[ignore = "long"]
+fn a_tap_runs_only_while_something_is_under_it() {
+    let water = Solved::new("FloorPlan13", "robot1", "Fill the cup with water and put it on the counter");
+    water.has(&[
+        "PutObject Cup_1 SinkBasin_1",
+        "SwitchOn Faucet_1",
+        "SwitchOff Faucet_1",
+        "PickupObject Cup_1",
+    ]);
+    let rinsed = Solved::new("FloorPlan3", "robot1", "Rinse the potato, then slice it");
+    rinsed.has(&["PutObject Potato_1 SinkBasin_1", "SwitchOn Faucet_1", "SwitchOff Faucet_1", "SliceObject"]);
+}
+
+#[test]
+#[ignore = "long"]
+fn nothing_is_sliced_cracked_lit_or_served_behind_a_door() {
+    for (scene, instruction, steps) in [
+        ("FloorPlan23", "Slice the tomato", ["PutObject Tomato_1 CounterTop", "SliceObject Tomato_1"]),
+        ("FloorPlan11", "Fry an egg", ["PutObject Egg_1 CounterTop", "BreakObject Egg_1"]),
+        ("FloorPlan414", "Light the candle", ["PutObject Candle_1 CounterTop", "SwitchOn Candle_1"]),
+        (
+            "FloorPlan2",
+            "Slice the apple and put it in the bowl",
+            ["PutObject Bowl_1 CounterTop", "PutObject Apple_1 Bowl_1"],
+        ),
+    ] {
+        Solved::new(scene, "robot1,robot2", instruction).has(&steps);
+    }
+}
+
+#[test]
+#[ignore = "long"]
+fn a_class_of_objects_is_taken_only_from_the_place_that_is_named() {
+    let said = "Clear the plate and all the cutlery off the dining table and into the sink";
+    let cleared = Solved::new("FloorPlan23", "robot1", said);
+    assert_eq!(cleared.objects("PickupObject"), ["DiningTable_1"; 4]);
+    // Each move names what the robot then works on.
+    for pair in cleared.steps.chunks(2) {
+        assert!(pair[1].contains(pair[0].trim_start_matches("GoToObject ")), "{:#?}", cleared.steps);
+    }
+}

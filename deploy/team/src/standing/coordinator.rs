@@ -161,7 +161,7 @@ impl Decomposer {
         let (deadline, assume) = (self.deadline, self.assume);
         if let World::Household(setup) = &*self.world {
             let read = |model: &mut dyn LanguageModel, facts: &_, instruction: &Instruction| {
-                interpret_in_household(model, setup, facts, instruction, cancel)
+                interpret_in_household(model, setup, facts, instruction, turn.is_tidy, cancel)
             };
             return self.models.with(|model| {
                 let words = Words::Household(&read);

@@ -189,7 +189,7 @@ impl Setup {
                 read(Words::Household(&|model: &mut dyn LanguageModel,
                                         facts: &_,
                                         instruction: &Instruction| {
-                    interpret_in_household(model, household, facts, instruction, cancel)
+                    interpret_in_household(model, household, facts, instruction, turn.is_tidy, cancel)
                 }))
             }
         }
