@@ -4,6 +4,7 @@
 use crate::Random;
 use crate::edit::Edit;
 use crate::effort::Effort;
+use crate::ids::RobotId;
 use crate::model::Model;
 use crate::neighbourhood::Neighbourhood;
 use crate::sequencing::{Clock, Sequencing, Times};
@@ -66,7 +67,7 @@ pub(crate) fn search(
         let makespan = model.problem.makespan_weight * sequencing.times.makespan() as f64;
         (
             sequencing.times.lateness,
-            cost(sequencing) + makespan,
+            cost(sequencing) + cost_of_waits(model, sequencing, &sequencing.times) + makespan,
             smoothed(model, sequencing, &sequencing.times, per_tick),
         )
     };
@@ -116,6 +117,18 @@ fn cost(sequencing: &Sequencing) -> f64 {
     sequencing.itineraries.iter().map(|itinerary| itinerary.cost).sum()
 }
 
+/// What urgent operations cost beyond that, since their robots wait for others.
+fn cost_of_waits(model: &Model<'_>, sequencing: &Sequencing, times: &Times) -> f64 {
+    let mut cost = 0.0;
+    for (robot, itinerary) in RobotId::each(&sequencing.itineraries) {
+        for urgent in &itinerary.urgent {
+            let start = times.start(model, robot, &itinerary.activities[urgent.activity]);
+            cost += urgent.urgency * (start - urgent.start) as f64;
+        }
+    }
+    cost
+}
+
 /// The objective, with terms that reward progress off the critical path too: other robots' ends, and less work.
 fn smoothed(model: &Model<'_>, sequencing: &Sequencing, times: &Times, per_tick: f64) -> f64 {
     let makespan = times.makespan().max(1) as f64;
@@ -125,6 +138,7 @@ fn smoothed(model: &Model<'_>, sequencing: &Sequencing, times: &Times, per_tick:
     let busy: f64 = sequencing.itineraries.iter().map(|itinerary| itinerary.busy as f64).sum();
     let time = PARAMETERS.makespan * makespan + PARAMETERS.ends * norm + PARAMETERS.busy * busy / robots;
     cost(sequencing)
+        + cost_of_waits(model, sequencing, times)
         + model.problem.makespan_weight * time
         + per_tick * PARAMETERS.lateness * times.lateness as f64
 }

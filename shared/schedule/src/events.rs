@@ -2,7 +2,7 @@
 
 use crate::ids::{RobotId, Site};
 use crate::model::{Model, Recharge, resolve};
-use crate::problem::{NEVER, Network, OperationId, Time};
+use crate::problem::{NEVER, Network, Operation, OperationId, Time};
 use crate::route::evaluate;
 
 /// Takes that one step can have: its own, those of a recharge, and rides on the way to it.
@@ -70,6 +70,15 @@ pub(crate) struct Entry {
     pub duration: Time,
 }
 
+/// An activity whose delay has a cost.
+#[derive(Clone, Copy)]
+pub(crate) struct Urgent {
+    pub activity: usize,
+    pub urgency: f64,
+    /// Its start if the robot never waits.
+    pub start: Time,
+}
+
 #[derive(Clone, Default)]
 pub(crate) struct Itinerary {
     pub operations: Vec<usize>,
@@ -80,6 +89,8 @@ pub(crate) struct Itinerary {
     pub cost: f64,
     /// The sum of all delays.
     pub busy: Time,
+    /// The operations with an urgency.
+    pub urgent: Vec<Urgent>,
 }
 
 impl Itinerary {
@@ -89,6 +100,7 @@ impl Itinerary {
         let Some((outcome, recharges)) = evaluate(model, robot, &self.operations) else { return false };
         self.events.clear();
         self.activities.clear();
+        self.urgent.clear();
         self.rest = 0;
         self.busy = 0;
         self.cost = outcome.cost;
@@ -107,7 +119,10 @@ impl Itinerary {
                 writer.recharge(recharge);
             }
             match number {
-                Some(number) => writer.operation(model, number),
+                Some(number) => {
+                    writer.operation(model, number);
+                    writer.itinerary.note_urgency(&model.operations[number].spec, spec.ready);
+                }
                 None => writer.travel(spec.end),
             }
         }
@@ -115,6 +130,14 @@ impl Itinerary {
             writer.event(Action::Window { earliest: 0, latest: spec.horizon }, 0);
         }
         true
+    }
+
+    /// For the operation that has just been added.
+    fn note_urgency(&mut self, operation: &Operation, ready: Time) {
+        if operation.urgency > 0.0 {
+            let (activity, start) = (self.activities.len() - 1, ready + self.busy - operation.duration);
+            self.urgent.push(Urgent { activity, urgency: operation.urgency, start });
+        }
     }
 }
 

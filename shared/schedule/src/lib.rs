@@ -8,6 +8,7 @@
 
 mod annealing;
 mod classes;
+mod concern;
 mod construction;
 pub mod crews;
 mod edit;

@@ -104,7 +104,7 @@ impl<'a> Model<'a> {
         }
         for robot in &problem.robots {
             for id in &robot.initial {
-                model.jobs[id.job].is_fixed = true;
+                model.jobs[id.job].is_fixed = !(problem.moves_initial && model.is_movable(id));
             }
             model.initial.push(robot.initial.iter().map(|id| model.number(id)).collect());
         }
@@ -153,6 +153,12 @@ impl<'a> Model<'a> {
             self.subjobs.push(FlatSubjob { modes: first_mode..self.modes.len(), apart });
         }
         first_subjob..self.subjobs.len()
+    }
+
+    /// Whether the job of an operation is for one robot alone, and has no load on board yet.
+    fn is_movable(&self, id: &OperationId) -> bool {
+        let first = &self.operations[self.number(&OperationId { index: 0, ..*id })].spec;
+        self.jobs[id.job].recipes[id.recipe].len() == 1 && first.load.0.iter().all(|&amount| amount >= 0.0)
     }
 
     fn number(&self, id: &OperationId) -> usize {

@@ -47,7 +47,8 @@ impl std::ops::Sub for Load {
     }
 }
 
-/// What is to be scheduled. The objective is the sum of all costs, plus the makespan times `makespan_weight`.
+/// What is to be scheduled. The objective is the sum of all costs, plus the makespan times `makespan_weight`. The costs
+/// include each operation's end times its `urgency`.
 #[derive(Clone, Debug, Default)]
 pub struct Problem {
     /// The team.
@@ -64,6 +65,8 @@ pub struct Problem {
     pub makespan_weight: f64,
     /// Whether new work comes after a robot's initial route, instead of anywhere in it.
     pub initial_first: bool,
+    /// Whether the jobs of the initial routes may be moved, as far as that makes room for the other jobs.
+    pub moves_initial: bool,
 }
 
 /// A member of the team.
@@ -147,6 +150,8 @@ pub struct Operation {
     pub duration: Time,
     /// What it adds to the objective.
     pub cost: f64,
+    /// What each tick until its end adds to the objective.
+    pub urgency: f64,
     /// Its earliest start.
     pub earliest: Time,
     /// Its latest start.
@@ -175,6 +180,7 @@ impl Operation {
             exit: site,
             duration,
             cost: 0.0,
+            urgency: 0.0,
             earliest: 0,
             latest: NEVER,
             load: Load::default(),

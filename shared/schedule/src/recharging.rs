@@ -52,7 +52,7 @@ impl Label {
         (start <= operation.latest && charged).then(|| Label {
             at: resolve(operation.exit, arrived.at),
             time: start + operation.duration,
-            cost: arrived.cost + operation.cost,
+            cost: arrived.cost + operation.cost + operation.urgency * (start + operation.duration) as f64,
             charge: arrived.charge - operation.energy,
             last: arrived.last,
         })

@@ -42,7 +42,7 @@ impl Progress {
             self.time.max(operation.earliest) <= operation.latest && self.load.fits(&operation.most_load);
         self.at = resolve(operation.exit, self.at);
         self.time = self.time.max(operation.earliest) + operation.duration;
-        self.cost += operation.cost;
+        self.cost += operation.cost + operation.urgency * self.time as f64;
         self.energy += operation.energy;
         self.load = self.load + operation.load;
         possible
@@ -96,6 +96,9 @@ pub(crate) struct Gap {
     duration: Time,
     earliest_end: Time,
     cost: f64,
+    /// The present arrival at the rest, and what each tick of delay costs if the rest has no wait to absorb it.
+    arrival: Time,
+    urgency: f64,
     /// The greatest load with which the rest is possible.
     most_load: Load,
 }
@@ -108,7 +111,10 @@ impl Gap {
         let arrival = progress.time + Time::from(leg.time);
         (arrival <= self.latest).then(|| Outcome {
             end: (arrival + self.duration).max(self.earliest_end),
-            cost: progress.cost + f64::from(leg.cost) + self.cost,
+            cost: progress.cost
+                + f64::from(leg.cost)
+                + self.cost
+                + self.urgency * (arrival - self.arrival) as f64,
         })
     }
 
@@ -176,6 +182,9 @@ impl Route {
             gap.duration = span + rest.duration;
             gap.earliest_end = rest.earliest_end.max(operation.earliest + gap.duration);
             gap.cost = operation.cost + f64::from(leg.cost) + rest.cost;
+            gap.cost += operation.urgency * rest.before.time as f64;
+            gap.arrival = gap.before.time + Time::from(network.leg(gap.before.at, gap.next).time);
+            gap.urgency = operation.urgency + rest.urgency;
             gap.most_load = operation.most_load.min(rest.most_load - operation.load);
         }
         true

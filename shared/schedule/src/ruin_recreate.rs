@@ -8,6 +8,7 @@ use std::cell::OnceCell;
 
 use crate::Random;
 use crate::classes::Classes;
+use crate::concern;
 use crate::effort::Effort;
 use crate::ids::{JobId, RobotId};
 use crate::insertion::{Inserter, Insertion, Weighing};
@@ -180,14 +181,20 @@ struct Search<'a> {
 pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random) -> Option<Vec<Route>> {
     let routes = RobotId::each(&model.initial).map(|(robot, route)| Route::new(model, robot, route.clone()));
     let routes: Vec<Route> = routes.collect::<Option<_>>()?;
-    let mut current = Solution { routes, robot_of: vec![None; model.jobs.len()], left_out: Vec::new() };
+    let mut robot_of = concern::robots_of_jobs(model, &routes);
+    JobId::all(model.jobs.len()).filter(|&job| model.jobs[job].is_fixed).for_each(|job| robot_of[job] = None);
+    let initial = model.problem.moves_initial.then(|| routes.clone());
+    let mut current = Solution { routes, robot_of, left_out: Vec::new() };
     let classes =
         (current.routes.len() > PARAMETERS.many_robots).then(|| Classes::new(model, &current.routes));
     let mut search = Search::new(model, random, &current, classes.as_ref());
     // The end of a job that needs unloading comes from one order of the unloads, and so bounds nothing.
     let bounding = search.jobs.iter().filter(|&&job| !search.needs_unloading[job]);
     let bound = bounding.map(|&job| search.alone[job]).fold(current.makespan(), Time::max);
-    search.removed = search.jobs.clone();
+    search.removed = search.jobs.iter().copied().filter(|&job| current.robot_of[job].is_none()).collect();
+    if search.removed.is_empty() {
+        return Some(current.routes);
+    }
     search.removed.sort_by_key(|&job| (search.needs_unloading[job], std::cmp::Reverse(search.alone[job])));
     let weighing = Weighing::new(model, bound, PARAMETERS.first_squarings);
     match classes {
@@ -248,6 +255,9 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
         }
         search.inserter.work += ROUND_WORK + current.routes.len() as u64;
     }
+    if let Some(initial) = initial {
+        concern::restore_unconcerned(model, initial, &mut best.routes);
+    }
     Some(best.routes)
 }
 
@@ -287,6 +297,11 @@ impl<'a> Search<'a> {
         let weighing = Weighing::new(model, 1, 0);
         let mut unfit = Vec::new();
         for job in JobId::all(model.jobs.len()).filter(|&job| !model.jobs[job].is_fixed) {
+            if let Some(robot) = start.robot_of[job] {
+                alone[job] = start.routes[robot].outcome.end;
+                jobs.push(job);
+                continue;
+            }
             let earliest = match classes {
                 Some(classes) => inserter.best_of_classes(model, &start.routes, job, &weighing, classes),
                 None => inserter.best(model, &start.routes, job, &weighing, |_| true, None),
@@ -300,7 +315,8 @@ impl<'a> Search<'a> {
         }
         let mut needs_unloading = vec![false; model.jobs.len()];
         if !unfit.is_empty() {
-            let routes = unloaded(model, &start.routes, &jobs, &weighing);
+            let new = Vec::from_iter(jobs.iter().copied().filter(|&job| start.robot_of[job].is_none()));
+            let routes = unloaded(model, &start.routes, &new, &weighing);
             for job in unfit {
                 if let Some(insertion) =
                     Inserter::default().best(model, &routes, job, &weighing, |_| true, None)

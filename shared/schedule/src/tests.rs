@@ -180,3 +180,37 @@ fn random_schedules_respect_travel_loads_windows_and_resources(tier: Tier) {
         assert_eq!(done, 12, "seed {seed}");
     }
 }
+
+/// Each robot's jobs, in the order of their starts.
+fn jobs_by_robot(schedule: &Schedule) -> Vec<Vec<usize>> {
+    let first = |activity: &Activity| match activity.kind {
+        Kind::Operation(id) if id.index == 0 => Some(id.job.0),
+        _ => None,
+    };
+    schedule.activities.iter().map(|own| own.iter().filter_map(first).collect()).collect()
+}
+
+fn urgent(site: usize, duration: Time) -> Vec<Operation> {
+    vec![Operation { urgency: 1.0, ..Operation::at(Site(site), duration) }]
+}
+
+#[test]
+fn urgent_jobs_are_done_shortest_first() {
+    let problem = problem(1, 2, [50, 5, 20, 10].map(|duration| urgent(1, duration)).into());
+    let schedule = solved(&problem);
+    assert_eq!((jobs_by_robot(&schedule), schedule.cost), (vec![vec![1, 3, 2, 0]], 5.0 + 15.0 + 35.0 + 85.0));
+}
+
+#[test]
+fn a_new_job_moves_only_the_jobs_that_it_concerns() {
+    let id = |job| OperationId { job: JobId(job), recipe: 0, subjob: 0, mode: 0, index: 0 };
+    // Robot 0 is on its way to site 5 when a job turns up behind it. Robot 2, far away, has its jobs in a poor order.
+    let jobs = vec![urgent(5, 1), urgent(60, 50), urgent(60, 1), urgent(1, 1)];
+    let mut problem = Problem { moves_initial: true, makespan_weight: 0.01, ..problem(3, 61, jobs) };
+    for (robot, (start, initial)) in problem.robots.iter_mut().zip([(3, &[0][..]), (8, &[]), (60, &[1, 2])]) {
+        (robot.start, robot.initial) = (Site(start), initial.iter().copied().map(id).collect());
+    }
+    assert_eq!(jobs_by_robot(&solved(&problem)), [vec![3], vec![0], vec![1, 2]]);
+    problem.moves_initial = false;
+    assert!(jobs_by_robot(&solved(&problem))[0].contains(&0));
+}
