@@ -3,10 +3,11 @@
 use lamma_roadmap::Random;
 
 use crate::action::{self, Route};
+use crate::kept::Kept;
 use crate::model::Model;
 use crate::problem::{Objective, StopId, Time};
 use crate::work::Work;
-use crate::{lacam, prioritised, retime};
+use crate::{lacam, prioritised, retime, service};
 
 /// The effort allowed for the first routes is this, and for each leg that of a few searches of the whole map.
 const BASE_EFFORT: u64 = 10_000_000;
@@ -18,9 +19,24 @@ const ATTEMPTS_BEFORE_LACAM: usize = 2;
 /// The search ends after so many attempts without a gain.
 const PATIENCE: usize = 200;
 
-pub(crate) fn first<'m>(model: &'m Model, work: &Work, random: &mut Random) -> Option<Vec<Route<'m>>> {
+fn effort_for_first(model: &Model) -> u64 {
     let places = (model.capacity.len() as u64).max(SMALL_MAP);
-    let effort = BASE_EFFORT + EFFORT_PER_LEG_AND_PLACE * model.leg_count() as u64 * places;
+    BASE_EFFORT + EFFORT_PER_LEG_AND_PLACE * model.leg_count() as u64 * places
+}
+
+/// The kept routes, with the legs that they lack.
+pub(crate) fn repaired<'m>(
+    model: &'m Model,
+    kept: &Kept<'m>,
+    work: &Work,
+    random: &mut Random,
+) -> Option<Vec<Route<'m>>> {
+    work.allow(effort_for_first(model) / 4);
+    retime::compact(model, &prioritised::repair(model, kept, work, random)?)
+}
+
+pub(crate) fn first<'m>(model: &'m Model, work: &Work, random: &mut Random) -> Option<Vec<Route<'m>>> {
+    let effort = effort_for_first(model);
     let limit = work.spent() + effort;
     let mut head_starts: Vec<Vec<Time>> = model.legs.iter().map(|legs| vec![0; legs.len()]).collect();
     let mut lacam_effort = effort / 100;
@@ -63,21 +79,23 @@ pub(crate) fn best<'m>(
     work: &Work,
     random: &mut Random,
 ) -> Vec<Route<'m>> {
-    // These restarts are judged by the makespan alone.
+    // These restarts are judged by times alone.
     if model.objective == Objective::Cost {
         return routes;
     }
+    let is_service = model.objective == Objective::Service;
+    let value =
+        |routes: &[Route]| if is_service { service::of_all(routes) } else { action::makespan(routes) as f64 };
+    let bound = if is_service { service::bound(model) } else { model.timing.lower_bound as f64 };
     work.allow(effort);
     let mut stalled = 0;
-    while stalled < PATIENCE && !work.is_over() && action::makespan(&routes) > model.timing.lower_bound {
+    while stalled < PATIENCE && !work.is_over() && value(&routes) > bound {
         let scale = 1 + random.below(4) as Time;
         let head_starts: Vec<_> =
             model.legs.iter().map(|legs| vec![noise(model, random) / scale; legs.len()]).collect();
         let planned = prioritised::plan(model, &head_starts, work, random).ok();
         match planned.and_then(|planned| retime::compact(model, &planned)) {
-            Some(shorter) if action::makespan(&shorter) < action::makespan(&routes) => {
-                (routes, stalled) = (shorter, 0)
-            }
+            Some(shorter) if value(&shorter) < value(&routes) => (routes, stalled) = (shorter, 0),
             _ => stalled += 1,
         }
     }

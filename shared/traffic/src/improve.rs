@@ -9,7 +9,7 @@ use crate::problem::{Objective, Time};
 use crate::reservations::{Hold, Reservations, holds};
 use crate::search::{Criterion, Goal, Query, Search, Window};
 use crate::work::Work;
-use crate::{neighbourhood, retime};
+use crate::{neighbourhood, retime, service};
 
 const LARGEST_NEIGHBOURHOOD: usize = 8;
 /// The search has stalled after so many neighbourhoods for each robot without a gain.
@@ -25,12 +25,33 @@ pub(crate) fn improve<'m>(
     work: &Work,
     random: &mut Random,
 ) -> Vec<Route<'m>> {
+    let everybody = vec![true; routes.len()];
+    improve_concerned(model, routes, everybody, effort, work, random)
+}
+
+/// The same after a repair. For service, only the `concerned` robots are improved, and those that make way for them.
+pub(crate) fn improve_concerned<'m>(
+    model: &'m Model,
+    routes: Vec<Route<'m>>,
+    concerned: Vec<bool>,
+    effort: u64,
+    work: &Work,
+    random: &mut Random,
+) -> Vec<Route<'m>> {
+    let mut improver = Improver::new(model, routes, concerned, work, random);
     let (first, second) = match model.objective {
+        Objective::Service => {
+            work.allow(effort);
+            improver.run(Criterion::Time, random);
+            work.allow(effort);
+            improver.drop_needless_parking();
+            improver.compact();
+            return improver.routes;
+        }
         Objective::Makespan => (Criterion::Time, Criterion::Cost),
         Objective::Arrivals => (Criterion::Time, Criterion::Time),
         Objective::Cost => (Criterion::Cost, Criterion::Time),
     };
-    let mut improver = Improver::new(model, routes, work, random);
     for (criterion, effort) in [(first, effort - effort / 5), (second, effort / 5)] {
         work.allow(effort);
         improver.run(criterion, random);
@@ -50,10 +71,18 @@ struct Improver<'m, 'w> {
     reserved: Reservations<'w>,
     /// For time, an early robot's finish counts as much as a late one's.
     counts_all: bool,
+    /// By robot. Under the service objective, the others keep their routes unless a change is a gain.
+    concerned: Vec<bool>,
 }
 
 impl<'m, 'w> Improver<'m, 'w> {
-    fn new(model: &'m Model, routes: Vec<Route<'m>>, work: &'w Work, random: &mut Random) -> Self {
+    fn new(
+        model: &'m Model,
+        routes: Vec<Route<'m>>,
+        concerned: Vec<bool>,
+        work: &'w Work,
+        random: &mut Random,
+    ) -> Self {
         let mut improver = Improver {
             model,
             work,
@@ -62,6 +91,7 @@ impl<'m, 'w> Improver<'m, 'w> {
             stop_starts: vec![Vec::new(); routes.len()],
             reserved: Reservations::new(model, work),
             counts_all: false,
+            concerned,
         };
         routes.into_iter().enumerate().for_each(|(robot, route)| improver.put(robot, route));
         improver
@@ -69,9 +99,13 @@ impl<'m, 'w> Improver<'m, 'w> {
 
     fn run(&mut self, criterion: Criterion, random: &mut Random) {
         let robots = self.routes.len();
+        let seeds = match self.model.objective {
+            Objective::Service => self.concerned.iter().filter(|&&is_concerned| is_concerned).count(),
+            _ => robots,
+        };
         let mut stalled = 0;
         for round in 1.. {
-            if self.work.is_over() || stalled > PATIENCE * robots {
+            if self.work.is_over() || stalled > PATIENCE * seeds {
                 break;
             }
             let Some(first) = self.choose(criterion, random) else { break };
@@ -93,15 +127,32 @@ impl<'m, 'w> Improver<'m, 'w> {
         }
     }
 
+    /// A robot may still be making way for a route that has changed since.
+    fn drop_needless_parking(&mut self) {
+        for robot in 0..self.routes.len() {
+            if self.routes[robot].last().is_some_and(|action| action.stop().is_none()) {
+                self.replan(&[robot], Criterion::Time);
+            }
+        }
+    }
+
     /// A robot to improve, more likely one with much to gain. `None` at the lower bound.
     fn choose(&self, criterion: Criterion, random: &mut Random) -> Option<usize> {
         let makespan = action::makespan(&self.routes);
-        if criterion == Criterion::Time && !self.counts_all && makespan <= self.model.timing.lower_bound {
+        let is_service = self.model.objective == Objective::Service;
+        let is_for_makespan = criterion == Criterion::Time && !self.counts_all && !is_service;
+        if is_for_makespan && makespan <= self.model.timing.lower_bound {
             return None;
         }
         let weight = |robot: usize| {
+            if is_service && !self.concerned[robot] {
+                return 0.0;
+            }
             let penalty = self.penalty(robot, criterion, makespan);
             match criterion {
+                Criterion::Time if is_service => {
+                    penalty - service::least(self.model, robot) * (1.0 + TOLERANCE)
+                }
                 Criterion::Time if self.counts_all => penalty,
                 Criterion::Time => penalty * penalty,
                 Criterion::Cost => penalty - self.model.least_cost(robot) * (1.0 + TOLERANCE),
@@ -126,6 +177,9 @@ impl<'m, 'w> Improver<'m, 'w> {
         if criterion == Criterion::Cost {
             return action::cost(&self.routes[robot]);
         }
+        if self.model.objective == Objective::Service {
+            return service::of_route(&self.routes[robot]);
+        }
         if self.counts_all {
             return action::finish(&self.routes[robot]) as f64;
         }
@@ -144,7 +198,9 @@ impl<'m, 'w> Improver<'m, 'w> {
             |this: &Self| group.iter().map(|&robot| this.penalty(robot, criterion, makespan)).sum::<f64>();
         let before = total(self);
         let for_cost = model.objective == Objective::Cost;
-        let deadline = if for_cost && criterion == Criterion::Cost { FOREVER } else { makespan };
+        let for_service = model.objective == Objective::Service;
+        let deadline =
+            if for_cost && criterion == Criterion::Cost || for_service { FOREVER } else { makespan };
         let mut spare_cost = f64::INFINITY;
         if for_cost || criterion == Criterion::Cost {
             let costs =
@@ -169,7 +225,11 @@ impl<'m, 'w> Improver<'m, 'w> {
             planned += 1;
         }
         if planned == group.len() && total(self) <= before {
-            return total(self) < before * (1.0 - TOLERANCE);
+            let is_gain = total(self) < before * (1.0 - TOLERANCE);
+            if is_gain || !for_service || group.iter().all(|&robot| self.concerned[robot]) {
+                group.iter().for_each(|&robot| self.concerned[robot] = true);
+                return is_gain;
+            }
         }
         group[planned..].iter().for_each(|&robot| self.reserved.remove(robot, &departure(robot)));
         group[..planned].iter().for_each(|&robot| drop(self.take(robot)));

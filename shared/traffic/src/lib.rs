@@ -19,13 +19,14 @@
 //!
 //! Prioritised planning finds the first routes, or LaCAM where that fails. Restarts with other priorities and then
 //! large neighbourhood search improve them. On a crowded map, [`reassign`] also chooses who does which stops.
-//! The result depends only on the arguments.
+//! [`reroute`] starts from the routes of an earlier plan instead. The result depends only on the arguments.
 
 mod action;
 mod attempts;
 mod critical_path;
 mod distances;
 mod improve;
+mod kept;
 mod lacam;
 mod leg;
 mod model;
@@ -37,6 +38,7 @@ mod reassign;
 mod reservations;
 mod retime;
 mod search;
+mod service;
 #[cfg(test)]
 mod tests;
 mod trips;
@@ -44,8 +46,8 @@ mod turns;
 mod work;
 
 pub use problem::{
-    ANY_POSE, Edge, Graph, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time,
-    UNLIMITED, Zone,
+    ANY_POSE, Edge, Graph, KeptStep, NoRoutes, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId,
+    Time, UNLIMITED, Zone,
 };
 pub use reassign::reassign;
 pub use trips::{CanHandOver, Reassigned, Trip, Visit};
@@ -63,15 +65,46 @@ pub fn route(
     effort: u64,
     cancelled: &(dyn Fn() -> bool + Sync),
 ) -> Result<Routes, NoRoutes> {
+    reroute(problem, &[], effort, cancelled)
+}
+
+/// Like [`route`], starting from what is left of an earlier plan: steps with their robots, valid one after the other.
+pub fn reroute(
+    problem: &Problem,
+    kept: &[(usize, KeptStep)],
+    effort: u64,
+    cancelled: &(dyn Fn() -> bool + Sync),
+) -> Result<Routes, NoRoutes> {
     let work = Work::new(cancelled);
     let routes = Model::new(problem, &work).and_then(|model| {
         let mut random = Random::new(0);
-        let first = attempts::first(&model, &work, &mut random).ok_or(NoRoutes::GaveUp)?;
+        let kept = if kept.is_empty() { None } else { kept::replay(&model, kept) };
+        let repaired = kept.and_then(|kept| {
+            Some((attempts::repaired(&model, &kept, &work, &mut random)?, kept.is_concerned))
+        });
+        let everybody = vec![true; problem.robots.len()];
+        let (mut routes, mut concerned) = match repaired {
+            Some(repaired) => repaired,
+            None => (attempts::first(&model, &work, &mut random).ok_or(NoRoutes::GaveUp)?, everybody.clone()),
+        };
         let spent = work.spent();
-        let best = attempts::best(&model, first, effort / 3, &work, &mut random);
+        // A restart changes every route.
+        if model.objective != Objective::Service
+            || concerned == everybody
+            || service::is_poor(&model, &routes)
+        {
+            routes = attempts::best(&model, routes, effort / 3, &work, &mut random);
+            concerned = everybody;
+        }
         let effort = effort.saturating_sub(work.spent() - spent);
-        let routes = improve::improve(&model, best, effort, &work, &mut random);
-        Ok(action::to_routes(&routes))
+        Ok(action::to_routes(&improve::improve_concerned(
+            &model,
+            routes,
+            concerned,
+            effort,
+            &work,
+            &mut random,
+        )))
     });
     if work.was_cancelled() { Err(NoRoutes::Cancelled) } else { routes }
 }

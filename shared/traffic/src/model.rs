@@ -170,7 +170,9 @@ fn links(problem: &Problem, open: &[bool]) -> (Vec<Vec<Vec<Link>>>, usize) {
                     arrival: turn_from(graph.turns_before(edge), ANY_POSE).map(|turn| turn.arrival),
                     lane: edge.lane.map(|lane| *lanes.entry(lane).or_insert(unused)),
                     cost: match problem.objective {
-                        Objective::Makespan | Objective::Arrivals => edge.duration as f64,
+                        Objective::Makespan | Objective::Arrivals | Objective::Service => {
+                            edge.duration as f64
+                        }
                         Objective::Cost => edge.cost.max(0.0),
                     },
                     energy: edge.energy.max(0.0),

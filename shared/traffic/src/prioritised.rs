@@ -7,8 +7,9 @@
 use lamma_roadmap::Random;
 
 use crate::action::{self, FOREVER, Route, State};
+use crate::kept::Kept;
 use crate::model::Model;
-use crate::problem::{StopId, Time};
+use crate::problem::{Objective, StopId, Time};
 use crate::reservations::{Hold, Reservations, holds};
 use crate::search::{Criterion, Goal, Query, Search, Window};
 use crate::work::Work;
@@ -29,8 +30,29 @@ pub(crate) fn plan<'m>(
     work: &Work,
     random: &mut Random,
 ) -> Result<Vec<Route<'m>>, Vec<StopId>> {
-    let robots = model.robots.len();
+    complete(Planner::new(model, work, random), head_starts, work, random)
+}
+
+/// Plans the legs that the kept routes lack. Their stops stay as they are.
+pub(crate) fn repair<'m>(
+    model: &'m Model,
+    kept: &Kept<'m>,
+    work: &Work,
+    random: &mut Random,
+) -> Option<Vec<Route<'m>>> {
     let mut planner = Planner::new(model, work, random);
+    planner.adopt(kept);
+    let head_starts: Vec<Vec<Time>> = model.legs.iter().map(|legs| vec![0; legs.len()]).collect();
+    complete(planner, &head_starts, work, random).ok()
+}
+
+fn complete<'m>(
+    mut planner: Planner<'m, '_>,
+    head_starts: &[Vec<Time>],
+    work: &Work,
+    random: &mut Random,
+) -> Result<Vec<Route<'m>>, Vec<StopId>> {
+    let (model, robots) = (planner.model, planner.model.robots.len());
     let mut blocked = vec![false; robots];
     for _ in 0..ROUNDS * model.leg_count() {
         work.spend(1 + robots / 8);
@@ -94,6 +116,24 @@ impl<'m, 'w> Planner<'m, 'w> {
         Planner { model, search: Search::new(model, work, random), progress, committed, all }
     }
 
+    /// Commits each kept route up to its last stop, and makes the rest its escape.
+    fn adopt(&mut self, kept: &Kept<'m>) {
+        let robots = 0..kept.routes.len();
+        robots.clone().for_each(|robot| drop(self.take_escape(robot)));
+        robots.clone().for_each(|robot| self.put_escape(robot, kept.routes[robot].clone()));
+        for robot in robots.clone() {
+            while self.progress[robot].escape.iter().any(|action| action.stop().is_some()) {
+                self.commit(robot);
+            }
+        }
+        // The way to work that the robot has lost gives way to the nearest place where it can stay.
+        for robot in robots.filter(|&robot| kept.is_concerned[robot]) {
+            let old = self.take_escape(robot);
+            let nearest = self.search_among_all(robot, Goal::Park { avoid: &|_| false });
+            self.put_escape(robot, nearest.unwrap_or(old));
+        }
+    }
+
     fn is_done(&self, robot: usize) -> bool {
         let Progress { state, escape, .. } = &self.progress[robot];
         self.model.is_done(robot, state.leg, escape.last().map_or(state.place, |action| action.link.to))
@@ -116,6 +156,9 @@ impl<'m, 'w> Planner<'m, 'w> {
         let timing = &self.model.timing;
         let arrival = timing.latest[robot][leg].min(timing.lower_bound - timing.remaining[robot][leg]);
         let planned = self.model.robots[robot].stops.get(leg).map_or(FOREVER, |stop| stop.planned);
+        if self.model.objective == Objective::Service {
+            return (planned - head_starts[leg], planned);
+        }
         (arrival - self.model.legs[robot][leg].time_from(place) - head_starts[leg], planned)
     }
 

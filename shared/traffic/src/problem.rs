@@ -35,6 +35,8 @@ pub enum Objective {
     Arrivals,
     /// The sum of the edges' costs, then the makespan.
     Cost,
+    /// The sum of the times of all stops, and a little of the time spent driving.
+    Service,
 }
 
 /// A robot and its work.
@@ -107,6 +109,22 @@ pub enum Step {
         /// When it starts.
         start: Time,
     },
+}
+
+/// A step that an earlier plan has left to a robot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum KeptStep {
+    /// A move along `edges[from][edge]` of the robot's graph.
+    Move {
+        /// The origin.
+        from: Place,
+        /// An index into the origin's edges.
+        edge: usize,
+    },
+    /// The robot's next stop.
+    Stop,
+    /// Work that is not its next stop any more. The moves that lead there are of no use to it.
+    OtherWork,
 }
 
 /// A solution.

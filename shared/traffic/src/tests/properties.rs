@@ -7,7 +7,9 @@ use lamma_tiers::{Tier, in_both_tiers};
 
 use super::builders::{edge, robot, solve, stop, undirected};
 use super::checker::check;
-use crate::{Edge, Objective, Place, Problem, Robot, Stop, StopId, Time, UNLIMITED};
+use crate::{
+    Edge, KeptStep, Objective, Place, Problem, Robot, Routes, Step, Stop, StopId, Time, UNLIMITED, reroute,
+};
 
 /// A random walk of all robots, one step at a time, written down as a problem. So it has a solution.
 fn solvable(seed: u64) -> Problem {
@@ -111,7 +113,7 @@ fn effort_never_makes_routes_worse() {
         let [first, improved] = [0, 50_000].map(|effort| {
             let routes = solve(&problem, effort).unwrap();
             match problem.objective {
-                Objective::Makespan | Objective::Arrivals => routes.makespan as f64,
+                Objective::Makespan | Objective::Arrivals | Objective::Service => routes.makespan as f64,
                 Objective::Cost => check(&problem, &routes),
             }
         });
@@ -195,5 +197,41 @@ fn extreme_values_cause_no_panic() {
         if let Ok(routes) = crate::route(&problem, 5_000, &|| false) {
             assert_eq!(routes.steps.len(), problem.robots.len());
         }
+    }
+}
+
+/// The steps of routes in the order of their starts. The stops of robot `changed` count as other work.
+fn as_kept(routes: &Routes, changed: Option<usize>) -> Vec<(usize, KeptStep)> {
+    let mut kept = Vec::new();
+    for (robot, steps) in routes.steps.iter().enumerate() {
+        kept.extend(steps.iter().map(|step| match *step {
+            Step::Move { from, edge, start } => (start, robot, KeptStep::Move { from, edge }),
+            Step::Stop { start, .. } if changed == Some(robot) => (start, robot, KeptStep::OtherWork),
+            Step::Stop { start, .. } => (start, robot, KeptStep::Stop),
+        }));
+    }
+    kept.sort_by_key(|(start, ..)| *start);
+    kept.into_iter().map(|(_, robot, step)| (robot, step)).collect()
+}
+
+in_both_tiers!(a_repair_is_valid_whatever_was_kept_and_delays_no_stop_without_a_cause);
+fn a_repair_is_valid_whatever_was_kept_and_delays_no_stop_without_a_cause(tier: Tier) {
+    let stop_times = |routes: &Routes| -> Time {
+        let start = |step: &Step| if let Step::Stop { start, .. } = step { *start } else { 0 };
+        routes.steps.iter().flatten().map(start).sum()
+    };
+    for seed in 0..tier.pick(15, 400) {
+        let problem = Problem { objective: Objective::Service, ..solvable(seed) };
+        let Ok(first) = solve(&problem, 20_000) else { continue };
+        let repair = |kept: &[(usize, KeptStep)], effort| {
+            let routes = reroute(&problem, kept, effort, &|| false).unwrap_or_else(|_| panic!("seed {seed}"));
+            check(&problem, &routes);
+            routes
+        };
+        let all = as_kept(&first, None);
+        assert!(stop_times(&repair(&all, 0)) <= stop_times(&first), "seed {seed}");
+        repair(&as_kept(&first, Some(0)), 20_000);
+        let with_gaps = all.iter().enumerate().filter(|(at, _)| at % 7 != 3).map(|(_, step)| *step);
+        repair(&Vec::from_iter(with_gaps), 20_000);
     }
 }
