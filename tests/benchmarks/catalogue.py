@@ -123,6 +123,17 @@ BENCHMARKS = {
         higher=("survivors that keep their plans",),
         times=("death to new plan, s",),
     ),
+    "couriers": Benchmark(
+        "service time under arrivals, beside three simple rules", f"{TEAMS}/couriers.py", lower=("all",)
+    ),
+    "dense-arrivals": Benchmark(
+        "arrivals for 30 robots in dense traffic, beside SSI and beside waiting",
+        f"{TEAMS}/arrivals.py dense",
+        lower=("service time", "makespan"),
+    ),
+    "repair-cost": Benchmark(
+        "the cost of 500 arrivals, and of kills among 300 robots", f"{TEAMS}/arrivals.py cost", times=("CPU, s",)
+    ),
     "processes": Benchmark(
         "1,000 and 3,000 robot processes, beside as many starts of the program",
         f"{TEAMS}/large.py processes",

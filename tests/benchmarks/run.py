@@ -19,7 +19,7 @@ from comparison import compare
 from markdown import tables_in
 from stored import DATA, ROOT, Result
 
-MODULES = [ROOT / "tests/benchmarks", ROOT / "tests/benchmarks/fleets", ROOT / "deploy/python"]
+MODULES = [ROOT / "tests/benchmarks", ROOT / "tests/benchmarks/fleets", ROOT / "deploy/python", ROOT / "deploy/studies"]
 
 
 @dataclass(frozen=True)
