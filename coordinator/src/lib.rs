@@ -198,7 +198,7 @@ pub mod internal {
     pub use lamma_planning::conduct::on_request::forbid_unrequested;
     pub use lamma_planning::mission::reading::Choice;
     pub use lamma_planning::plan::own_methods::{
-        AllocatorRequest, Assignment, OfferedRobot, OpenJob, OwnAllocator, OwnMethods, TravelTimes,
+        AllocatorRequest, Assignment, OfferedRobot, OpenJob, OwnAllocator, OwnMethods, TravelTimes, Withheld,
     };
     pub use lamma_planning::plan::stages::{switch_off, who_planned};
     pub use lamma_planning::plan::team_plan::TeamPlan;

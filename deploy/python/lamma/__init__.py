@@ -4,7 +4,7 @@
 `serve_allocator` makes a function the team's allocator.
 """
 
-from ._allocator import Job, Situation, serve_allocator
+from ._allocator import Assignment, Job, Situation, serve_allocator
 from ._executor import Executor, Failed, Step, Unknown
 from ._socket import LammaError
 from ._team import (
@@ -23,6 +23,7 @@ from ._team import (
 )
 
 __all__ = [
+    "Assignment",
     "Event",
     "Executor",
     "Failed",

@@ -138,6 +138,9 @@ impl TimedRun {
         for (agent, times) in &self.failures {
             faults.add_failures(*agent, Box::new(times.clone().into_iter()));
         }
+        if self.allocator.is_some() {
+            faults.pause_for_idle_robots();
+        }
         let arbiter = self.arbiter().replay(journal.iter().map(String::as_str)).expect("the journal replays");
         Sequencer::new(arbiter.with_batched_frames(), faults, Sequencing::Continuing)
     }

@@ -5,12 +5,14 @@
 //!
 //! A step that is to fail is *doomed*: it begins like any other, and is aborted at its end.
 
+use std::collections::BTreeMap;
+
 use lamma_planner::timed::{SEPARATION, Target};
-use lamma_protocol::AgentId;
 use lamma_protocol::internal::Waits;
 use lamma_protocol::internal::{Awaited, Cause, Continuity, Moment, Refusal, Request, RunningStep, Setback};
 use lamma_protocol::message::Gate;
 use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, StepIndex};
 use serde::{Deserialize, Serialize};
 
 use super::Arbiter;
@@ -59,6 +61,30 @@ impl Arbiter {
         let closed = self.steps.continuing.iter().flat_map(|it| &it.closed).map(|step| step.end);
         let open = self.open.iter().map(|open| open.begun.end);
         closed.chain(open).max().filter(|end| *end > self.steps.time)
+    }
+
+    /// For each robot that has been at work since the coordinator's last decision: how many of this epoch's steps it has
+    /// begun, and when it is done with them.
+    pub(crate) fn unconsidered_ends(&self) -> BTreeMap<AgentId, (StepIndex, Time)> {
+        let own = |(agent, begun): (u16, &StepIndex)| {
+            // Steps without durations leave no other trace of their ends.
+            let has_acted = !self.temporal && begun.index() > 0;
+            let end = if has_acted { self.clock.start(AgentId(agent), &[]) } else { 0.0 };
+            (AgentId(agent), (*begun, Time::from_units(end)))
+        };
+        let mut all = BTreeMap::from_iter((0..).zip(self.progress()).map(own));
+        let continuing = self.steps.continuing.iter();
+        for step in continuing.flat_map(|it| it.closed.iter().chain(&it.earlier)) {
+            all.entry(step.agent).and_modify(|(_, end)| *end = step.end.max(*end));
+        }
+        for step in self.open.iter().map(|open| &open.begun) {
+            let count =
+                if step.request.epoch == self.epoch { step.request.step.next() } else { StepIndex(0) };
+            all.entry(step.agent)
+                .and_modify(|(begun, end)| (*begun, *end) = (count.max(*begun), step.end.max(*end)));
+        }
+        all.retain(|_, (_, end)| *end > self.paces.considered);
+        all
     }
 
     /// When the agent's next step starts, if it has no slot and its gates are open.

@@ -107,12 +107,22 @@ impl Sequencer {
     fn next_stop(&self) -> Option<Time> {
         let fault = self.faults.once.iter().find(|fault| stops_clock(fault));
         let fault = fault.map(|fault| Time::from_units(fault.time));
-        [fault, self.round.arrival, self.arbiter.next_news()].into_iter().flatten().min()
+        [fault, self.round.arrival, self.arbiter.next_news(), self.next_idle()].into_iter().flatten().min()
+    }
+
+    /// When the next robot finishes its last step, if the coordinator is to hear of that.
+    fn next_idle(&self) -> Option<Time> {
+        let schedule = self.round.schedule.as_ref().filter(|_| self.faults.pauses_for_idle_robots)?;
+        let ends = self.arbiter.unconsidered_ends().into_iter();
+        let is_last = |agent: &AgentId, begun: StepIndex| {
+            schedule.get(&agent.0).is_some_and(|steps| begun.index() >= steps.len())
+        };
+        ends.filter(|(agent, (begun, _))| is_last(agent, *begun)).map(|(_, (_, end))| end).min()
     }
 
     fn stop_at(&mut self, now: Time) {
         self.inject(|fault| stops_clock(fault) && Time::from_units(fault.time) <= now);
-        let news = [self.round.arrival, self.arbiter.next_news()];
+        let news = [self.round.arrival, self.arbiter.next_news(), self.next_idle()];
         if !self.arbiter.is_stopped() && news.into_iter().flatten().any(|time| time <= now) {
             self.arbiter.submit_injection(Injection::Pause(now));
         }

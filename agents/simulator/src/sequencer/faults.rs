@@ -45,6 +45,7 @@ pub struct TimedFaults {
     pub(super) slow_spells: Vec<SlowSpell>,
     failures: BTreeMap<AgentId, Vec<Peekable<FailureTimes>>>,
     pub(super) arrivals: BTreeSet<Time>,
+    pub(super) pauses_for_idle_robots: bool,
 }
 
 impl TimedFaults {
@@ -68,12 +69,18 @@ impl TimedFaults {
         self.arrivals.insert(time);
     }
 
+    /// Has the clock stop whenever a robot has finished its steps, so that the coordinator can give it more.
+    pub fn pause_for_idle_robots(&mut self) {
+        self.pauses_for_idle_robots = true;
+    }
+
     /// Whether nothing is to happen.
     pub fn is_empty(&self) -> bool {
         self.once.is_empty()
             && self.slow_spells.is_empty()
             && self.failures.is_empty()
             && self.arrivals.is_empty()
+            && !self.pauses_for_idle_robots
     }
 
     /// Drops what the arbiter's journal has already. Returns the kills whose victims may not have been told.

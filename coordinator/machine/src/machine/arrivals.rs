@@ -14,7 +14,7 @@ use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
 use serde_json::json;
 
-use crate::machine::Coordinator;
+use crate::machine::{Coordinator, Objective};
 
 #[derive(Debug, Default)]
 pub(crate) struct Arrivals {
@@ -109,6 +109,10 @@ impl Coordinator {
         for step in &mut request.kept {
             step.subgoals = step.subgoals.iter().filter_map(|it| auctioned.binary_search(it).ok()).collect();
         }
+        let arrival =
+            |&subgoal: &usize| (self.subgoals()[subgoal].id.clone(), self.arrivals.times[subgoal].units());
+        request.arrived = auctioned.iter().map(arrival).collect();
+        request.minimises_service = self.options.objective == Objective::Metric;
         self.arrivals.auctioned = auctioned;
         // The next arrival replaces the plan, as a standing team's next mission does.
         self.start_auction(Request { is_online: true, improvement: None, ..request });
@@ -131,6 +135,7 @@ impl Coordinator {
     pub(crate) fn stand_by(&mut self) {
         self.mission.kept.clear();
         self.mission.left_out.clear();
+        self.mission.has_deferred = false;
         self.mission.carried.waits = None;
         self.execute_nothing();
     }

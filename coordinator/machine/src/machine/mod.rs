@@ -28,6 +28,7 @@ mod running;
 pub mod service;
 pub(crate) mod state;
 mod stopwatch;
+mod withheld;
 pub mod work;
 
 use std::sync::{Arc, OnceLock};

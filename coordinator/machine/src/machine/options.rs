@@ -118,7 +118,8 @@ pub enum Tidy {
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum Objective {
-    /// The problem's `:metric`, and then the makespan; the makespan where there is no metric.
+    /// The problem's `:metric`, and then the makespan. Without a metric, the makespan, or the mean service time if goals
+    /// arrive.
     #[default]
     Metric,
     /// The makespan, whatever the metric.

@@ -118,6 +118,12 @@ pub(crate) struct MissionState {
     /// What the current plan does not reach.
     #[serde(default)]
     pub left_out: Vec<LeftOut>,
+    /// Whether that includes jobs that the user's allocator has deferred.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_deferred: bool,
+    /// The goals of the jobs that it has declined.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub declined_goals: BTreeSet<String>,
     /// The facts of the goal that it does reach, if it leaves out any.
     #[serde(default)]
     pub expected: usize,
@@ -186,6 +192,8 @@ impl MissionState {
             reached_on_the_way: BTreeSet::new(),
             kept: Vec::new(),
             left_out: Vec::new(),
+            has_deferred: false,
+            declined_goals: BTreeSet::new(),
             expected: 0,
             written: None,
             replans: 0,

@@ -39,7 +39,7 @@ const MOST_UNFIT: f64 = 0.25;
 const ENOUGH_UNFIT: usize = 3;
 /// The largest task that is grounded for a coalition, in instances of actions and effects.
 const INSTANCES: usize = 200_000;
-/// The share of the effort that is spent where most of the plan is kept.
+/// The share of the effort that is spent where most of the plan is kept, or the next arrival will change it.
 const REPAIR: f64 = 0.1;
 /// While facts are unknown, the next discovery will replace a repair. So beyond this many jobs, the repair's share of
 /// the effort shrinks with the square of their number.
@@ -90,17 +90,20 @@ pub(super) async fn hold(
         lots.iter().map(|&lot| market.turn(lot).zip(analysis.robot_of(market.assignee(lot)?))).collect();
     market.exchange.enter(Stage::Planning).await;
     let mut budget = Budget::new(request, countdown, market.task.cancel);
-    if !kept.is_empty() {
+    if !kept.is_empty() || analysis.has_arrivals {
         budget.factor *= repair_share(request.uncertainty.as_deref(), goals.len());
     }
     let solution = solve(&mut tender.catalogue, &frame, budget)?;
     let trial = market.draft.trial(model, &solution.acts).ok_or(Unfit::InvalidPlan)?;
     let is_confirmed = tender.confirm(&solution).await;
-    let is_open = |job: &JobId| !goals[*job].lot.holds(model, &trial.state);
+    let is_open = |job: &JobId| {
+        !goals[*job].lot.holds(model, &trial.state) && tender.market.withheld(lots[job.0]).is_none()
+    };
     let unscheduled = tender.unscheduled(&Vec::from_iter(JobId::all(goals.len()).filter(is_open)));
     for (&lot, record) in lots.iter().zip(tender.awarded(&solution)) {
         market.bid_records[lot] = record;
     }
+    market.leave_out_withheld(&lots);
     if request.scope == Scope::BestEffort && !model.timing.literals.is_empty() {
         for lot in solution.left_out.iter().map(|&job| lots[job]) {
             let text = market.task.text(&market.task.lots[lot]);

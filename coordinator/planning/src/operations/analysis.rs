@@ -20,7 +20,7 @@ use super::survey::Survey;
 use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
-use crate::plan::request::{Delay, Request};
+use crate::plan::request::{Delay, KeptStep, Request};
 use crate::plan::running::occupying;
 
 /// The structure of a world in one state. Robots are the available members, in traffic in the order of their places.
@@ -32,6 +32,12 @@ pub(crate) struct Analysis<'a> {
     pub members: Vec<usize>,
     /// By member.
     pub delays: &'a BTreeMap<usize, Delay>,
+    /// The last plan's steps, from whose routes the router starts.
+    pub routed: &'a [KeptStep],
+    /// Goals arrive over time, and so the jobs that are kept may make room for new ones.
+    pub has_arrivals: bool,
+    /// The sum of the jobs' ends is minimised, and not the makespan or a metric.
+    pub minimises_service: bool,
     /// By robot.
     running: Vec<Option<(&'a GroundAct, Time)>>,
     robots: BTreeMap<Name, RobotId>,
@@ -219,6 +225,9 @@ impl<'a> Analysis<'a> {
             structure,
             members,
             delays: &request.delays,
+            routed: &request.routed,
+            has_arrivals: !request.arrived.is_empty(),
+            minimises_service: request.minimises_service && model.objective.is_makespan(),
         };
         analysis.find_relevant(lots);
         analysis.find_owners(lots);

@@ -32,6 +32,8 @@ use crate::plan::stages::PlanningStage;
 const ROUTING: f64 = 6.5e6;
 /// The router's effort where robots wait for a plan that the next mission will replace.
 const ONLINE_ROUTING: f64 = 2e4;
+/// Takes the place of `ROUTING` after an arrival, where the effort is that of a repair. Only a crowded map uses it up.
+const ARRIVAL_ROUTING: f64 = 3e7;
 /// The scheduler does not see traffic, so a task with few jobs is scheduled several times, and the best routed result
 /// counts. The number of schedules is this budget divided by the number of jobs, up to [`MOST_RESTARTS`].
 const RESTARTED_JOBS: usize = 64;
@@ -40,6 +42,8 @@ const MOST_RESTARTS: usize = 8;
 const LEAST_RESTARTED_JOBS: usize = 3;
 /// Where traffic makes the schedule this many times longer, the router tries to give the jobs to other robots.
 const CROWDED: f64 = 1.5;
+/// Where traffic makes the service time this many times longer, moving jobs may have done more harm than good.
+const DELAYED: f64 = 1.25;
 /// The share of the router's effort that giving jobs to other robots gets.
 const REASSIGNING: f64 = 0.3;
 
@@ -86,9 +90,11 @@ pub(crate) struct Solution {
     pub targets: Vec<Option<Place>>,
     /// The jobs that have a recipe and fit nowhere.
     pub left_out: Vec<JobId>,
-    /// The objective, with the makespan as it is routed.
+    /// The objective, with the times as they are routed.
     value: f64,
     makespan: Time,
+    /// Whether traffic has made the service time much longer than in the schedule.
+    is_delayed: bool,
     /// Whether the router has chosen the robots.
     is_reassigned: bool,
 }
@@ -110,8 +116,9 @@ pub(crate) fn solve(
     let keeps_routes = has_kept && !catalogue.analysis.has_hidden_state;
     let counts_turns =
         (0..catalogue.analysis.map.graphs.len()).any(|graph| catalogue.analysis.map.turns_use_energy(graph));
+    let moves_jobs = catalogue.analysis.has_arrivals && !frame.is_assigned;
     let mut settings =
-        Settings { keeps_routes, keeps_reserve: has_chargers, interleaves: true, counts_turns };
+        Settings { keeps_routes, moves_jobs, keeps_reserve: has_chargers, interleaves: true, counts_turns };
     let jobs = catalogue.recipes.iter().filter(|recipes| !recipes.is_empty()).count();
     let is_worth_it = catalogue.analysis.map.has_traffic()
         && jobs >= LEAST_RESTARTED_JOBS
@@ -159,7 +166,13 @@ fn best_of(
     if best.is_reassigned {
         return Ok(best);
     }
-    for seed in 1..seeds {
+    let has_moved = |&(id, robot): &(OperationId, RobotId)| {
+        let recipe = &catalogue.recipes[id.job][id.recipe];
+        !recipe.chain.kept.is_empty() && recipe.subjobs[id.subjob].robot != robot
+    };
+    let may_keep_all = settings.keeps_routes && best.is_delayed && best.subjobs.iter().any(has_moved);
+    let without_moves = may_keep_all.then_some((Settings { moves_jobs: false, ..settings }, 0));
+    for (settings, seed) in (1..seeds).map(|seed| (settings, seed)).chain(without_moves) {
         let Ok(solution) = attempt(catalogue, frame, settings, budget, seed) else { break };
         if (solution.left_out.len(), solution.value) < (best.left_out.len(), best.value) {
             best = solution;
@@ -188,7 +201,11 @@ fn attempt(
     if !analysis.map.has_traffic() && !analysis.map.has_poses() || PlanningStage::Router.is_off() {
         return scheduled.solution(&stops, on_best_ways(analysis, paths, &stops, frame));
     }
-    let effort = if budget.is_online { ONLINE_ROUTING } else { ROUTING * budget.factor };
+    let effort = match (analysis.has_arrivals, budget.is_online) {
+        (true, _) => ARRIVAL_ROUTING * budget.factor,
+        (false, true) => ONLINE_ROUTING,
+        (false, false) => ROUTING * budget.factor,
+    };
     let effort = if stop() { 0.0 } else { effort };
     let traffic = Traffic::new(analysis, &translation.problem.robots, &stops, frame);
     let routed = traffic
@@ -274,8 +291,16 @@ impl Scheduled<'_> {
         let makespan = ends.max().unwrap_or(0);
         let target =
             |(stops, end): (&Vec<Stop>, &Option<Place>)| stops.first().and_then(|stop| stop.place).or(*end);
+        let delay = |start: &Start<'_>| match start.what {
+            Doing::Stop(Stop { operation: Some(id), start: planned, .. }) => {
+                self.translation.spec(*id).urgency * (start.time - planned) as f64
+            }
+            Doing::Stop(_) | Doing::Move(_) => 0.0,
+        };
+        let cost = self.schedule.cost + starts.iter().map(delay).sum::<f64>();
         let solution = Solution {
-            value: self.schedule.cost + self.translation.problem.makespan_weight * makespan as f64,
+            is_delayed: cost > DELAYED * self.schedule.cost,
+            value: cost + self.translation.problem.makespan_weight * makespan as f64,
             makespan,
             is_reassigned: false,
             acts: replay.acts,

@@ -38,7 +38,7 @@ pub(crate) use chain::Chain;
 pub(crate) use expand::{Budget, Solution, solve};
 pub use offers::{Errand, Offer, Stage};
 pub(crate) use outline::Excerpt;
-pub(crate) use problem::{Frame, makespan_weight};
+pub(crate) use problem::{Frame, time_weights};
 pub use reserve::lacks_reserve_in_traffic;
 pub(crate) use reserve::{Reserves, stranding};
 pub(crate) use robot_states::tolerated_states;

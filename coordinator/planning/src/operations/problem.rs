@@ -19,6 +19,8 @@ use super::resources::Resources;
 
 /// What a tick of makespan counts for where the metric does not count time, relative to a typical cost.
 const TIE_BREAK: f64 = 1e-9;
+/// What a tick of makespan counts for where service time is minimised, relative to a tick until one job's end.
+const BESIDE_SERVICE: f64 = 0.01;
 /// The most combinations of time windows that one mode is tried in. Each becomes a further mode for the scheduler.
 const MOST_WINDOWS: usize = 16;
 
@@ -27,6 +29,8 @@ const MOST_WINDOWS: usize = 16;
 pub(super) struct Settings {
     /// Kept steps stay with their robots, in their order.
     pub keeps_routes: bool,
+    /// They may move all the same, where that helps to fit in a new job.
+    pub moves_jobs: bool,
     /// Robots end where they can still reach a charger.
     pub keeps_reserve: bool,
     /// A robot may work on several jobs at once.
@@ -97,12 +101,16 @@ pub(super) fn translate<'a>(
     let mut translator = Translator::new(analysis, jobs, frame, settings);
     let mut translation =
         Translation { problem: schedule::Problem::default(), modes: Vec::new(), passages: Vec::new() };
+    let per_tick = analysis.model.objective.per_tick(analysis.map.clock);
+    let (makespan_weight, urgency) = time_weights(per_tick, analysis.minimises_service);
     for (recipes, deadline) in jobs.iter().zip(&frame.deadlines) {
         let mut job = schedule::Job::default();
         let mut modes = Vec::new();
         for recipe in recipes {
-            let (subjobs, own): (Vec<_>, Vec<_>) =
+            let (mut subjobs, own): (Vec<_>, Vec<_>) =
                 recipe.subjobs.iter().map(|subjob| translator.subjob(subjob, *deadline)).unzip();
+            let last_modes = subjobs.last_mut().into_iter().flat_map(|subjob| &mut subjob.modes);
+            last_modes.filter_map(|mode| mode.operations.last_mut()).for_each(|last| last.urgency = urgency);
             job.recipes.push(schedule::Recipe { subjobs });
             modes.push(own);
         }
@@ -136,15 +144,16 @@ pub(super) fn translate<'a>(
     for (robots, group) in translator.groups {
         problem.groups[group] = robots.to_vec();
     }
-    problem.makespan_weight = makespan_weight(analysis.model.objective.per_tick(analysis.map.clock));
+    problem.makespan_weight = makespan_weight;
+    problem.moves_initial = settings.moves_jobs;
     problem.robots = robots;
     problem.initial_first = frame.kept_first;
     translation
 }
 
-/// The scheduler's cost of a tick of makespan, from the metric's.
-pub(crate) fn makespan_weight(per_tick: f64) -> f64 {
-    per_tick.max(TIE_BREAK)
+/// The scheduler's costs of a tick of makespan and of a tick until a job's end, from the metric's cost of a tick.
+pub(crate) fn time_weights(per_tick: f64, minimises_service: bool) -> (f64, f64) {
+    if minimises_service { (BESIDE_SERVICE * per_tick, per_tick) } else { (per_tick.max(TIE_BREAK), 0.0) }
 }
 
 impl<'a> Translator<'a> {

@@ -4,6 +4,7 @@
 //! A *stop* is a robot's work at one place. A *cell* is the router's place; several of the map's places may be one
 //! cell. A robot's *reserve* is the charge to reach a charger, and is *binding* if it must be kept at every step.
 
+use lamma_planner::GroundAct;
 use lamma_schedule::NEVER;
 use lamma_structure::{Edge, Place, RobotId};
 use lamma_traffic as traffic;
@@ -14,6 +15,7 @@ use super::reserve::TOLERANCE;
 use super::stops::{Doing, Start, Stop};
 use super::trips::{can_hand_over, relocated};
 use super::unfit::Unfit;
+use crate::plan::team_plan::ground_act;
 
 /// The router's problem for a schedule, and what its numbers stand for.
 pub(super) struct Traffic<'a> {
@@ -35,6 +37,7 @@ impl<'a> Traffic<'a> {
         let (mut capacity, zones) = map.capacities(&cells);
         capacity.push(traffic::UNLIMITED);
         let objective = match analysis.model.objective.is_makespan() {
+            true if analysis.minimises_service => traffic::Objective::Service,
             true if analysis.delays.is_empty() => traffic::Objective::Makespan,
             true => traffic::Objective::Arrivals,
             false => traffic::Objective::Cost,
@@ -60,7 +63,7 @@ impl<'a> Traffic<'a> {
     where
         'a: 's,
     {
-        match traffic::route(&self.problem, effort, cancelled) {
+        match traffic::reroute(&self.problem, &self.kept_steps(stops), effort, cancelled) {
             Ok(routes) => Ok(self.starts(stops, &routes)),
             Err(traffic::NoRoutes::Unreachable { robot }) if robot < stops.len() => {
                 Err(Unfit::Unreachable { robot: self.analysis.name(RobotId(robot)).clone() })
@@ -116,6 +119,43 @@ impl<'a> Traffic<'a> {
             }));
         }
         starts
+    }
+
+    /// The last plan's steps, as moves and as those of the `stops` that still come in the same order.
+    fn kept_steps(&self, stops: &[Vec<Stop>]) -> Vec<(usize, traffic::KeptStep)> {
+        let analysis = self.analysis;
+        if analysis.routed.is_empty() {
+            return Vec::new();
+        }
+        let stand_ins = self.problem.robots.iter().enumerate().skip(stops.len());
+        let mut kept = Vec::from_iter(
+            stand_ins.map(|(at, it)| (at, traffic::KeptStep::Move { from: it.start, edge: 0 })),
+        );
+        let mut cells = Vec::from_iter(self.problem.robots.iter().map(|robot| robot.start));
+        // For each robot: its next stop, and how many acts of the stop before are still to come.
+        let mut progress = vec![(0, 0); stops.len()];
+        for step in analysis.routed {
+            let Some(robot) = analysis.robot_of(step.member) else { continue };
+            let (act, from) = (ground_act(&step.act), cells[robot.0]);
+            let (next, acts_left) = &mut progress[robot.0];
+            let is_it = |other: &GroundAct| other.action == act.action && analysis.by(other, robot) == act;
+            let edges = &self.problem.graphs[analysis.map.graph_of[robot]].edges[from];
+            let is_edge = |edge: &traffic::Edge| is_it(&analysis.map.graph(robot).edges[edge.id].act);
+            if *acts_left > 0 {
+                *acts_left -= 1;
+            } else if let Some(stop) = stops[robot].get(*next).filter(|it| it.acts.first().is_some_and(is_it))
+            {
+                cells[robot.0] = self.problem.robots[robot.0].stops[*next].exit;
+                (*next, *acts_left) = (*next + 1, stop.acts.len() - 1);
+                kept.push((robot.0, traffic::KeptStep::Stop));
+            } else if let Some(edge) = edges.iter().position(is_edge) {
+                cells[robot.0] = edges[edge].to;
+                kept.push((robot.0, traffic::KeptStep::Move { from, edge }));
+            } else if !analysis.is_turn(&act) && !analysis.map.roles.enablers.contains(&act.action) {
+                kept.push((robot.0, traffic::KeptStep::OtherWork));
+            }
+        }
+        kept
     }
 
     /// The cell of a place. Robots without a place share an extra cell.

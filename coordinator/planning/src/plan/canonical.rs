@@ -34,7 +34,7 @@ pub(crate) fn sort(request: &mut Request) -> Option<Numbering> {
     request.excluded = request.excluded.iter().map(|&(part, robot)| (subgoal[part], member[robot])).collect();
     request.delays = with_keys(std::mem::take(&mut request.delays), &member);
     request.busy_for = with_keys(std::mem::take(&mut request.busy_for), &member);
-    for step in &mut request.kept {
+    for step in request.kept.iter_mut().chain(&mut request.routed) {
         step.member = member[step.member];
         renumber(&mut step.subgoals, &subgoal);
     }

@@ -47,6 +47,11 @@ pub struct OpenJob {
     pub goal: Vec<String>,
     /// By robot: the time from now until it would be done, with the wait for its running step. There is at least one.
     pub bids: BTreeMap<String, f64>,
+    /// The logical time since which the team has known of it.
+    pub arrived: f64,
+    /// Whether its load is on board, so that it can be neither deferred nor declined.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub carried: bool,
     /// Only the scheduler knows these.
     #[serde(flatten)]
     pub details: Option<JobDetails>,
@@ -87,17 +92,42 @@ pub struct AllocatorRequest {
     pub time: f64,
     /// All that are available.
     pub robots: Vec<OfferedRobot>,
-    /// Each needs a robot.
+    /// Each needs a decision.
     pub jobs: Vec<OpenJob>,
+    /// Whether jobs may be deferred and declined.
+    #[serde(skip)]
+    pub may_withhold: bool,
 }
 
 /// What an [`OwnAllocator`] answers.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Assignment {
-    /// For each job: one of the robots that have a bid for it, and the job's position in that robot's list.
-    pub jobs: Vec<(String, usize)>,
+    /// For each job: one of the robots that have a bid for it and the job's position in that robot's list, or why it has
+    /// no robot.
+    pub jobs: Vec<Result<(String, usize), Withheld>>,
     /// Whether each robot has to start its jobs in the order of its list.
     pub is_ordered: bool,
+}
+
+/// Why an [`OwnAllocator`] gives a job to no robot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Withheld {
+    /// It is offered again at the next arrival or fault, or when a robot has finished its list.
+    Deferred,
+    /// It is not offered again.
+    Declined,
+}
+
+impl Withheld {
+    /// Why a job with this goal is left out.
+    pub fn reason(self, goal: &str) -> String {
+        match self {
+            Withheld::Deferred => {
+                format!("the allocator has deferred {goal}, and no event is left that would offer it again")
+            }
+            Withheld::Declined => format!("the allocator has declined {goal}"),
+        }
+    }
 }
 
 /// Travel times by origin and then by target. `None` where there is no way.

@@ -21,7 +21,7 @@ use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, AllocationRule, Cut};
 use crate::plan::cut_short::CutShort;
 use crate::plan::goal_facts::GoalFacts;
-use crate::plan::own_methods::OwnAllocator;
+use crate::plan::own_methods::{OwnAllocator, Withheld};
 use crate::plan::team_plan::TeamPlan;
 use crate::plan::uncertainty::Uncertainty;
 use crate::team::Team;
@@ -59,6 +59,12 @@ pub struct Request {
     pub excluded: BTreeSet<(usize, usize)>,
     /// What is left of the last plan, in a valid order.
     pub kept: Vec<KeptStep>,
+    /// The same steps where the router is to start from their routes. Unlike `kept`, they bind no job to its robot.
+    pub routed: Vec<KeptStep>,
+    /// In a run with arrivals: when each sub-goal has arrived, by its id.
+    pub arrived: BTreeMap<String, f64>,
+    /// Without a metric, the sum of the times at which the jobs are done is minimised, and not the makespan.
+    pub minimises_service: bool,
     /// The members that are late.
     pub delays: BTreeMap<usize, Delay>,
     /// By member of a standing team: the logical time that it still needs for its running or committed steps, which
@@ -80,6 +86,9 @@ pub struct Request {
     pub rule: AllocationRule,
     /// The user's allocator. Its assignment is final: no later stage moves a job to another robot.
     pub allocator: Option<Arc<dyn OwnAllocator>>,
+    /// Whether it may defer and decline jobs, and the goals that it has declined before.
+    pub may_withhold: bool,
+    pub declined_goals: BTreeSet<String>,
     /// Whether some robots bid with the user's planner. The plan then consists of whole bids.
     pub has_own_planner: bool,
     /// The finest decomposition that is tried.
@@ -119,6 +128,9 @@ impl Request {
             hinted: None,
             excluded: BTreeSet::new(),
             kept: Vec::new(),
+            routed: Vec::new(),
+            arrived: BTreeMap::new(),
+            minimises_service: false,
             delays: BTreeMap::new(),
             busy_for: BTreeMap::new(),
             running: Vec::new(),
@@ -129,6 +141,8 @@ impl Request {
             metric: None,
             rule: AllocationRule::Shortest,
             allocator: None,
+            may_withhold: false,
+            declined_goals: BTreeSet::new(),
             has_own_planner: false,
             cut: Cut::Parts,
             ma_pddl: false,
@@ -301,6 +315,8 @@ pub struct Planned {
     pub is_by_model: bool,
     pub origin: Origin,
     pub left_out: Vec<LeftOut>,
+    /// The goals of those of them that the user's allocator has given to no robot.
+    pub withheld: Vec<(String, Withheld)>,
     pub unrestored: Vec<Unrestored>,
     /// Whether robots can be in each other's way, and were routed.
     pub has_traffic: bool,

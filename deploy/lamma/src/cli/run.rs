@@ -182,7 +182,8 @@ pub struct CommonArgs {
     /// Keep the first plan: nobody looks for a better one or for a lower bound.
     #[arg(long, conflicts_with = "makespan_limit", help_heading = "Planning")]
     pub no_improve: bool,
-    /// What is minimised: metric (the problem's `:metric`, then the makespan) or makespan.
+    /// What is minimised: metric (the problem's `:metric`, then the makespan) or makespan. With --arrivals and no
+    /// metric, the default minimises the mean service time.
     #[arg(long, default_value = "metric", help_heading = "Planning")]
     pub objective: lamma_coordinator::Objective,
     /// Execute the reachable part of an infeasible goal. After a fault this is the default.

@@ -39,6 +39,8 @@ enum Timed {
     Slow(SlowSpell),
     Failures(AgentId, PoissonProcess),
     Arrival(Time),
+    /// The user's allocator may want to give a robot more work when it has finished its list.
+    IdleRobots,
 }
 
 /// Adds the run's world faults to the simulator's configuration, and returns the faults that need a [`Sequencer`].
@@ -74,11 +76,19 @@ pub fn configure(
         }
     }
     all.extend(arrivals::of_run(spec, world)?.into_iter().map(Timed::Arrival).map(TimedFault));
+    all.extend(spec.options.own_methods.allocator.as_ref().map(|_| TimedFault(Timed::IdleRobots)));
     Ok(all)
 }
 
-/// Whether a run is sequenced for its faults or arrivals.
-pub(crate) fn has_timed_faults(spec: &RunSpec) -> Result<bool, Failure> {
+/// Whether a run is sequenced for its faults, its arrivals, or the jobs that its allocator may defer.
+pub(crate) fn has_timed_events(spec: &RunSpec, folder: &Path) -> Result<bool, Failure> {
+    let is_plain = spec.inject.is_empty() && spec.events.is_empty() && spec.random_events == 0;
+    let is_simulated = spec.executors.is_empty() && !spec.solve_only && !is_standing(folder);
+    let may_defer = spec.options.own_methods.allocator.is_some() && spec.options.steps_continue;
+    Ok(has_timed_faults(spec)? || may_defer && is_plain && is_simulated && spec.hidden()?.is_empty())
+}
+
+fn has_timed_faults(spec: &RunSpec) -> Result<bool, Failure> {
     let has_ongoing = !ongoing(&spec.inject).map_err(Failure::bad_input)?.is_empty();
     Ok(has_ongoing
         || spec.options.arrivals.is_some()
@@ -93,7 +103,7 @@ pub(crate) fn orders_discoveries(spec: &RunSpec, folder: &Path) -> Result<bool, 
 
 /// How the steps of a run are ordered.
 pub(crate) fn sequencing(spec: &RunSpec, folder: &Path) -> Result<Sequencing, Failure> {
-    Ok(match has_timed_faults(spec)? {
+    Ok(match has_timed_events(spec, folder)? {
         true if !spec.options.steps_continue => Sequencing::Frozen,
         true if spec.executors.is_empty() && !is_standing(folder) => Sequencing::Continuing,
         true => Sequencing::Halting,
@@ -117,7 +127,8 @@ impl Sequencer {
     /// Changes of the world at time 0 happen now, before anybody plans. A new plan starts when all running steps have
     /// ended; [`arbiter_parts`](crate::team::machines::arbiter_parts) follows the run's settings instead.
     pub fn new(arbiter: Arbiter, faults: Vec<TimedFault>, folder: &Path) -> Result<Self, Failure> {
-        let sequencing = if faults.is_empty() { Sequencing::Off } else { Sequencing::Halting };
+        let is_calm = faults.iter().all(|fault| matches!(fault.0, Timed::IdleRobots));
+        let sequencing = if is_calm { Sequencing::Off } else { Sequencing::Halting };
         Sequencer::with_sequencing(arbiter, faults, folder, sequencing)
     }
 
@@ -136,6 +147,8 @@ impl Sequencer {
                 Timed::Slow(spell) => all.add_slow_spell(spell),
                 Timed::Failures(agent, process) => all.add_failures(agent, Box::new(process)),
                 Timed::Arrival(time) => all.add_arrival(time),
+                Timed::IdleRobots if sequencing == Sequencing::Continuing => all.pause_for_idle_robots(),
+                Timed::IdleRobots => {}
             }
         }
         let inner = simulator::Sequencer::new(arbiter, all, sequencing);

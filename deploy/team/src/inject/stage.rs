@@ -12,7 +12,7 @@ use lamma_protocol::record::{Entry, Injected};
 
 use super::evidence::name_of;
 use super::schedule::ScheduleTap;
-use super::sequencer::kill_mark;
+use super::sequencer::{has_timed_events, kill_mark, orders_discoveries};
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Nonsense, Point, Weather, Whom};
 use crate::run::spec::RunSpec;
@@ -35,13 +35,12 @@ pub fn staged<B: Bus>(
 ) -> Result<Result<ScheduleTap<StagedBus<B>>, B>, Failure> {
     let always = spec.faults()?;
     let faults = spec.injected()?;
-    let hides = bus.node() == Node::Coordinator && super::sequencer::orders_discoveries(spec, folder)?;
-    let has_arrivals = bus.node() == Node::Coordinator && spec.options.arrivals.is_some();
-    if spec.inject.is_empty() && always.is_none() && !hides && !has_arrivals {
+    let sequenced = bus.node() == Node::Coordinator
+        && (orders_discoveries(spec, folder)? || has_timed_events(spec, folder)?);
+    if spec.inject.is_empty() && always.is_none() && !sequenced {
         return Ok(Err(bus));
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
-    let sequenced = hides || super::sequencer::has_timed_faults(spec)?;
     let traps = traps(spec, &faults, bus.node());
     // The coordinator's endpoint also tells the others of phases and schedules.
     let has_bad_links = always.is_some() || faults.iter().any(|fault| matches!(fault, Fault::Link(..)));

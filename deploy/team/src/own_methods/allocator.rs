@@ -72,8 +72,7 @@ impl OwnAllocator for CommandAllocator {
         let mut session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
         let line = assignment::request(request, self.seed);
         let answer = self.ask(&mut session, &line, travel, &Deadline::new(limit, cancel));
-        let robots = Vec::from_iter(request.robots.iter().map(|robot| robot.name.clone()));
-        answer.and_then(|line| Ok(assignment::read(&line, &robots, &request.jobs)?)).map_err(|error| {
+        answer.and_then(|line| Ok(assignment::read(&line, request)?)).map_err(|error| {
             // What it would still write must not be taken for its next answer.
             let messages = session.take().map(|session| session.process.end()).unwrap_or_default();
             tracing::warn!("the allocator's last messages:\n{messages}");
@@ -201,7 +200,7 @@ mod tests {
             allocator(&OwnMethods { allocator: Some(line.into()), ..OwnMethods::default() }, 0).unwrap();
         let jobs = vec![OpenJob { id: "j1".into(), bids: [("r1".into(), 1.0)].into(), ..OpenJob::default() }];
         let robots = vec![OfferedRobot { name: "r1".into(), at: None, free_at: 0.0 }];
-        let request = AllocatorRequest { time: 0.0, robots, jobs };
+        let request = AllocatorRequest { time: 0.0, robots, jobs, may_withhold: true };
         [(); 2].map(|()| {
             allocator.assign(&request, &mut |_, _| Ok(Vec::new()), Duration::from_secs(60), &false.into())
         })
@@ -209,7 +208,7 @@ mod tests {
 
     #[test]
     fn a_program_is_kept_and_one_that_has_ended_well_is_started_again() {
-        let expected = Ok(Assignment { jobs: vec![("r1".into(), 0)], is_ordered: false });
+        let expected = Ok(Assignment { jobs: vec![Ok(("r1".into(), 0))], is_ordered: false });
         assert_eq!(twice(&format!("read x; {ANSWER}")), [expected.clone(), expected]);
         let [first, second] = twice(&format!("read x; {ANSWER}; read x; echo tired >&2; exit 3"));
         assert!(first.is_ok());

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use lamma_coordinator::internal::{AllocatorRequest, Assignment, OpenJob, TravelTimes};
+use lamma_coordinator::internal::{AllocatorRequest, Assignment, OpenJob, TravelTimes, Withheld};
 use serde::de::{MapAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Value, json};
@@ -29,6 +29,10 @@ pub(super) enum Nonsense {
     Twice(String),
     #[error("assigned {0} to no robot")]
     Unassigned(String),
+    #[error("deferred or declined {0}, whose load is on board; give it to the robot that has the bid for it")]
+    Carried(String),
+    #[error("deferred or declined {0}, which a standing team does not allow; see the request's `accepts`")]
+    NotAccepted(String),
     #[error("assigned {job} to {robot}, which has no bid for it")]
     NoBid { job: String, robot: String },
     #[error(r#"asked `{0}`, which is no {{"type": "travel", "robot": "ROBOT", "places": ["PLACE"]}}"#)]
@@ -55,6 +59,10 @@ enum Answer {
         robots: Vec<(String, Vec<String>)>,
         #[serde(default)]
         ordered: bool,
+        #[serde(default)]
+        deferred: Vec<String>,
+        #[serde(default)]
+        declined: Vec<String>,
     },
 }
 
@@ -77,9 +85,10 @@ fn entries<'de, D: Deserializer<'de>>(object: D) -> Result<Vec<(String, Vec<Stri
 
 /// The line that asks for an assignment.
 pub(super) fn request(request: &AllocatorRequest, seed: u64) -> String {
-    let AllocatorRequest { time, robots, jobs } = request;
+    let AllocatorRequest { time, robots, jobs, may_withhold } = request;
     let mut line = json!({ "type": "allocate", "seed": seed, "time": time, "robots": robots, "jobs": jobs });
-    line["accepts"] = json!(["ordered"]);
+    line["accepts"] =
+        if *may_withhold { json!(["ordered", "deferred", "declined"]) } else { json!(["ordered"]) };
     // A question that cannot be answered ends the run, so a program has to know whether it may ask.
     if robots.iter().any(|robot| robot.at.is_some()) {
         line["questions"] = json!(["travel"]);
@@ -104,24 +113,38 @@ pub(super) fn times(line: &str, travel: &mut TravelTimes<'_>) -> Result<Option<S
 }
 
 /// The assignment that an answer makes.
-pub(super) fn read(line: &str, robots: &[String], jobs: &[OpenJob]) -> Result<Assignment, Nonsense> {
+pub(super) fn read(line: &str, request: &AllocatorRequest) -> Result<Assignment, Nonsense> {
+    let jobs = &request.jobs;
     let unreadable = |error: serde_json::Error| Nonsense::Unreadable {
         line: excerpt(line),
         why: excerpt(&error.to_string()),
     };
-    let Answer::Assignment { robots: lists, ordered } = serde_json::from_str(line).map_err(unreadable)?;
+    let Answer::Assignment { robots: lists, ordered, deferred, declined } =
+        serde_json::from_str(line).map_err(unreadable)?;
     let by_id: BTreeMap<&String, &OpenJob> = jobs.iter().map(|job| (&job.id, job)).collect();
     let mut chosen = BTreeMap::new();
     for (robot, ids) in &lists {
-        if !robots.contains(robot) {
+        if request.robots.iter().all(|offered| offered.name != *robot) {
             return Err(Nonsense::UnknownRobot(excerpt(robot)));
         }
         for (position, id) in ids.iter().enumerate() {
             let job = by_id.get(id).ok_or_else(|| Nonsense::UnknownJob(excerpt(id)))?;
-            if chosen.insert(id, (robot.clone(), position)).is_some() {
+            if chosen.insert(id, Ok((robot.clone(), position))).is_some() {
                 return Err(Nonsense::Twice(described(job)));
             } else if !job.bids.contains_key(robot) {
                 return Err(Nonsense::NoBid { job: described(job), robot: robot.clone() });
+            }
+        }
+    }
+    for (ids, withheld) in [(&deferred, Withheld::Deferred), (&declined, Withheld::Declined)] {
+        for id in ids {
+            let job = by_id.get(id).ok_or_else(|| Nonsense::UnknownJob(excerpt(id)))?;
+            if chosen.insert(id, Err(withheld)).is_some() {
+                return Err(Nonsense::Twice(described(job)));
+            } else if !request.may_withhold {
+                return Err(Nonsense::NotAccepted(described(job)));
+            } else if job.carried {
+                return Err(Nonsense::Carried(described(job)));
             }
         }
     }
@@ -136,21 +159,43 @@ fn described(job: &OpenJob) -> String {
 
 #[cfg(test)]
 mod tests {
+    use lamma_coordinator::internal::OfferedRobot;
+
     use super::*;
 
-    /// The reading of these lists, where r1 bids for j1 and j2, and r2 for j2.
+    /// The reading of these lists, where r1 carries j1 and bids for j2, as r2 does.
     fn reading(lists: &str) -> Result<Vec<String>, String> {
         let job = |id: &str, bidders: &[&str]| OpenJob {
             id: id.into(),
             goal: vec!["(g)".into()],
             bids: bidders.iter().map(|robot| (robot.to_string(), 1.0)).collect(),
-            details: None,
+            carried: bidders.len() == 1,
+            ..OpenJob::default()
         };
-        let jobs = [job("j1", &["r1"]), job("j2", &["r1", "r2"])];
+        let robots =
+            ["r1", "r2"].map(|name| OfferedRobot { name: name.into(), at: None, free_at: 0.0 }).into();
+        let jobs = vec![job("j1", &["r1"]), job("j2", &["r1", "r2"])];
         let line = format!(r#"{{"type": "assignment", "robots": {lists}}}"#);
-        read(&line, &["r1".into(), "r2".into()], &jobs)
-            .map(|assignment| assignment.jobs.into_iter().map(|(robot, _)| robot).collect())
+        let shown =
+            |job: Result<(String, usize), Withheld>| job.map_or_else(|how| format!("{how:?}"), |it| it.0);
+        read(&line, &AllocatorRequest { time: 0.0, robots, jobs, may_withhold: true })
+            .map(|assignment| assignment.jobs.into_iter().map(shown).collect())
             .map_err(|nonsense| nonsense.to_string())
+    }
+
+    #[test]
+    fn a_job_may_be_deferred_or_declined_instead_unless_it_is_carried() {
+        assert_eq!(reading(r#"{"r1": ["j1"]}, "deferred": ["j2"]"#).unwrap(), ["r1", "Deferred"]);
+        assert_eq!(reading(r#"{"r1": ["j1"]}, "declined": ["j2"]"#).unwrap(), ["r1", "Declined"]);
+        for (lists, why) in [
+            (r#"{"r2": ["j2"]}, "deferred": ["j1"]"#, "on board"),
+            (r#"{"r1": ["j1", "j2"]}, "declined": ["j2"]"#, "j2 (g) twice"),
+            (r#"{"r1": ["j1"]}, "deferred": ["j2"], "declined": ["j2"]"#, "j2 (g) twice"),
+            (r#"{"r1": ["j1", "j2"]}, "deferred": ["j3"]"#, "the job `j3`"),
+        ] {
+            let refusal = reading(lists).unwrap_err();
+            assert!(refusal.contains(why), "{refusal:?} lacks {why:?}");
+        }
     }
 
     #[test]

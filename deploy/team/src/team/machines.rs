@@ -357,7 +357,7 @@ pub fn coordinator_parts(
     };
     let mut options = spec.options.clone();
     options.is_model_alone = spec.lm.alone && lamma_lm::internal::must_answer_fully(&spec.lm.spec);
-    options.is_sequenced = sequencer::has_timed_faults(spec)?;
+    options.is_sequenced = sequencer::has_timed_events(spec, folder)?;
     options.has_failure_rate = spec.inject.iter().any(|text| has_rate(text));
     let machine = machine.map_err(Failure::fault)?.with_options(options).with_metric(metric);
     let machine =
@@ -383,7 +383,7 @@ pub fn coordinator_parts(
         }
         None => None,
     };
-    let mut reader = Reader { reading, household };
+    let mut reader = Reader { reading, household, is_tidy: machine.0.tidies_after_instructions() };
     // A standing team plans many times a second, and keeps only its readings.
     let mut log = PlanningLog::of(spec, folder).filter(|_| !is_standing(folder));
     let folder = folder.to_path_buf();
@@ -407,6 +407,7 @@ pub fn coordinator_parts(
 struct Reader {
     reading: Option<Reading>,
     household: Option<Arc<World>>,
+    is_tidy: bool,
 }
 
 /// An instruction, and the language model that reads it once there is need.
@@ -487,7 +488,7 @@ impl Author for Reader {
         }
         let interpreted = match self.household.as_deref() {
             Some(World::Household(setup)) => reading.model().map(|(model, instruction)| {
-                interpret_in_household(model, setup, &facts, instruction, cancel)
+                interpret_in_household(model, setup, &facts, instruction, self.is_tidy, cancel)
             }),
             _ => reading.in_world(&facts, cancel),
         };

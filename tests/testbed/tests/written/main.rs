@@ -7,6 +7,7 @@ mod achievements;
 mod batteries;
 mod continuity;
 mod corridors;
+mod deferring;
 mod effort;
 mod epochs;
 mod fleet;

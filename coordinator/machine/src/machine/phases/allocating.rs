@@ -52,6 +52,9 @@ impl Coordinator {
             && self.fleet.policy.improves_plans
             && !(self.is_written() || self.config.method.model_combines);
         let ma_pddl = !matches!(self.config.mission, Mission::Divide(_));
+        // A discovery may have made other steps better, although the old ones still work.
+        let may_resume =
+            self.continuity().is_some() && self.mission.first_plan.is_some() && !self.has_hidden_state();
         let request = Request {
             timing: self.timing.clone(),
             knowledge: self.fleet.knowledge.clone(),
@@ -63,10 +66,10 @@ impl Coordinator {
             constraints: self.active_constraints(&state),
             kept: self.mission.kept.clone(),
             running: self.running_steps(),
-            // A discovery may have made other steps better, although the old ones still work.
-            may_resume: self.continuity().is_some()
-                && self.mission.first_plan.is_some()
-                && !self.has_hidden_state(),
+            may_resume,
+            routed: if may_resume { self.mission.kept.clone() } else { Vec::new() },
+            may_withhold: self.fleet.policy.plans_by_itself,
+            declined_goals: self.mission.declined_goals.clone(),
             scope: self.scope(),
             rule: self.config.rule,
             cut: if self.config.method.divide { Cut::Parts } else { Cut::Whole },
@@ -161,7 +164,17 @@ impl Coordinator {
             self.mission.ledger.explain(&planned.unrestored);
         }
         let Planned {
-            plan, end, allocation, awards, origin, left_out, has_traffic, allocator, declined, ..
+            plan,
+            end,
+            allocation,
+            awards,
+            origin,
+            left_out,
+            has_traffic,
+            allocator,
+            declined,
+            withheld,
+            ..
         } = match planned {
             Ok(planned) => *planned,
             Err(
@@ -188,7 +201,7 @@ impl Coordinator {
         if self.is_written() {
             return self.write_as_allocated(allocation);
         }
-        left_out.iter().for_each(|part| self.event(EventKind::Note, format!("left out: {}", part.why)));
+        self.note_left_out(&left_out, withheld);
         self.mission.expected = if whole { 0 } else { self.facts_reached(&end) };
         self.mission.left_out = left_out;
         let details = &mut self.mission.details.plan;

@@ -27,7 +27,7 @@ const REPORT_MS: u64 = 2_000;
 impl Coordinator {
     pub(crate) fn start_auction(&mut self, request: Request) {
         let metric = self.metric.clone().filter(|_| self.options.objective == Objective::Metric);
-        let request = Request {
+        let mut request = Request {
             metric,
             channels: self.channels(),
             delays: self.allow_for_delays(),
@@ -35,6 +35,10 @@ impl Coordinator {
             has_own_planner: !self.options.own_methods.planners.is_empty(),
             ..request
         };
+        // The old routes do not allow for a robot that has just become slow.
+        if request.delays.values().any(|delay| delay.is_new) {
+            request.routed.clear();
+        }
         let cancel = CancelOnDrop::default();
         let auction = Auction::new(request, cancel.0.clone());
         let stage_log = auction.stage_log();

@@ -43,7 +43,7 @@ impl Coordinator {
             self.put_phase(Phase::Executing(following));
             return self.skip(skipped);
         }
-        if refusal.is_none() && self.is_arrival_due() {
+        if refusal.is_none() && (self.is_arrival_due() || self.are_deferred_jobs_due()) {
             self.put_phase(Phase::Executing(following));
             return self.begin_epoch();
         }
@@ -196,6 +196,9 @@ impl Coordinator {
         }
         let has_acted = self.mission.carried.was_busy
             || matches!(&self.phase, Phase::Executing(following) if !following.plan.timeline.is_empty());
+        if self.mission.has_deferred && has_acted {
+            return self.offer_deferred_jobs();
+        }
         if self.next_arrival().is_some() {
             // The clock runs on to the arrival only in an epoch without steps.
             if has_acted {

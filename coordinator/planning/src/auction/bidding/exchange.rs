@@ -12,6 +12,7 @@ use lamma_protocol::message::PlanResult;
 
 use super::stage_log::StageLog;
 use crate::plan::lots::Lot;
+use crate::plan::own_methods::Withheld;
 
 /// A member, and the text of a call to it.
 pub type Addressed = (usize, String);
@@ -35,6 +36,9 @@ pub(crate) enum Round {
 }
 
 /// What the user's allocator has decided about a lot.
+pub(crate) type Decision = Result<Assigned, Withheld>;
+
+/// The robot that it has chosen.
 #[derive(Clone, Copy)]
 pub(crate) struct Assigned {
     pub member: usize,
@@ -51,7 +55,7 @@ struct Shared {
     round: Option<Round>,
     /// The member that the user's allocator has chosen for each lot. The key is the lot's sub-goal and goal text, which
     /// stay the same from one allocation attempt to the next.
-    assigned: BTreeMap<(usize, String), Assigned>,
+    assigned: BTreeMap<(usize, String), Decision>,
     /// For each member of the auction, its number in the team. Empty if they are the same.
     addresses: Vec<usize>,
     stage_log: StageLog,
@@ -75,7 +79,7 @@ impl Exchange {
         self.shared().addresses.get(member).copied().unwrap_or(member)
     }
 
-    pub fn assign(&self, lot: &Lot, assigned: Assigned) {
+    pub fn assign(&self, lot: &Lot, assigned: Decision) {
         self.shared().assigned.insert((lot.subgoal, lot.goal.to_string()), assigned);
     }
 
@@ -83,7 +87,7 @@ impl Exchange {
         self.shared().assigned.len()
     }
 
-    pub fn assigned(&self, lot: &Lot) -> Option<Assigned> {
+    pub fn assigned(&self, lot: &Lot) -> Option<Decision> {
         self.shared().assigned.get(&(lot.subgoal, lot.goal.to_string())).copied()
     }
 

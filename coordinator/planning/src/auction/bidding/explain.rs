@@ -73,7 +73,9 @@ impl Market<'_> {
         let Plan { schedule, end, origin, .. } = plan;
         let plan = TeamPlan { ends, ..schedule };
         let left_out = self.task.left_out.values().cloned().collect();
+        let withheld = |&lot: &usize| Some((self.task.lots[lot].goal.to_string(), self.withheld(lot)?));
         Planned {
+            withheld: self.task.left_out.keys().filter_map(withheld).collect(),
             plan,
             end,
             allocation,

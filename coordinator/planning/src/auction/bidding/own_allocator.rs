@@ -5,12 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_structure::{JobId, Time};
 
-use super::exchange::Assigned;
+use super::exchange::{Assigned, Decision};
 use super::market::{Market, View};
 use crate::operations::Catalogue;
 use crate::plan::Plan;
-use crate::plan::own_methods::{AllocatorRequest, OfferedRobot, OpenJob, thousandths};
-use crate::plan::request::Scope;
+use crate::plan::own_methods::{AllocatorRequest, OfferedRobot, OpenJob, Withheld, thousandths};
+use crate::plan::request::{LeftOut, Scope};
 use crate::plan::running::occupying;
 
 /// A lot, and by member how long it would take.
@@ -28,7 +28,29 @@ impl Market<'_> {
     }
 
     fn assigned(&self, lot: usize) -> Option<Assigned> {
-        self.request.allocator.as_ref().and_then(|_| self.exchange.assigned(&self.task.lots[lot]))
+        self.decision(lot)?.ok()
+    }
+
+    /// Why the user's allocator has given a lot to no robot.
+    pub fn withheld(&self, lot: usize) -> Option<Withheld> {
+        self.decision(lot)?.err()
+    }
+
+    fn decision(&self, lot: usize) -> Option<Decision> {
+        self.request.allocator.as_ref()?;
+        let lot = &self.task.lots[lot];
+        let was_declined = || self.request.declined_goals.contains(&lot.goal.to_string());
+        self.exchange.assigned(lot).or_else(|| was_declined().then_some(Err(Withheld::Declined)))
+    }
+
+    /// Leaves out those of the lots that it has deferred or declined.
+    pub fn leave_out_withheld(&mut self, lots: &[usize]) {
+        for &lot in lots {
+            if let Some(withheld) = self.withheld(lot) {
+                let why = withheld.reason(&self.task.lots[lot].goal.to_string());
+                self.task.left_out.insert(lot, LeftOut { why, proved: false });
+            }
+        }
     }
 
     /// Why the plan does not keep that order. A job starts with the first step that serves it alone.
@@ -74,11 +96,12 @@ impl Market<'_> {
         }
         let analysis = catalogue.analysis;
         let mut jobs = BTreeMap::new();
-        for (job, &lot) in JobId::each(lots).filter(|(_, lot)| self.assignee(**lot).is_none()) {
+        for (job, &lot) in JobId::each(lots).filter(|(_, lot)| self.decision(**lot).is_none()) {
             let durations = catalogue.durations(job).into_iter();
             let bids = durations.map(|(robot, time)| (analysis.members[robot], time)).collect();
             let details = catalogue.details(job, deadlines[job.0], self.request.now);
-            jobs.insert(lot, OpenJob { details, ..self.open_job(&(lot, bids)) });
+            let carried = catalogue.carriers[job].is_some();
+            jobs.insert(lot, OpenJob { details, carried, ..self.open_job(&(lot, bids)) });
         }
         self.ask_allocator(jobs, Some(&mut *catalogue));
         for (job, &lot) in JobId::each(lots) {
@@ -91,7 +114,7 @@ impl Market<'_> {
         if self.request.allocator.is_none() || self.request.scope == Scope::KeptOnly {
             return;
         }
-        let open = lots.iter().copied().filter(|&lot| self.assignee(lot).is_none());
+        let open = lots.iter().copied().filter(|&lot| self.decision(lot).is_none());
         let mut table: Vec<Tabled> = open.map(|lot| (lot, BTreeMap::new())).collect();
         for view in [View::Focused, View::Whole] {
             let showed_all = self.focus.all_robots;
@@ -103,6 +126,7 @@ impl Market<'_> {
             }
         }
         self.ask_allocator(table.iter().map(|row| (row.0, self.open_job(row))).collect(), None);
+        self.leave_out_withheld(lots);
     }
 
     /// Calls for bids on the lots that have none.
@@ -148,7 +172,8 @@ impl Market<'_> {
         };
         let robots = self.request.available.iter().map(offered).collect();
         let (lots, jobs): (Vec<usize>, _) = jobs.into_iter().unzip();
-        let request = AllocatorRequest { time: thousandths(self.request.now), robots, jobs };
+        let (time, may_withhold) = (thousandths(self.request.now), self.request.may_withhold);
+        let request = AllocatorRequest { time, robots, jobs, may_withhold };
         let mut travel = |robot: &str, places: &[String]| match &mut catalogue {
             Some(catalogue) => catalogue.travel_times(robot, places),
             None => places.first().cloned().map_or(Ok(Vec::new()), Err),
@@ -157,11 +182,15 @@ impl Market<'_> {
             Ok(chosen) => {
                 // The jobs of a later request follow those of the earlier ones.
                 let earlier = self.exchange.assigned_count();
-                for (lot, (robot, position)) in lots.iter().zip(chosen.jobs) {
-                    if let Some(member) = self.model.member(&Name::new(robot)) {
-                        let turn = chosen.is_ordered.then_some(earlier + position);
-                        self.exchange.assign(&self.task.lots[*lot], Assigned { member, turn });
-                    }
+                for (lot, choice) in lots.iter().zip(chosen.jobs) {
+                    let decision = match choice {
+                        Ok((robot, position)) => {
+                            let Some(member) = self.model.member(&Name::new(robot)) else { continue };
+                            Ok(Assigned { member, turn: chosen.is_ordered.then_some(earlier + position) })
+                        }
+                        Err(withheld) => Err(withheld),
+                    };
+                    self.exchange.assign(&self.task.lots[*lot], decision);
                 }
             }
             Err(why) => self.exchange.fail(why),
@@ -169,7 +198,10 @@ impl Market<'_> {
     }
 
     fn open_job(&self, (lot, bids): &Tabled) -> OpenJob {
+        let subgoal = &self.request.subgoals[self.task.lots[*lot].subgoal];
         OpenJob {
+            arrived: thousandths(self.request.arrived.get(&subgoal.id).copied().unwrap_or(0.0)),
+            carried: false,
             id: format!("j{}", lot + 1),
             goal: self.task.lots[*lot].goal.conjuncts().into_iter().map(ToString::to_string).collect(),
             bids: bids

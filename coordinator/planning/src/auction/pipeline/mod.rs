@@ -80,7 +80,7 @@ pub(super) async fn plan(
     let timer = StageTimer::start();
     // Half of the time is kept for carrying out the repair, in case no better plan is found.
     let time = countdown.left().map_or(request.time, |left| left / 2);
-    let afresh = Request { kept: Vec::new(), may_resume: false, time, ..request.clone() };
+    let afresh = Request { kept: Vec::new(), routed: Vec::new(), may_resume: false, time, ..request.clone() };
     let fresh = allocate_and_improve(&afresh, Search::Full, exchange, cancel).await.ok();
     let (chosen, entry) = repair::choose(planned, fresh, timer.entry_named("replanning"));
     exchange.stage_log().add(entry);

@@ -10,7 +10,7 @@ use lamma_schedule::{
 };
 use lamma_structure::Clock;
 
-use crate::operations::makespan_weight;
+use crate::operations::time_weights;
 
 /// A share of the scheduler's usual effort: the times are only estimates.
 const EFFORT: f64 = 0.1;
@@ -39,6 +39,8 @@ pub(super) struct Assignment {
     pub estimates: Vec<Estimate>,
     /// The cost of one unit of makespan.
     pub time_price: f64,
+    /// Whether each job's end costs as much instead.
+    pub minimises_service: bool,
 }
 
 /// A job's place in the result.
@@ -105,6 +107,8 @@ impl Assignment {
                 *network.leg_mut(from, to) = if way.is_finite() { leg() } else { Leg::IMPOSSIBLE };
             }
         }
+        let (makespan_weight, urgency) =
+            time_weights(self.time_price * clock.units(1), self.minimises_service);
         let mut groups: Vec<Vec<RobotId>> = Vec::new();
         let mut known: BTreeMap<Vec<RobotId>, usize> = BTreeMap::new();
         let job = |estimates: &Vec<Option<u32>>| {
@@ -124,7 +128,7 @@ impl Assignment {
                 });
                 Mode {
                     group,
-                    operations: vec![Operation { cost: self.estimates[estimate].cost, ..operation }],
+                    operations: vec![Operation { cost: self.estimates[estimate].cost, urgency, ..operation }],
                 }
             };
             let modes: Vec<Mode> = users.into_iter().map(mode).collect();
@@ -133,14 +137,7 @@ impl Assignment {
             Job { recipes: Vec::from_iter(recipe) }
         };
         let jobs = self.jobs.iter().map(job).collect();
-        Problem {
-            robots,
-            groups,
-            jobs,
-            networks: vec![network],
-            makespan_weight: makespan_weight(self.time_price * clock.units(1)),
-            ..Problem::default()
-        }
+        Problem { robots, groups, jobs, networks: vec![network], makespan_weight, ..Problem::default() }
     }
 }
 
@@ -150,7 +147,8 @@ mod tests {
 
     fn solve(robots: usize, jobs: Vec<Vec<Option<u32>>>, estimates: Vec<Estimate>) -> Vec<Slot> {
         let robots = (0..robots).map(|_| Start { ready: 0.0, situation: 0 }).collect();
-        Assignment { robots, jobs, estimates, time_price: 1.0 }.solve(&AtomicBool::new(false))
+        Assignment { robots, jobs, estimates, time_price: 1.0, minimises_service: false }
+            .solve(&AtomicBool::new(false))
     }
 
     #[test]

@@ -56,7 +56,10 @@ impl Market<'_> {
         method: Method,
     ) -> Result<(), Unsold> {
         let subgoals = &self.request.subgoals;
-        let kept = Trace::new(self.model, subgoals, &self.task.lots, &self.draft.steps).achievers;
+        // Tracing takes long in a large plan, and lots that hold are not sold in any case.
+        let is_done = self.task.wanted().all(|lot| self.task.lots[lot].holds(self.model, &self.draft.state));
+        let steps = if is_done { &[] } else { &self.draft.steps[..] };
+        let kept = Trace::new(self.model, subgoals, &self.task.lots, steps).achievers;
         let depths = depths(subgoals);
         let deepest = depths.iter().copied().max().unwrap_or(0);
         for depth in 0..=deepest {
@@ -123,8 +126,9 @@ impl Market<'_> {
     }
 
     async fn sell_wave(&mut self, lots: &[usize], reached: Reached) -> Result<(), Unsold> {
-        let mut rest = lots.to_vec();
         self.assign_lots(lots).await;
+        let lots = &Vec::from_iter(lots.iter().copied().filter(|&lot| self.withheld(lot).is_none()));
+        let mut rest = lots.clone();
         let is_open = reached == Reached::MayBeUndone && self.request.scope != Scope::KeptOnly;
         if lots.iter().any(|&lot| self.turn(lot).is_some()) {
             rest.sort_by_cached_key(|&lot| self.turn(lot));

@@ -142,8 +142,10 @@ impl Market<'_> {
         let robots = (0..own.len())
             .map(|member| Start { ready: self.draft.free(member), situation: number[member] })
             .collect();
-        let slots = Assignment { robots, jobs, estimates, time_price: self.model.objective.time }
-            .solve(self.task.cancel);
+        let minimises_service = self.request.minimises_service && self.model.objective.is_makespan();
+        let slots =
+            Assignment { robots, jobs, estimates, time_price: self.model.objective.time, minimises_service }
+                .solve(self.task.cancel);
         slots.into_iter().map(|slot| Slot { job: lots[slot.job], ..slot }).collect()
     }
 }

@@ -195,11 +195,13 @@ impl<'a> Attempts<'a> {
         Err(self.declined())
     }
 
-    /// Says whether all lots that were left out are proved unreachable. Where all are needed, such a proof is final.
+    /// Says whether all lots that were left out are proved unreachable, or withheld by the user's allocator. Where all are needed, such a proof is final.
     fn note_left_out(&mut self, market: &Market<'_>, are_needed: bool) -> Result<bool, Failure> {
         let mut is_complete = true;
         for (&lot, left_out) in market.task.left_out.range(..self.lots.len()).rev() {
-            if !left_out.proved {
+            if market.withheld(lot).is_some() {
+                self.dropped.insert(lot, left_out.clone());
+            } else if !left_out.proved {
                 is_complete = false;
                 self.fail(lot, &left_out.why);
             } else if are_needed {
