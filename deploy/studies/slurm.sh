@@ -3,7 +3,7 @@
 #
 #   slurm.sh STUDY.toml DIR SHARDS [OPTIONS OF SBATCH...]
 #
-# DIR must be on a file system that all nodes share, and each needs the same `lamma` on its PATH.
+# DIR must be on a file system that all nodes share, and each needs this `lamma` at the same path.
 # Add --exclusive for a study that measures time, so that no other job shares a node's cores.
 # To go on after a time limit or a lost node, submit it again.
 set -eu
@@ -23,8 +23,10 @@ quoted() {
 }
 
 # The jobs' scripts hold all that they need, since --export=NONE passes no variable on, not even PATH.
-path="\"\$PATH\":$(quoted "$(dirname "$(command -v lamma)")")"
-command="PATH=$path; exec lamma study $(quoted "$study") --out $(quoted "$out")"
+# This lamma's folder comes first only where another lamma would win, since it may hide the user's other programs.
+folder=$(CDPATH='' cd -- "$(dirname "$(command -v lamma)")" && pwd)
+choose="[ \"\$(command -v lamma)\" = $(quoted "$folder/lamma") ] || export PATH=$(quoted "$folder"):\"\$PATH\""
+command="$choose; exec lamma study $(quoted "$study") --out $(quoted "$out")"
 
 array=$(sbatch --parsable --job-name=lamma-study --array="1-$shards" "$@" <<JOB
 #!/bin/sh
@@ -32,8 +34,24 @@ $command --shard "\$SLURM_ARRAY_TASK_ID"/$(quoted "$shards")
 JOB
 )
 
+# The summary is one job, also if the options throttle the array, as --array=1-20%5 does.
+unset SBATCH_ARRAY_INX
+is_value=false
+for word; do
+    shift
+    if $is_value; then
+        is_value=false
+        continue
+    fi
+    case $word in
+        -a | --array) is_value=true ;;
+        -a* | --array=*) ;;
+        *) set -- "$@" "$word" ;;
+    esac
+done
+
 # `afterany`, since this job also makes the runs of a shard that has failed.
-sbatch --job-name=lamma-summary --dependency="afterany:${array%%;*}" "$@" <<JOB
+sbatch --job-name=lamma-summary "$@" --dependency="afterany:${array%%;*}" <<JOB
 #!/bin/sh
 $command
 JOB

@@ -191,9 +191,9 @@ impl ResultLog {
 
     /// The cause of each attempt that was disturbed, also in earlier invocations.
     pub(crate) fn disturbances(&self) -> Vec<Deviation> {
-        let earlier =
-            self.stored.keys().filter(|key| key.starts_with(DISTURBED)).filter_map(|key| self.get(key));
-        earlier.chain(self.disturbances.lock().unwrap_or_else(|e| e.into_inner()).clone()).collect()
+        self.under(DISTURBED)
+            .chain(self.disturbances.lock().unwrap_or_else(|e| e.into_inner()).clone())
+            .collect()
     }
 
     /// Removes the log of an experiment that is refused before its first run.
@@ -208,6 +208,16 @@ impl ResultLog {
         };
         visit(&mut value, restore);
         T::deserialize(value).ok()
+    }
+
+    /// Whether an earlier invocation stored a result under `key`.
+    pub(crate) fn has(&self, key: &str) -> bool {
+        self.stored.contains_key(key)
+    }
+
+    /// The results that earlier invocations stored under keys with this beginning.
+    pub(crate) fn under<T: DeserializeOwned>(&self, prefix: &str) -> impl Iterator<Item = T> {
+        self.stored.keys().filter(move |key| key.starts_with(prefix)).filter_map(|key| self.get(key))
     }
 
     /// All results of that type that earlier invocations stored.

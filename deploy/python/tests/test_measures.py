@@ -45,19 +45,30 @@ class Measures(Experimenting):
 
     def test_a_measure_of_zero_or_less_is_compared_by_differences(self):
         write("score.sh", """if grep -q '"replan"' $1/run.json; then echo '{"gain": -3}'; else echo '{"gain": 0}'; fi""")
-        head = "seeds = 7\nfiles = ['score.sh']\nmeasures = ['gain', 'Travel', 'absent']\nmeasure_with = 'sh score.sh {run}'\n"
+        head = "seeds = 7\nfiles = ['score.sh']\nmeasures = ['gain', 'Travel']\nmeasure_with = 'sh score.sh {run}'\n"
         answer = self.study(f"{head}{TINY}[methods]\na = []\nb = ['--recovery=replan']")["answer"]
-        self.assertIn("`absent` is not compared", answer)
         self.assertIn("“b” differs by -3.00 (95 % interval -3.00 to -3.00, p = 0.031)", answer)
         pairs = [(pair["measure"], pair["n"], pair["ratio"]) for pair in rows("out/pairs.csv")]
         self.assertEqual(pairs, [("completed", "7", ""), ("gain", "7", ""), ("travel", "7", "1")])
         self.assertIn("-3.00 (-3.00, -3.00)", Path("out/tables.md").read_text())
         self.assertIn(">-3<", Path("out/figures/gain-by-method.svg").read_text())
 
+    def test_a_misspelt_measure_of_the_script_shows_after_the_first_run_and_fails_the_study(self):
+        write("score.sh", """echo '{"gini": 0.5, "rare": null}'""")
+        text = f"seeds = 2\nfiles = ['score.sh']\nmeasures = ['gnii', 'rare']\nmeasure_with = 'sh score.sh {{run}}'\n{TINY}"
+        write("s.toml", text)
+        done = lamma("study", "s.toml", "--out=out")
+        says = "`measures` has `gnii`, which `measure_with` has not printed; did you mean `gini`?"
+        self.assertEqual((done.returncode, says in done.stdout), (1, True), done.stdout)
+        self.assertLess(done.stderr.index(says), done.stderr.index("seed 1, method = lamma: makespan"))
+        times = [run["wall_ms"] for run in rows("out/runs.csv")]
+        self.assertIn("`rare` is not compared", self.study(text.replace("gnii", "gini"))["answer"])
+        self.assertEqual([run["wall_ms"] for run in rows("out/runs.csv")], times)
+
     def test_a_script_that_fails_is_named_and_can_be_mended_without_new_runs(self):
         text, times = f"seeds = 1\nfiles = ['score.sh']\nmeasure_with = 'sh score.sh {{run}}'\n{TINY}", set()
         write("s.toml", text)
-        for script, says in [("echo broken >&2; exit 3", "broken"), ("echo hello", "printed `hello`"), ("cat ../scores", "has failed")]:
+        for script, says in [("echo broken >&2; exit 3", "broken"), ("echo hello", "printed `hello`"), ("""echo '{"a": NaN}'""", "print null"), ("cat ../scores", "has failed")]:
             write("score.sh", script)
             done = lamma("study", "s.toml", "--out=out")
             self.assertEqual((done.returncode, "`sh score.sh {run}`" in done.stdout, says in done.stdout), (1, True, True), done.stderr)

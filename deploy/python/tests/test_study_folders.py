@@ -72,15 +72,20 @@ class Growth(Experimenting):
         self.assertNotIn('"result"', Path("out/shards/1-of-2/progress.jsonl").read_text())
         self.assertTrue(Path("out/data.txt").samefile("copy.txt"), "an equal copy is not replaced")
 
-    def test_slurm_jobs_need_no_exported_variable(self):
+    def test_slurm_jobs_need_no_exported_variable_and_the_summary_is_no_array(self):
         write("it's.toml", warehouse())
-        write("bin/sbatch", "#!/bin/sh\nenv -i SLURM_ARRAY_TASK_ID=1 /bin/sh >&2 && echo 7")
-        Path("bin/sbatch").chmod(0o755)
+        write("login/lamma", "#!/bin/sh\nexit 1")
+        write("bin/sbatch", '#!/bin/sh\necho "$*" >>submitted\nenv -i PATH="$PWD/login:/bin" SLURM_ARRAY_TASK_ID=1 /bin/sh >&2 && echo 7')
+        for program in ("bin/sbatch", "login/lamma"):
+            Path(program).chmod(0o755)
         Path("bin/lamma").symlink_to(shutil.which(LAMMA))
         variables = os.environ | {"PATH": f"{Path('bin').absolute()}:{os.environ['PATH']}"}
-        line = ["sh", PACKAGE.parent / "studies/slurm.sh", "it's.toml", "my $out", "1"]
+        line = ["sh", PACKAGE.parent / "studies/slurm.sh", "it's.toml", "my $out", "1", "--array=1-1%1", "--time=5", "-a", "1"]
         subprocess.run(line, env=variables, check=True, capture_output=True, timeout=HANG)
         self.assertEqual(columns("completed", "my $out"), [("1",)])
+        array, summary = Path("submitted").read_text().splitlines()
+        self.assertIn("--array=1-1%1", array)
+        self.assertEqual(summary, "--job-name=lamma-summary --time=5 --dependency=afterany:7")
 
 
 class Publishing(Experimenting):

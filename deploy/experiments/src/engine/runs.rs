@@ -54,6 +54,8 @@ pub enum Scope {
 pub enum Unit {
     /// The runs of equal cases are averaged.
     Case,
+    /// For what depends on the host. As `Case`, unless [`RunTable::has_drawn_messages`]: then each seed of a case counts.
+    Timing,
     /// Each seed counts, also in equal cases, since it repeats a measurement of the host.
     Seed,
 }
@@ -78,14 +80,16 @@ impl Measure {
         Measure { key, scope: Scope::CompletedRuns, unit: Unit::Case }
     }
 
-    pub const fn per_seed(self) -> Measure {
-        Measure { unit: Unit::Seed, ..self }
+    pub const fn per(self, unit: Unit) -> Measure {
+        Measure { unit, ..self }
     }
 }
 
 /// The runs of an experiment with their values, indexed by cell.
 pub struct RunTable {
     pub dimensions: Vec<Dimension>,
+    /// The seeds draw messages that are lost or late, which shows only on the clock.
+    pub has_drawn_messages: bool,
     columns: Vec<&'static str>,
     /// Each run, with its value in each column.
     rows: Vec<(Run, Vec<Value>)>,
@@ -109,7 +113,13 @@ impl<'a> Row<'a> {
 
 impl RunTable {
     pub fn new(dimensions: Vec<Dimension>) -> RunTable {
-        RunTable { dimensions, columns: Vec::new(), rows: Vec::new(), by_cell: BTreeMap::new() }
+        RunTable {
+            dimensions,
+            has_drawn_messages: false,
+            columns: Vec::new(),
+            rows: Vec::new(),
+            by_cell: BTreeMap::new(),
+        }
     }
 
     /// A table whose runs differ in one way only.
@@ -171,18 +181,22 @@ impl RunTable {
     }
 
     /// The measure in a cell, by case or by seed.
-    fn observations(&self, cell: &[usize], measure: Measure) -> BTreeMap<u64, f64> {
+    fn observations(&self, cell: &[usize], measure: Measure) -> BTreeMap<(u64, u64), f64> {
         let Some(column) = self.columns.iter().position(|name| *name == measure.key) else {
             return BTreeMap::new();
         };
         let same_goal = self.columns.iter().position(|name| *name == SAME_GOAL);
         // A running mean keeps equal values exact, so that equal methods differ by exactly 0.
-        let mut means: BTreeMap<u64, (f64, f64)> = BTreeMap::new();
+        let mut means: BTreeMap<(u64, u64), (f64, f64)> = BTreeMap::new();
         for Row { run, values, .. } in self.rows_in(cell) {
             let is_comparable = run.is_completed && same_goal.is_none_or(|at| values[at] != false);
             let counts = is_comparable || measure.scope == Scope::AllRuns;
             let Some(value) = values[column].as_f64().filter(|_| counts) else { continue };
-            let key = if measure.unit == Unit::Case { run.case } else { run.seed };
+            let key = match measure.unit {
+                Unit::Timing if self.has_drawn_messages => (run.case, run.seed),
+                Unit::Case | Unit::Timing => (run.case, 0),
+                Unit::Seed => (0, run.seed),
+            };
             let (mean, count) = means.entry(key).or_default();
             *count += 1.0;
             *mean += (value - *mean) / *count;
@@ -198,7 +212,7 @@ impl RunTable {
     /// The values of two cells, on the independent cases in which both have the measure.
     pub fn paired(&self, first: &[usize], other: &[usize], measure: Measure) -> Vec<(f64, f64)> {
         let others = self.observations(other, measure);
-        let pair = |(case, value): (u64, f64)| Some((value, *others.get(&case)?));
+        let pair = |(case, value): ((u64, u64), f64)| Some((value, *others.get(&case)?));
         self.observations(first, measure).into_iter().filter_map(pair).collect()
     }
 
@@ -260,7 +274,7 @@ mod tests {
     fn equal_cases_count_once_and_failed_runs_only_in_the_share() {
         let table = table();
         assert_eq!(table.sample(&[0], TIME), [11.0, 5.0, 6.0]);
-        assert_eq!(table.sample(&[0], TIME.per_seed()), [10.0, 12.0, 5.0, 6.0]);
+        assert_eq!(table.sample(&[0], TIME.per(Unit::Seed)), [10.0, 12.0, 5.0, 6.0]);
         assert_eq!(table.paired(&[0], &[1], TIME), [(11.0, 20.0), (6.0, 9.0)]);
         assert_eq!(table.paired(&[0], &[1], Measure::COMPLETED), [(1.0, 1.0), (1.0, 0.0), (1.0, 1.0)]);
         assert_eq!(table.completed(&[1]), Rate { of: 4, did: 3 });

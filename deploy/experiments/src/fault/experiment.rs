@@ -255,9 +255,7 @@ impl Plan {
         let world = |pair: &Pair| {
             let spec = self.spec(pair.subject, pair.seed, Recovery::default());
             let arrivals = spec.options.arrivals.as_ref().and_then(|text| text.parse::<Arrivals>().ok());
-            let is_drawn = spec.random_events > 0
-                || spec.fault_bus.is_some()
-                || arrivals.is_some_and(Arrivals::is_drawn);
+            let is_drawn = spec.random_events > 0 || arrivals.is_some_and(|it| it.is_drawn());
             let seed = if is_drawn { pair.seed } else { 0 };
             let words = [&self.subjects[pair.subject].name, &seed.to_string()];
             Ok(Seed::new(world_fingerprint(&spec)?, &words.map(String::as_str)).next_u64())

@@ -2,16 +2,16 @@
 //! experiments and studies use it to count equal cases once.
 
 use lamma_domains::seed::Seed;
-use lamma_team::fault::grammar::{Fault, Mishap, Weather};
+use lamma_team::fault::grammar::{Fault, Mishap};
 use lamma_team::fault::internal::{Slowdown, Target, failure_rates, slowdowns};
 
-/// Whether the seed has a part in a fault whose robot and moment are settled: it draws the messages that a bad link
-/// hits, the robots of a slow share, the failures at a rate, and what an unnamed disturbance does.
+/// Whether the seed has a part in a fault whose robot and moment are settled: it draws the robots of a slow share, the
+/// failures at a rate, and what an unnamed disturbance does. The messages that a bad link hits do not count: they are
+/// repeated in no logical time, so all seeds would give the same plans.
 fn depends_on_seed(fault: &str) -> bool {
     match fault.parse() {
-        Ok(Fault::Link(_, weather, ..)) => weather != Weather::Cut && !weather.is_calm(),
         Ok(Fault::World(_, _, mishap)) => mishap == Mishap::Any,
-        Ok(Fault::Process(..) | Fault::Model(_)) => false,
+        Ok(Fault::Link(..) | Fault::Process(..) | Fault::Model(_)) => false,
         Err(_) => {
             let is_partial =
                 |slow: &Slowdown| matches!(slow.target, Target::Share(share) if share > 0.0 && share < 1.0);
@@ -42,11 +42,11 @@ mod tests {
     #[test]
     fn seeds_differ_only_where_they_draw_something() {
         let differ = |fault| case_of(1, [fault], 0) != case_of(1, [fault], 1);
-        assert!(["loss 10%", "slow 20% at time 0 by 2", "disturb r1 at time 2"].into_iter().all(differ));
+        assert!(["slow 20% at time 0 by 2", "disturb r1 at time 2"].into_iter().all(differ));
         assert!(
             !["kill r1 at time 2", "slow r1 at time 0 by 2", "cut all at 1s for 1s"].into_iter().any(differ)
         );
-        assert!(!["loss 0%", "slow 0% at time 0 by 2", "slow 100% at time 0 by 2"].into_iter().any(differ));
+        assert!(!["loss 10%", "slow 0% at time 0 by 2", "slow 100% at time 0 by 2"].into_iter().any(differ));
         assert_ne!(case_of(1, [], 0), case_of(2, [], 0));
     }
 }

@@ -25,7 +25,7 @@ use super::measure::proportional_kib;
 use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::deviations::{self, RunRecord};
 use crate::engine::launch::{Measured, measured, result_of};
-use crate::engine::runs::{Measure, Run, RunTable};
+use crate::engine::runs::{Measure, Run, RunTable, Unit};
 use crate::result_log::world_fingerprint;
 use crate::statistics::Mean;
 use crate::table::{self, Table};
@@ -69,7 +69,7 @@ type Figure = (Measure, &'static str, usize, fn(&Sample) -> Option<f64>);
 
 /// A measurement of the host, which each seed repeats even in the same world.
 const fn timing(key: &'static str) -> Measure {
-    Measure::of_completed(key).per_seed()
+    Measure::of_completed(key).per(Unit::Seed)
 }
 
 const FIGURES: [Figure; 8] = [

@@ -18,6 +18,11 @@ const SHARDS: &str = "shards";
 /// The folders in which workers make drafts: hidden folders whose content is moved into place once it is complete.
 const WITH_DRAFTS: [&str; 2] = ["cases", "runs"];
 
+/// Where the repetition of a kept run goes. It counts as a draft, and is removed with those.
+pub fn repeated_run(number: usize) -> String {
+    format!("runs/.draft-repeated/run-{number}")
+}
+
 /// Writes the study into a folder that has its inputs, and the Python package if they import it.
 pub fn fill(design: &Design, folder: &Path) -> Result<(), Failure> {
     let imports_package = |source: &Path| {

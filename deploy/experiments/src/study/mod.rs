@@ -10,6 +10,7 @@ mod host;
 mod numbering;
 mod provenance;
 mod quantities;
+mod repetition;
 mod results;
 mod schedule;
 mod script;

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use lamma_domains::seed::Seed;
 use serde_json::json;
 
-use super::design::{Design, Planned};
+use super::design::{Design, Planned, ToDraw};
 use crate::engine::runner::key;
 
 /// Where a block or a run first appeared.
@@ -22,6 +22,7 @@ struct Origin {
 pub struct Numbering<'a> {
     /// The study as it has grown, with its present form last.
     designs: Vec<&'a Design>,
+    draws: Vec<ToDraw>,
     blocks: Vec<Origin>,
     runs: Vec<Origin>,
 }
@@ -31,14 +32,20 @@ impl<'a> Numbering<'a> {
     pub fn of(designs: Vec<&'a Design>) -> Result<Self, String> {
         let (blocks, runs): (Vec<_>, Vec<_>) = designs.iter().copied().map(hashes).unzip();
         let ((blocks, _), (runs, dropped)) = (origins(&blocks), origins(&runs));
+        let draws = designs.iter().map(|design| design.to_draw()).collect();
         match dropped {
             Some(run) => Err(designs[run.design].name_of(run.index)),
-            None => Ok(Numbering { designs, blocks, runs }),
+            None => Ok(Numbering { designs, draws, blocks, runs }),
         }
     }
 
     pub fn block(&self, block: usize) -> usize {
         self.blocks[block].number
+    }
+
+    /// Runs of earlier forms of the study have lower numbers.
+    pub fn run(&self, run: usize) -> usize {
+        self.runs[run].number
     }
 
     /// The folder of a run, relative to the study's folder.
@@ -57,17 +64,23 @@ impl<'a> Numbering<'a> {
         self.designs.windows(2).any(|pair| methods(pair[0]) != methods(pair[1]))
     }
 
-    /// The levels of the faults in each design.
-    pub fn fault_levels(&self) -> Vec<Vec<Vec<String>>> {
-        self.designs.iter().map(|design| design.faults().0).collect()
+    /// What each design draws, with the present one last.
+    pub fn draws(&self) -> &[ToDraw] {
+        &self.draws
     }
 
-    /// The key of what a block has drawn for these levels of the faults.
-    pub fn case_key(&self, block: usize, levels: &[Vec<String>]) -> String {
+    /// The key of what a block has drawn for these levels of the faults, and these variants of its task.
+    pub fn case_key(&self, block: usize, levels: &[Vec<String>], variants: &[Vec<String>]) -> String {
         let Origin { number, design, index } = self.blocks[block];
-        let first = self.designs[design];
-        let grown = if first.faults().0 == levels { String::new() } else { format!(", {}", json!(levels)) };
-        key("case", number, &format!("seed {}{grown}", first.block(index).seed))
+        let (first, mut name) =
+            (&self.draws[design], format!("seed {}", self.designs[design].block(index).seed));
+        if first.faults != levels {
+            name += &format!(", {}", json!(levels));
+        }
+        if first.variants != variants && !variants.is_empty() {
+            name += &format!(", with {}", json!(variants));
+        }
+        key("case", number, &name)
     }
 }
 
@@ -78,10 +91,10 @@ fn hashes(design: &Design) -> (Vec<u64>, Vec<u64>) {
         Seed::new(block.seed, &[&json!([block.task, block.id, block.seed]).to_string()]).next_u64()
     };
     let blocks = Vec::from_iter((0..design.blocks()).map(of_block));
-    let (levels, factor) = design.faults();
+    let (levels, _) = design.faults();
     let of_run = |run: usize| {
         let Planned { block, cell } = design.run(run);
-        let faults = &levels[factor.map_or(0, |factor| cell[factor])];
+        let faults = &levels[design.fault_level(&cell)];
         let words = json!([design.method_of(run), design.options(&cell), faults]).to_string();
         Seed::new(blocks[block], &[&words]).next_u64()
     };

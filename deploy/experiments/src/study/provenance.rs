@@ -72,6 +72,10 @@ impl Provenance {
             steps_continue: true,
         }
     }
+
+    pub fn is_of_this_version(&self) -> bool {
+        self.lamma == env!("CARGO_PKG_VERSION") && self.steps_continue
+    }
 }
 
 /// In words, each thing that was not the same for all of these runs.

@@ -1,6 +1,6 @@
 //! The quantities that a study can compare, and the names that its results use.
 
-use crate::engine::runs::Measure;
+use crate::engine::runs::{Measure, Unit};
 
 /// Comparisons that are corrected together. They are kept apart so that the host's timing has no part in the p-value of a
 /// logical measure.
@@ -89,6 +89,10 @@ const fn of_host(measure: Measure, name: &'static str, unit: &'static str) -> Qu
     Quantity { measure, name, unit, digits: 0, family: Family::Host, kind: Kind::Magnitude }
 }
 
+const fn timing(key: &'static str, name: &'static str, unit: &'static str) -> Quantity {
+    of_host(Measure::of_completed(key).per(Unit::Timing), name, unit)
+}
+
 const fn amount(measure: Measure, name: &'static str, unit: &'static str, digits: usize) -> Quantity {
     Quantity { measure, name, unit, digits, family: Family::Secondary, kind: Kind::Amount }
 }
@@ -118,10 +122,10 @@ pub const STEPS: Quantity = Quantity {
     kind: Kind::Magnitude,
 };
 pub const COST: Quantity = amount(Measure::of_completed("cost"), "problem's metric", "", 2);
-pub const WALL: Quantity = of_host(Measure::of_completed("wall_ms"), "wall time", "ms");
-pub const CPU: Quantity = of_host(Measure::of_completed("cpu_ms"), "CPU time", "ms");
-pub const OUTAGE: Quantity = of_host(Measure::of_completed("outage_ms"), "outage", "ms");
-pub const RECOVERY: Quantity = of_host(Measure::of_completed("recovery_ms"), "recovery time", "ms");
+pub const WALL: Quantity = timing("wall_ms", "wall time", "ms");
+pub const CPU: Quantity = timing("cpu_ms", "CPU time", "ms");
+pub const OUTAGE: Quantity = timing("outage_ms", "outage", "ms");
+pub const RECOVERY: Quantity = timing("recovery_ms", "recovery time", "ms");
 
 /// What a study compares unless it names its measures.
 pub const USUAL: [Quantity; 10] = [
@@ -130,11 +134,15 @@ pub const USUAL: [Quantity; 10] = [
     STEPS,
     WALL,
     CPU,
-    of_host(Measure::of_completed("messages"), "messages", ""),
+    timing("messages", "messages", ""),
     OUTAGE,
     RECOVERY,
-    of_host(Measure::of_all("barrier_p50_us").per_seed(), "median barrier latency", "µs"),
-    of_host(Measure::of_all("barrier_p99_us").per_seed(), "99th percentile of the barrier latency", "µs"),
+    of_host(Measure::of_all("barrier_p50_us").per(Unit::Seed), "median barrier latency", "µs"),
+    of_host(
+        Measure::of_all("barrier_p99_us").per(Unit::Seed),
+        "99th percentile of the barrier latency",
+        "µs",
+    ),
 ];
 
 /// The fields of [`RunMeasures`](crate::fault::measures::RunMeasures).

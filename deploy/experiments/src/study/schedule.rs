@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::str::FromStr;
+use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
 use lamma_coordinator::result::{Deviation, DeviationCode};
@@ -13,12 +14,13 @@ use lamma_team::error::Failure;
 use lamma_team::text::plain;
 use lamma_team::{Transport, exit};
 
-use super::design::{Design, Planned};
+use super::design::{Design, Planned, ToDraw};
 use super::folder;
 use super::history::History;
 use super::host::Host;
 use super::numbering::Numbering;
 use super::provenance::{ProgramHashes, Provenance};
+use super::repetition::{self, Repetition};
 use super::results::{Finished, Measurements, Summary, summarise};
 use super::script::{self, Scores};
 use super::worker::case::Case;
@@ -73,12 +75,12 @@ pub fn check(design: &Design) -> Result<(), Failure> {
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
     design.inputs.copy_to(scratch.path())?;
     folder::fill(design, scratch.path())?;
-    let (levels, factor) = design.faults();
+    let (levels, _) = design.faults();
     let is_checked = |(index, run): &(usize, Planned)| {
         *index < CHECKED_RUNS || run.cell.iter().filter(|level| **level > 0).count() == 1
     };
     let order = |(_, Planned { block, cell })| {
-        let faults = levels[factor.map_or(0, |factor| cell[factor])].clone();
+        let faults = levels[design.fault_level(&cell)].clone();
         let run = RunOrder {
             subject: subject(design, block, block),
             options: design.options_in(block, &cell),
@@ -158,6 +160,9 @@ impl Schedule<'_> {
         if !interrupted {
             Batch { done: measurements.runs, interrupted } = self.make_runs(runs, &measurements.cases)?;
         }
+        if !interrupted && self.shard.is_none() {
+            interrupted = self.repeat_kept_runs(&mut measurements)?;
+        }
         if let Some(command) = design.script() {
             self.run_script(command, &mut measurements, interrupted)?;
         }
@@ -176,32 +181,32 @@ impl Schedule<'_> {
     fn draw_cases(&self) -> Result<Batch<Case>, Failure> {
         let design = self.design;
         let name_of = |block: usize| format!("seed {}", design.block(block).seed);
-        let (levels, _) = design.faults();
+        let wanted = design.to_draw();
         let draw = |block: usize, interrupted: &AtomicBool| {
             let order = Order::Draw {
                 subject: subject(design, block, self.numbering.block(block)),
-                faults: levels.clone(),
+                wanted: wanted.clone(),
             };
             let case = self.exclusively(|_| ask(&order, self.out, interrupted));
             let case = case
                 .map_err(|failure| Failure { text: format!("{}: {failure}", name_of(block)), ..failure })?;
-            Ok(self.with_earlier_faults(case, block, &levels))
+            Ok(self.with_earlier_faults(case, block, &wanted.faults))
         };
         let line = |block: usize, case: &Case| format!("drawn: {}, {} robots", name_of(block), case.robots);
         let blocks = (0..design.blocks()).filter(|block| self.is_mine(*block)).collect();
-        let key_of = |block: usize| self.numbering.case_key(block, &levels);
+        let key_of = |block: usize| self.numbering.case_key(block, &wanted.faults, &wanted.variants);
         Stage { log: self.log, key_of: &key_of, jobs: self.jobs, name_of: &name_of }.run(blocks, &draw, &line)
     }
 
-    /// Keeps the faults that were drawn before the study got further levels, since another version may draw others.
+    /// Keeps the faults that were drawn before the study got further levels.
     fn with_earlier_faults(&self, mut case: Case, block: usize, levels: &[Vec<String>]) -> Case {
-        for earlier in self.numbering.fault_levels() {
-            let Some(drawn) = self.log.get::<Case>(&self.numbering.case_key(block, &earlier)) else {
-                continue;
-            };
-            for (level, faults) in earlier.iter().zip(drawn.faults) {
-                if let Some(at) = levels.iter().position(|it| it == level) {
-                    case.faults[at] = faults;
+        for ToDraw { faults, variants } in self.numbering.draws() {
+            let positions =
+                Vec::from_iter(faults.iter().map(|level| levels.iter().position(|it| it == level)));
+            // The keys of 0.1.7 name no variants.
+            for variants in [&[], variants.as_slice()] {
+                if let Some(drawn) = self.log.get(&self.numbering.case_key(block, faults, variants)) {
+                    case.keep(&drawn, &positions);
                 }
             }
         }
@@ -257,26 +262,34 @@ impl Schedule<'_> {
         Ok(interrupted)
     }
 
+    fn run_order(&self, run: usize, cases: &BTreeMap<usize, Case>) -> RunOrder {
+        let Planned { block, cell } = self.design.run(run);
+        RunOrder {
+            subject: subject(self.design, block, self.numbering.block(block)),
+            options: self.design.options_in(block, &cell),
+            faults: cases[&block].faults_in(self.design, &cell).to_vec(),
+        }
+    }
+
     fn make_runs(&self, runs: Vec<usize>, cases: &BTreeMap<usize, Case>) -> Result<Batch<Finished>, Failure> {
         let design = self.design;
-        let (_, fault_factor) = design.faults();
-        let (host, hashes) = (Host::this(), ProgramHashes::default());
+        let (host, hashes, names_checked) = (Host::this(), ProgramHashes::default(), Once::new());
         let name_of = |run: usize| design.name_of(run);
         let make = |run: usize, interrupted: &AtomicBool| {
-            let Planned { block, cell } = design.run(run);
-            let faults = cases[&block].faults[fault_factor.map_or(0, |factor| cell[factor])].clone();
+            let folder = self.numbering.run_folder(run);
             let order = Order::Run {
-                run: RunOrder {
-                    subject: subject(design, block, self.numbering.block(block)),
-                    options: design.options_in(block, &cell),
-                    faults,
-                },
-                folder: self.numbering.run_folder(run),
+                run: self.run_order(run, cases),
+                folder: folder.clone(),
                 is_kept_if_completed: design.keeps_folders(),
             };
             self.exclusively(|is_alone| {
-                let provenance = Some(Provenance::now(&design.options(&cell), self.out, &hashes));
+                let provenance =
+                    Some(Provenance::now(&design.options(&design.run(run).cell), self.out, &hashes));
                 let observation = self.observe(&order, interrupted);
+                if observation.as_ref().is_ok_and(|it| it.makespan.is_some()) {
+                    names_checked
+                        .call_once(|| script::warn_of_unprinted(design, self.out, &folder, interrupted));
+                }
                 let named =
                     |failure: Failure| Failure { text: format!("{}: {failure}", name_of(run)), ..failure };
                 Ok(Finished {
@@ -297,6 +310,44 @@ impl Schedule<'_> {
         let key_of = |run: usize| self.numbering.run_key(run);
         let stage = Stage { log: self.log, key_of: &key_of, jobs: self.jobs, name_of: &name_of };
         stage.run_until_undisturbed(runs, &make, &line, Finished::disturbance)
+    }
+
+    /// Repeats a kept run of each of the user's programs whose runs were not all made at once. True if interrupted.
+    fn repeat_kept_runs(&self, measurements: &mut Measurements) -> Result<bool, Failure> {
+        let Measurements { runs, cases, .. } = &*measurements;
+        let is_kept = |run: usize| self.log.has(&self.numbering.run_key(run));
+        let of_this_version = runs
+            .iter()
+            .filter(|(_, run)| run.provenance.as_ref().is_some_and(Provenance::is_of_this_version));
+        let observations = of_this_version.map(|(number, run)| (*number, &run.observation));
+        let mut due = Vec::new();
+        for program in repetition::programs(self.design, self.numbering, observations, &is_kept) {
+            match (self.log.has(&program.key), program.kept.is_empty()) {
+                (true, _) => {}
+                (false, true) => self.log.put(&program.key, &Repetition::Same)?,
+                (false, false) => due.push(program),
+            }
+        }
+        let repeat = |piece: usize, interrupted: &AtomicBool| {
+            let observe = |run: usize| {
+                let (run, folder) = (self.run_order(run, cases), folder::repeated_run(piece));
+                self.observe(&Order::Run { run, folder, is_kept_if_completed: false }, interrupted)
+            };
+            due[piece].repeat(self.design, cases, observe)
+        };
+        let name_of = |piece: usize| format!("a kept run of {}", due[piece].name);
+        let line = |piece: usize, _: &Repetition| format!("checked: {}", name_of(piece));
+        let stage = Stage {
+            log: self.log,
+            key_of: &|piece| due[piece].key.clone(),
+            jobs: self.jobs,
+            name_of: &name_of,
+        };
+        let Batch { done, interrupted } = stage.run(Vec::from_iter(0..due.len()), &repeat, &line)?;
+        let earlier = self.log.under(repetition::KEY);
+        measurements.repetitions = earlier.chain(done.into_iter().map(|(_, it)| it)).collect();
+        measurements.is_unchecked = interrupted;
+        Ok(interrupted)
     }
 
     /// Has the script measure each run that it has not measured in its present form. After an interrupt it only collects

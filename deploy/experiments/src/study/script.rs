@@ -1,11 +1,12 @@
 //! `measure_with`: the user's command that prints further measures of a run.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use lamma_domains::nearest;
 use lamma_team::text::plain;
 
 use super::design::placeholders::filled;
@@ -37,12 +38,37 @@ pub fn measure(design: &Design, command: &str, out: &Path, run: &str, interrupte
     read(&String::from_utf8_lossy(&bytes), |name| design.has_column(name))
 }
 
+/// A warning for each name under `measures` that is not built in, and that the script has printed for none of these runs.
+pub fn unprinted<'a>(design: &Design, scores: impl Iterator<Item = &'a Scores>) -> Vec<String> {
+    let scores = Vec::from_iter(scores.flatten());
+    let printed = BTreeSet::from_iter(scores.iter().flat_map(|it| it.keys()).map(String::as_str));
+    let warning = |name: &String| {
+        let built_in: Vec<&str> = quantities::built_in().map(|quantity| quantity.measure.key).collect();
+        let hint = nearest::hint(name, printed.iter().copied().chain(built_in));
+        format!("`measures` has `{}`, which `measure_with` has not printed{hint}", plain(name))
+    };
+    let names =
+        design.measures_of_script().filter(|name| !scores.is_empty() && !printed.contains(name.as_str()));
+    names.map(warning).collect()
+}
+
+/// Tries the script on the first completed run, so that a misspelt name shows at once. It is no error yet, since the script
+/// may print a name for other runs only.
+pub fn warn_of_unprinted(design: &Design, out: &Path, run: &str, interrupted: &AtomicBool) {
+    let Some(command) = design.script().filter(|_| design.measures_of_script().next().is_some()) else {
+        return;
+    };
+    for warning in unprinted(design, [measure(design, command, out, run, interrupted)].iter()) {
+        eprintln!("warning: after the first run, {warning}");
+    }
+}
+
 fn read(text: &str, is_taken: impl Fn(&str) -> bool) -> Scores {
     let shown = |text: &str| plain(&String::from_iter(text.chars().take(SHOWN_CHARS)));
     let scores: BTreeMap<String, Option<f64>> = serde_json::from_str(text.trim_start_matches('\u{feff}'))
         .map_err(|_| {
             format!(
-                r#"printed `{}`, which is no JSON object of numbers such as {{"gini": 0.21}}"#,
+                r#"printed `{}`, which is no JSON object of numbers such as {{"gini": 0.21}}: print null for no value or NaN, and 1 or 0 for true or false"#,
                 shown(text)
             )
         })?;

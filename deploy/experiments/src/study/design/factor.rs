@@ -10,11 +10,14 @@ use lamma_team::fault::sweep::{MOST_LINES, lists};
 use toml::Value;
 
 use super::file::{Entry, StudyFile, items, key_of, label};
-use super::placeholders::placeholders;
+use super::placeholders::{placeholders, placeholders_of_options};
 use super::task;
 
 const FAULTS: &str = "faults";
 pub const ARRIVALS: &str = "arrivals";
+
+/// The options that make a task longer, so that `random` is drawn for each of their levels.
+pub const LENGTHENING: [&str; 2] = [ARRIVALS, "travel"];
 
 /// The column of the factor `method`, since the study's own methods have that name.
 const PLANNING_METHOD: &str = "planning_method";
@@ -80,10 +83,9 @@ pub struct Method {
     pub options: Vec<String>,
 }
 
-/// Whether the seed draws faults for a run with these options, apart from the study's own.
-pub fn draws_faults(options: &[String]) -> bool {
-    let draws = |option: &String| option.starts_with("--fault-bus") || option.starts_with("--random-events");
-    options.iter().any(|option| draws(option) && option != "--random-events=0")
+/// Whether the seed draws events for a run with these options, apart from the study's own faults.
+pub fn draws_events(options: &[String]) -> bool {
+    options.iter().any(|option| option.starts_with("--random-events") && option != "--random-events=0")
 }
 
 /// The options among some words, without their values.
@@ -140,7 +142,8 @@ impl Factor {
             return Err(format!("the study sets `{name}` for each run, so it cannot be a factor{hint}"));
         }
         let Some(option) = options.iter().find(|option| key_of(&option.name) == key) else {
-            if placeholders_in(file.methods.iter()).contains(&key) {
+            let words = |method: &Entry| Vec::from_iter(items(&method.value).iter().map(label));
+            if file.methods.iter().any(|method| placeholders_of_options(&words(method)).contains(&key)) {
                 if COLUMNS.split(' ').any(|column| column == key) {
                     return Err(format!(
                         "the results have a column `{key}`: give the placeholder another name"

@@ -15,19 +15,20 @@ use std::path::Path;
 
 use lamma_team::Transport;
 use lamma_team::error::Failure;
-use lamma_team::fault::grammar::Fault;
+use lamma_team::fault::grammar::{Fault, Weather};
 use lamma_team::fault::internal::Injection;
 use lamma_team::fault::sweep::Course;
 use lamma_team::inject::internal::Arrivals;
 use lamma_team::text::plain;
+use serde::{Deserialize, Serialize};
 
 pub use self::factor::RunOption;
-use self::factor::{ARRIVALS, Factor, Levels, Method, draws_faults};
+use self::factor::{ARRIVALS, Factor, LENGTHENING, Levels, Method, draws_events};
 use self::file::{Entry, StudyFile, key_of};
 pub use self::measures::RUN;
 use self::placeholders::filled_options;
 use self::task::{Source, Task};
-use super::quantities::FURTHER;
+use super::quantities::{FURTHER, is_column};
 use crate::bench::suite;
 use crate::engine::inputs::Inputs;
 use crate::engine::runs::{Cell, Dimension};
@@ -64,6 +65,20 @@ pub(super) struct Block<'a> {
     pub seed: u64,
     pub task: &'a Task,
     pub id: Option<&'a str>,
+}
+
+/// The faults that a block draws.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct ToDraw {
+    /// Each level.
+    pub faults: Vec<Vec<String>>,
+    /// The lists of options for which `random` is drawn again, since they make the task longer.
+    pub variants: Vec<Vec<String>>,
+}
+
+/// Whether the moment of a fault is drawn from the course of the task.
+pub fn is_random(line: &str) -> bool {
+    line.split_whitespace().any(|word| word == "random")
 }
 
 /// One run.
@@ -246,6 +261,36 @@ impl Design {
         found.unwrap_or((vec![Vec::new()], None))
     }
 
+    /// The level of the faults in a cell.
+    pub(super) fn fault_level(&self, cell: &[usize]) -> usize {
+        let factor = self.factors.iter().position(|factor| matches!(factor.levels, Levels::Faults(_)));
+        factor.map_or(0, |factor| cell[factor])
+    }
+
+    /// The options of a cell that make its task longer, in alphabetical order.
+    pub(super) fn lengthening(&self, cell: &[usize]) -> Vec<String> {
+        let mut words = Vec::new();
+        for ((factor, entry), level) in self.factors.iter().zip(&self.file.factors).zip(cell) {
+            if let Levels::Options(levels) = &factor.levels
+                && LENGTHENING.contains(&entry.key().as_str())
+            {
+                words.extend(levels[*level].iter().cloned());
+            }
+        }
+        words.sort();
+        words
+    }
+
+    /// What each block draws before any method runs.
+    pub(super) fn to_draw(&self) -> ToDraw {
+        let (faults, _) = self.faults();
+        let mut variants = BTreeSet::new();
+        if faults.iter().flatten().any(|line| is_random(line)) {
+            variants.extend(self.settings.iter().map(|(cell, _)| self.lengthening(cell)));
+        }
+        ToDraw { faults, variants: variants.into_iter().filter(|words| !words.is_empty()).collect() }
+    }
+
     /// The options of `lamma run` in a cell, with `{seed}` still open.
     pub(super) fn options(&self, cell: &[usize]) -> Vec<String> {
         let of_factors = self.factors.iter().zip(cell).flat_map(|(factor, level)| match &factor.levels {
@@ -282,6 +327,11 @@ impl Design {
         self.file.measure_with.as_ref()?.value.as_str()
     }
 
+    /// The names under `measures` that only that command can give.
+    pub(super) fn measures_of_script(&self) -> impl Iterator<Item = &String> {
+        self.measures.iter().filter(|name| !is_column(name))
+    }
+
     /// The column of a measure. A factor, such as the option `travel`, keeps its own name.
     pub(super) fn column(&self, measure: &str) -> String {
         let is_taken = self.factors.iter().any(|factor| factor.name == measure);
@@ -298,13 +348,13 @@ impl Design {
         self.runs() <= KEPT_FOLDERS || self.script().is_some()
     }
 
-    /// Whether the seed draws faults or arrivals for the options in this cell, or in one that it is compared with.
+    /// Whether the seed draws events or arrivals for the options in this cell, or in one that it is compared with.
     pub(super) fn has_drawn_options(&self, cell: &[usize]) -> bool {
         let compared = self.factors.get(self.compared()).map(|factor| &factor.levels);
-        let in_compared = matches!(compared, Some(Levels::Options(levels)) if levels.iter().any(|level| draws_faults(level)));
+        let in_compared = matches!(compared, Some(Levels::Options(levels)) if levels.iter().any(|level| draws_events(level)));
         in_compared
-            || self.arrivals(cell).is_some_and(Arrivals::is_drawn)
-            || draws_faults(&self.options(cell))
+            || self.arrivals(cell).is_some_and(|it| it.is_drawn())
+            || draws_events(&self.options(cell))
     }
 
     /// The transport in a cell.
@@ -337,7 +387,19 @@ impl Design {
     /// Whether some of its runs lose, delay or garble messages.
     pub(super) fn has_message_faults(&self) -> bool {
         self.sample_faults().any(|fault| matches!(fault, Injection::Fault(Fault::Link(..))))
-            || self.file.factors.iter().any(|entry| entry.key() == "fault_bus")
+            || self.has_bus_faults()
+    }
+
+    /// Whether the seed draws the messages that those faults hit.
+    pub(super) fn has_drawn_messages(&self) -> bool {
+        let is_drawn = |weather: Weather| weather != Weather::Cut && !weather.is_calm();
+        self.sample_faults()
+            .any(|it| matches!(it, Injection::Fault(Fault::Link(_, weather, ..)) if is_drawn(weather)))
+            || self.has_bus_faults()
+    }
+
+    fn has_bus_faults(&self) -> bool {
+        self.file.factors.iter().any(|entry| entry.key() == "fault_bus")
     }
 
     /// A run in words, such as `seed 0, robots = 4, method = lamma`.

@@ -6,8 +6,11 @@ use lamma_protocol::internal::shell_word;
 
 use super::file::key_of;
 
-/// Each `{name}` of a command, with its byte range. A shell's `${name}` is not a placeholder.
-pub fn placeholders(command: &str) -> Vec<(String, Range<usize>)> {
+/// Names with their byte ranges.
+type Placeholders = Vec<(String, Range<usize>)>;
+
+/// Each `{name}` of a command. A shell's `${name}` is not a placeholder.
+pub fn placeholders(command: &str) -> Placeholders {
     let placeholder = |(start, _): (usize, &str)| {
         let rest = &command[start + 1..];
         let length = rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_' && c != '-')?;
@@ -20,36 +23,56 @@ pub fn placeholders(command: &str) -> Vec<(String, Range<usize>)> {
 
 /// The command with each placeholder that has a value replaced by one word of a shell.
 pub fn filled(command: &str, value: impl Fn(&str) -> Option<String>) -> String {
-    replaced(command, |name, before| {
-        // Inside the user's own quotes, ours would be taken literally. So theirs are closed around the value.
-        let quote = String::from_iter(open_quote(before));
-        Some(format!("{quote}{}{quote}", shell_word(value(name)?)))
-    })
+    replaced(command, placeholders(command), true, value)
 }
 
 /// The words of a method, with each placeholder that has a value replaced.
 pub fn filled_options(words: &[String], value: impl Fn(&str) -> Option<String>) -> Vec<String> {
+    in_options(words).map(|(word, places, is_command)| replaced(word, places, is_command, &value)).collect()
+}
+
+/// The names that [`filled_options`] looks up.
+pub fn placeholders_of_options(words: &[String]) -> Vec<String> {
+    in_options(words).flat_map(|(_, places, _)| places).map(|(name, _)| name).collect()
+}
+
+/// Each word of a method with its placeholders, and whether they stand among the words of a command.
+fn in_options(words: &[String]) -> impl Iterator<Item = (&String, Placeholders, bool)> {
     const WITH_COMMANDS: [&str; 4] = ["--allocator", "--planner", "--executor", "--equipment"];
-    let mut is_command = false;
-    let fill = |word: &String| {
+    // lamma fills these in for each bid, whatever the factors are called.
+    const OF_PLANNER: [&str; 3] = ["{domain}", "{problem}", "{plan}"];
+    let mut option = "";
+    words.iter().map(move |word| {
         if word.starts_with("--") {
-            is_command = WITH_COMMANDS.iter().any(|option| word.starts_with(option));
+            option = word;
         }
         // A level may be a whole command.
         let is_whole =
             word.rsplit(['=', ':']).next().is_some_and(|it| it.starts_with('{')) && !word.contains(' ');
-        if is_command && !is_whole { filled(word, &value) } else { replaced(word, |name, _| value(name)) }
-    };
-    words.iter().map(fill).collect()
+        let is_command = !is_whole && WITH_COMMANDS.iter().any(|name| option.starts_with(name));
+        let mut places = placeholders(word);
+        if is_command && option.starts_with("--planner") {
+            places.retain(|(_, place)| !OF_PLANNER.contains(&&word[place.clone()]));
+        }
+        (word, places, is_command)
+    })
 }
 
-/// `value` gets a placeholder's name, and the text before it.
-fn replaced(text: &str, value: impl Fn(&str, &str) -> Option<String>) -> String {
+fn replaced(
+    text: &str,
+    places: Placeholders,
+    is_command: bool,
+    value: impl Fn(&str) -> Option<String>,
+) -> String {
     let mut replaced = text.to_string();
-    for (name, place) in placeholders(text).into_iter().rev() {
-        if let Some(value) = value(&name, &text[..place.start]) {
-            replaced.replace_range(place, &value);
+    for (name, place) in places.into_iter().rev() {
+        let Some(mut value) = value(&name) else { continue };
+        if is_command {
+            // Inside the user's own quotes, ours would be taken literally. So theirs are closed around the value.
+            let quote = String::from_iter(open_quote(&text[..place.start]));
+            value = format!("{quote}{}{quote}", shell_word(value));
         }
+        replaced.replace_range(place, &value);
     }
     replaced
 }

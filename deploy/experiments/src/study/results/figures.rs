@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use lamma_plot::internal::{Content, Estimate, Figure as Picture, Panel, Span};
 use serde_json::{Map, Value, json};
 
+use super::axis::Axis;
 use super::measures::{View, with_level};
 use crate::engine::runs::{Cell, Row, Scope, Unit};
 use crate::fault::observation::SHARES;
@@ -89,11 +90,12 @@ fn figure(
 }
 
 /// The recipe's keys that say which values of which runs are taken.
-fn measure_recipe(kind: &str, quantity: Quantity, series_column: Option<&str>) -> Value {
+fn measure_recipe(view: &View<'_>, kind: &str, quantity: Quantity, series_column: Option<&str>) -> Value {
     let measure = quantity.measure;
     json!({
         "kind": kind, "measure": measure.key, "only_completed": measure.scope == Scope::CompletedRuns,
-        "unit": if measure.unit == Unit::Case { "case" } else { "seed" }, "series_column": series_column,
+        "unit": if measure.unit == Unit::Seed { "seed" } else { "case" }, "series_column": series_column,
+        "each_seed": measure.unit == Unit::Timing && view.table.has_drawn_messages,
     })
 }
 
@@ -136,6 +138,7 @@ fn estimate(view: &View<'_>, cell: &[usize], quantity: Quantity) -> Estimate {
 /// A quantity over the levels of one dimension, with a panel for each setting of the others.
 fn means(view: &View<'_>, quantity: Quantity, axis: usize) -> Option<Figure> {
     let dimension = &view.table.dimensions[axis];
+    let horizontal = Axis::of(dimension);
     let fixed = Vec::from_iter(view.varied().into_iter().filter(|index| *index != axis));
     let series = if axis == view.compared { vec![String::new()] } else { view.names().to_vec() };
     let panel = |setting: Cell| {
@@ -156,15 +159,16 @@ fn means(view: &View<'_>, quantity: Quantity, axis: usize) -> Option<Figure> {
         let is_shown =
             |tick: &usize| ticks.contains(tick) || lines.iter().any(|line| line[*tick].note.is_some());
         let shown = Vec::from_iter((0..dimension.levels.len()).filter(is_shown));
-        let labels = Vec::from_iter(shown.iter().map(|tick| dimension.levels[*tick].clone()));
+        let [levels, labels] = [&dimension.levels, &horizontal.ticks]
+            .map(|all| Vec::from_iter(shown.iter().map(|tick| all[*tick].clone())));
         let series =
             lines.iter().map(|line| shown.iter().map(|tick| line[*tick].clone()).collect()).collect();
-        let recipe = json!({ "where": filter(view, &setting, &fixed), "ticks": labels });
+        let recipe = json!({ "where": filter(view, &setting, &fixed), "ticks": levels, "labels": labels });
         let content = Content::Estimates { ticks: labels, series };
         Some((
             Panel {
                 title: view.describe(&setting, &view.bearing_on(quantity, &fixed)),
-                x_label: dimension.name.clone(),
+                x_label: horizontal.label.clone(),
                 content,
             },
             recipe,
@@ -172,7 +176,7 @@ fn means(view: &View<'_>, quantity: Quantity, axis: usize) -> Option<Figure> {
     };
     let settings = BTreeSet::from_iter(view.settings.iter().map(|setting| with_level(setting, axis, 0)));
     let series_column = (axis != view.compared).then(|| view.table.dimensions[view.compared].name.as_str());
-    let mut recipe = measure_recipe("means", quantity, series_column);
+    let mut recipe = measure_recipe(view, "means", quantity, series_column);
     recipe["x_column"] = json!(dimension.name);
     let caption = format!(
         "Mean {} by {}, with 95 % intervals. A fraction gives the completed runs where some failed.",
@@ -191,7 +195,7 @@ fn distribution(view: &View<'_>, quantity: Quantity) -> Option<Figure> {
             let cell = view.cell(setting, level);
             let mut values = view.table.sample(&cell, quantity.measure);
             values.sort_by(f64::total_cmp);
-            let cases = view.table.sample(&cell, COMPLETED.measure).len();
+            let cases = view.table.sample(&cell, COMPLETED.measure.per(quantity.measure.unit)).len();
             let every = values.len().div_ceil(MOST_STEPS).max(1);
             let kept = (1..=values.len()).filter(|rank| rank % every == 0 || *rank == values.len());
             Vec::from_iter(kept.map(|rank| (values[rank - 1], 100.0 * rank as f64 / cases as f64)))
@@ -203,7 +207,8 @@ fn distribution(view: &View<'_>, quantity: Quantity) -> Option<Figure> {
             (panel, json!({ "where": filter(view, setting, &varied) }))
         })
     };
-    let recipe = measure_recipe("distribution", quantity, Some(&view.table.dimensions[view.compared].name));
+    let recipe =
+        measure_recipe(view, "distribution", quantity, Some(&view.table.dimensions[view.compared].name));
     let caption =
         format!("Distribution of the {}. A line ends below 100 % where runs failed.", quantity.name);
     let picture = Picture {

@@ -2,6 +2,7 @@
 //! them are computed from the [`table`] of its runs.
 
 mod answer;
+mod axis;
 mod caveats;
 mod comparisons;
 mod figures;
@@ -25,6 +26,7 @@ use self::selection::Selection;
 pub use self::table::{Finished, Measurements};
 use super::design::Design;
 use super::numbering::Numbering;
+use super::{repetition, script};
 use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::deviations::{self, RunRecord};
 use crate::engine::runs;
@@ -46,16 +48,16 @@ pub struct Summary {
     pub tables: Vec<Table>,
     /// The attempts that were disturbed from outside.
     disturbed_attempts: usize,
-    /// A run was unsafe, ended with an error, was disturbed in all attempts, or made `measure_with` fail.
+    /// A run was unsafe, ended with an error, was disturbed in all attempts, or lacks what `measure_with` was to print.
     is_broken: bool,
-    /// `measure_with` was interrupted.
-    lacks_scores: bool,
+    /// `measure_with`, or the repetition of a kept run, was interrupted.
+    is_unfinished: bool,
 }
 
 impl Summary {
     /// What can be said of some runs without comparing them.
     pub(super) fn of_shard(design: &Design, measurements: &Measurements, planned: usize) -> Summary {
-        let Measurements { runs, disturbances, scores, unscored, .. } = measurements;
+        let Measurements { runs, disturbances, scores, unscored, is_unchecked, .. } = measurements;
         let mut warnings = deviations::warnings(runs, &|run| design.name_of(run), disturbances);
         warnings.extend(caveats::of_script(design, measurements));
         Summary {
@@ -67,12 +69,12 @@ impl Summary {
             disturbed_attempts: disturbances.len(),
             is_broken: runs.iter().any(|(_, run)| run.disturbance().is_some())
                 || scores.values().any(Result::is_err),
-            lacks_scores: *unscored > 0,
+            is_unfinished: *unscored > 0 || *is_unchecked,
         }
     }
 
     pub(super) fn is_partial(&self) -> bool {
-        self.runs < self.planned || self.lacks_scores
+        self.runs < self.planned || self.is_unfinished
     }
 
     /// `12 of 40 runs`
@@ -115,7 +117,10 @@ pub fn summarise(
     let provenances = measurements.runs.iter().filter_map(|(_, run)| run.provenance.as_ref());
     let environments = BTreeSet::from_iter(provenances.map(|it| it.environment.clone()));
     let mut caveats = caveats::of(design, &measurements.runs);
+    let (differing, unchecked) = repetition::findings(&measurements.repetitions);
+    caveats.extend(differing);
     caveats.extend(caveats::of_script(design, &measurements));
+    let unprinted = script::unprinted(design, measurements.scores.values());
     let selection = Selection::of(design, &measurements.scores);
     let counts = DeviationCounts::of(
         measurements.runs.iter().map(|(run, it)| (design.method_of(*run), it.deviations())),
@@ -123,6 +128,9 @@ pub fn summarise(
     let mut of_log = warnings::failed_barriers(&measurements);
     of_log.extend(warnings::unchecked_runs(&measurements));
     of_log.extend(warnings::cut_short_draws(&measurements));
+    of_log.extend(warnings::early_draws(design, &measurements));
+    of_log.extend(unchecked);
+    of_log.extend(unprinted.iter().cloned());
     if numbering.has_added_methods() {
         of_log.push(warnings::ADDED_METHODS.into());
     }
@@ -182,6 +190,6 @@ pub fn summarise(
     };
     let versions = BTreeSet::from_iter(table.rows().filter_map(|row| row.get("lamma_version").as_str()));
     put("report.html", &page.html(&Vec::from_iter(versions).join(", ")))?;
-    let is_broken = summary.is_broken || table.rows().any(warnings::is_broken);
+    let is_broken = summary.is_broken || !unprinted.is_empty() || table.rows().any(warnings::is_broken);
     Ok(Summary { answer, warnings, tables: main_tables, is_broken, ..summary })
 }

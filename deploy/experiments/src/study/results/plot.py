@@ -6,6 +6,7 @@ The bootstrap draws other random numbers than lamma's, so intervals differ a lit
 
 import csv
 import json
+import math
 import random
 import textwrap
 from pathlib import Path
@@ -31,13 +32,17 @@ def select(levels: dict[str, str]) -> list[Row]:
     return [run for run in RUNS if all(run[key] in (level, "'" + level) for key, level in levels.items())]
 
 
+def case_of(run: Row, recipe: Recipe) -> tuple[str, str]:
+    return run[recipe["unit"]], run["seed"] if recipe.get("each_seed") else ""
+
+
 def sample(runs: list[Row], recipe: Recipe) -> list[float]:
     """One value for each independent case."""
-    cases: dict[str, list[float]] = {}
+    cases: dict[tuple[str, str], list[float]] = {}
     for run in runs:
         is_comparable = run["completed"] == "1" and run["same_goal"] != "false"
         if run[recipe["measure"]] and (is_comparable or not recipe["only_completed"]):
-            cases.setdefault(run[recipe["unit"]], []).append(float(run[recipe["measure"]]))
+            cases.setdefault(case_of(run, recipe), []).append(float(run[recipe["measure"]]))
     return [fmean(values) for values in cases.values()]
 
 
@@ -56,9 +61,24 @@ def errors(values: list[float], is_share: bool) -> list[list[float]]:
     return [[widening * max(0, mean - means[25])], [widening * max(0, means[974] - mean)]]
 
 
+def numeric_places(labels: list[str]) -> list[float] | None:
+    """From 0 to the number of labels less 1: linear or logarithmic, whichever spaces them more evenly."""
+    try:
+        values = [float(label) for label in labels]
+    except ValueError:
+        return None
+    if len(set(values)) < 2 or not all(map(math.isfinite, values)):
+        return None
+    scales = [values, [math.log(value) for value in values]] if min(values) > 0 else [values]
+    spread = [[(len(scale) - 1) * (it - min(scale)) / (max(scale) - min(scale)) for it in scale] for scale in scales]
+    return max(spread, key=lambda places: min(b - a for a, b in zip(sorted(places), sorted(places)[1:])))
+
+
 def means(axes: Axes, recipe: Recipe, panel: Recipe, index: int, levels: dict[str, str], style: Recipe) -> None:
-    points = []
-    for place, tick in enumerate(panel["ticks"]):
+    points, labels = [], panel["labels"]
+    numeric = numeric_places(labels)
+    places = numeric or [float(place) for place in range(len(labels))]
+    for place, tick in sorted(zip(places, panel["ticks"])):
         runs = select(levels | {recipe["x_column"]: tick})
         if values := sample(runs, recipe):
             point = (place + 0.08 * (index - (len(recipe["series"]) - 1) / 2), fmean(values))
@@ -67,16 +87,15 @@ def means(axes: Axes, recipe: Recipe, panel: Recipe, index: int, levels: dict[st
             completed = sum(run["completed"] == "1" for run in runs)
             if recipe["only_completed"] and completed < len(runs):
                 axes.annotate(f" {completed}/{len(runs)}", point, color=style["color"], fontsize=7)
-    is_numeric = all(tick.replace(".", "").isdigit() for tick in panel["ticks"])
-    style = style | {"marker": MARKERS[index % len(MARKERS)]} | ({} if is_numeric else {"linestyle": "none"})
+    style = style | {"marker": MARKERS[index % len(MARKERS)]} | ({} if numeric else {"linestyle": "none"})
     axes.plot([x for x, _ in points], [y for _, y in points], **style)
-    axes.set_xticks(range(len(panel["ticks"])), [textwrap.fill(plain(tick), 14) for tick in panel["ticks"]])
+    axes.set_xticks(places, [textwrap.fill(plain(label), 14) for label in labels])
     axes.set_xlim(-0.5, len(panel["ticks"]) - 0.5)
 
 
 def distribution(axes: Axes, recipe: Recipe, levels: dict[str, str], style: Recipe) -> None:
     runs = select(levels)
-    values, cases = sorted(sample(runs, recipe)), len({run["case"] for run in runs})
+    values, cases = sorted(sample(runs, recipe)), len({case_of(run, recipe) for run in runs})
     if values:
         axes.step([values[0], *values], [100 * rank / cases for rank in range(len(values) + 1)], where="post", **style)
 

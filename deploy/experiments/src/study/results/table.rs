@@ -22,6 +22,7 @@ use crate::study::design::{Design, Planned};
 use crate::study::host::Host;
 use crate::study::numbering::Numbering;
 use crate::study::provenance::{FIRST_VERSION, Provenance};
+use crate::study::repetition::Repetition;
 use crate::study::script::Scores;
 use crate::study::worker::case::Case;
 
@@ -59,6 +60,10 @@ pub struct Measurements {
     /// What `measure_with` has said of each run, and how many runs an interrupt has kept it from.
     pub scores: BTreeMap<usize, Scores>,
     pub unscored: usize,
+    /// What the repetitions of kept runs have shown, in all starts of the study.
+    pub repetitions: Vec<Repetition>,
+    /// An interrupt has kept a repetition from being made.
+    pub is_unchecked: bool,
     /// The cause of each attempt that was disturbed.
     pub disturbances: Vec<Deviation>,
 }
@@ -73,8 +78,8 @@ pub fn of(
     let Measurements { cases, barriers, runs, scores, .. } = measurements;
     // For the runs that are compared with each other, the reading of the first that completed its mission.
     let mut readings = BTreeMap::new();
-    let (_, fault_factor) = design.faults();
     let mut table = RunTable::new(design.dimensions());
+    table.has_drawn_messages = design.has_drawn_messages();
     for (number, Finished { observation, is_alone, provenance, .. }) in runs {
         let is_disturbed = observation.disturbance().is_some();
         let deviations = deviations::field(&observation.deviations());
@@ -96,8 +101,8 @@ pub fn of(
         } = observation;
         let Planned { block, cell } = design.run(number);
         let (seed, id, case) = (design.block(block).seed, design.block(block).id, &cases[&block]);
-        let fault_level = fault_factor.map_or(0, |factor| cell[factor]);
-        let faults = &case.faults[fault_level];
+        let fault_level = design.fault_level(&cell);
+        let faults = case.faults_in(design, &cell);
         let world = match design.has_drawn_options(&cell) {
             true => Seed::new(case.world, &[&seed.to_string()]).next_u64(),
             false => case.world,

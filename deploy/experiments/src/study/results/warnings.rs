@@ -7,6 +7,7 @@ use super::comparisons::Comparisons;
 use super::measures::View;
 use super::table::Measurements;
 use crate::engine::runs::Row;
+use crate::study::design::Design;
 use crate::study::provenance::FIRST_VERSION;
 
 pub const ADDED_METHODS: &str =
@@ -38,8 +39,9 @@ pub fn of(view: &View<'_>, comparisons: &Comparisons, hosts: usize) -> Vec<Strin
     let distinct = |cell: &Vec<usize>| BTreeSet::from_iter(table.rows_in(cell).map(|row| row.run.case)).len();
     let repeats = runs - table.cells().map(distinct).sum::<usize>();
     if repeats > 0 {
+        let clock = if table.has_drawn_messages { ", except in what depends on the clock" } else { "" };
         warnings.push(format!(
-            "{repeats} of {runs} runs repeat the same case as another seed, and equal cases count once. For more distinct \
+            "{repeats} of {runs} runs repeat the same case as another seed, and equal cases count once{clock}. For more distinct \
              cases, generate the worlds, or draw the faults with `any` and `random`."
         ));
     }
@@ -120,6 +122,17 @@ pub fn cut_short_draws(measurements: &Measurements) -> Option<String> {
         format!(
             "In {count} cases, a time limit ended the plan from which `random` is drawn. All methods met the \
              same faults, but another host may draw others."
+        )
+    })
+}
+
+/// The cases of an earlier release, which has drawn `random` for the task without the options that make it longer.
+pub fn early_draws(design: &Design, measurements: &Measurements) -> Option<String> {
+    let count = measurements.cases.values().filter(|case| case.variants.is_none()).count();
+    (count > 0 && !design.to_draw().variants.is_empty()).then(|| {
+        format!(
+            "In {count} cases, an earlier release drew `random` without arrivals and travel times, so the faults may all \
+             come at the start: run the study into a new folder."
         )
     })
 }

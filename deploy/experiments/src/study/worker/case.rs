@@ -4,6 +4,7 @@
 //! A `Subject` is a task with its seed. A `Course` has the steps and times from which a fault's `random` moment is
 //! drawn. Here they are spread evenly, and are not those of any plan.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use lamma_coordinator::result::{DeviationCode, OutcomeKind};
@@ -11,6 +12,7 @@ use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::internal::Injection;
 use lamma_team::fault::sweep::Course;
+use lamma_team::inject::internal::Arrivals;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::watch::Silent;
 use serde::{Deserialize, Serialize};
@@ -19,6 +21,7 @@ use super::order::Subject;
 use crate::engine::launch::measured;
 use crate::fault::campaign::Resolve;
 use crate::result_log::world_fingerprint;
+use crate::study::design::{Design, ToDraw, is_random};
 
 /// The options of the plan that tells how long a task takes. Its effort is counted, and its time limits are far off, so the
 /// host has no part in the draw.
@@ -34,14 +37,19 @@ const ESTIMATE: [&str; 6] = [
 /// A longer task has its faults drawn from evenly spaced times.
 const MOST_TIMES: u64 = 1000;
 
+/// The faults of each level, with their robots and moments.
+type Drawn = Vec<Vec<String>>;
+
 /// What a seed has drawn.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Case {
     /// Equal for equal worlds.
     pub world: u64,
     pub robots: usize,
-    /// For each level of the faults.
-    pub faults: Vec<Vec<String>>,
+    pub faults: Drawn,
+    /// The same for each of [`ToDraw::variants`]. None in the logs of 0.1.7, whose runs have all met `faults`.
+    #[serde(default)]
+    pub variants: Option<Vec<(Vec<String>, Drawn)>>,
     /// A time limit has ended the plan that the faults were drawn from, so another host may draw others.
     #[serde(default)]
     pub is_cut_short: bool,
@@ -49,26 +57,52 @@ pub struct Case {
 
 impl Case {
     /// The subject's world must have been written.
-    pub fn draw(subject: &Subject, levels: &[Vec<String>], resolve: Resolve) -> Result<Case, Failure> {
-        let (spec, _) = subject.spec(&ESTIMATE.map(String::from), resolve)?;
-        let team = spec.source.robot_names();
-        let (estimate, is_cut_short) = if levels.iter().flatten().any(|line| is_random(line)) {
-            estimate(&spec)?
-        } else {
-            (None, false)
+    pub fn draw(subject: &Subject, wanted: &ToDraw, resolve: Resolve) -> Result<Case, Failure> {
+        let spec_with = |options: &[String]| {
+            subject.spec(&[&ESTIMATE.map(String::from), options].concat(), resolve).map(|(spec, _)| spec)
         };
-        let faults = levels.iter().map(|lines| draw(lines, &team, estimate.as_ref(), subject.seed));
-        Ok(Case {
-            world: world_fingerprint(&spec)?,
-            robots: team.len(),
-            is_cut_short,
-            faults: faults.collect::<Result<_, _>>()?,
-        })
+        let mut is_cut_short = false;
+        let mut draw_levels = |spec: &RunSpec| {
+            let has_random = wanted.faults.iter().flatten().any(|line| is_random(line));
+            let (course, is_cut) = if has_random { estimate(spec)? } else { (None, false) };
+            is_cut_short |= is_cut;
+            let team = spec.source.robot_names();
+            let levels = wanted.faults.iter().map(|lines| draw(lines, &team, course.as_ref(), subject.seed));
+            levels.collect::<Result<Drawn, Failure>>()
+        };
+        let spec = spec_with(&[])?;
+        let faults = draw_levels(&spec)?;
+        let variant = |options: &Vec<String>| Ok((options.clone(), draw_levels(&spec_with(options)?)?));
+        let variants = Some(wanted.variants.iter().map(variant).collect::<Result<_, Failure>>()?);
+        let robots = spec.source.robot_names().len();
+        Ok(Case { world: world_fingerprint(&spec)?, robots, faults, variants, is_cut_short })
     }
-}
 
-fn is_random(line: &str) -> bool {
-    line.split_whitespace().any(|word| word == "random")
+    /// The faults of the runs in a cell.
+    pub fn faults_in(&self, design: &Design, cell: &[usize]) -> &[String] {
+        &self.variant(&design.lengthening(cell)).unwrap_or(&self.faults)[design.fault_level(cell)]
+    }
+
+    fn variant(&self, options: &[String]) -> Option<&Drawn> {
+        self.variants.iter().flatten().find(|(own, _)| own == options).map(|(_, drawn)| drawn)
+    }
+
+    /// Takes over what an earlier form of the study has drawn, since another version may draw other faults. `levels` has
+    /// the position that each of that form's levels has now.
+    pub fn keep(&mut self, earlier: &Case, levels: &[Option<usize>]) {
+        let copy = |own: &mut Drawn, earlier: &Drawn| {
+            for (level, faults) in levels.iter().zip(earlier) {
+                level.iter().for_each(|level| own[*level].clone_from(faults));
+            }
+        };
+        copy(&mut self.faults, &earlier.faults);
+        if earlier.variants.is_none() {
+            self.variants = None;
+        }
+        for (options, own) in self.variants.iter_mut().flatten() {
+            earlier.variant(options).into_iter().for_each(|drawn| copy(own, drawn));
+        }
+    }
 }
 
 /// Settles the robots and moments of faults that come together. Without an estimate, `random` is among the first six steps.
@@ -93,7 +127,8 @@ pub fn draw(
 fn estimate(spec: &RunSpec) -> Result<(Option<Course>, bool), Failure> {
     let folder =
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
-    let solve = RunSpec { id: "estimate".into(), solve_only: true, unrecorded: true, ..spec.clone() };
+    let mut solve = RunSpec { id: "estimate".into(), solve_only: true, unrecorded: true, ..spec.clone() };
+    solve.options.arrivals = None;
     let launched =
         measured(solve, Arc::new(spec.world()?), Transport::Inproc, folder.path(), &mut Silent)?.launched?;
     let deviations = &launched.result.details.deviations;
@@ -102,17 +137,23 @@ fn estimate(spec: &RunSpec) -> Result<(Option<Course>, bool), Failure> {
         return Err(Failure::of(deviation.clone()));
     }
     let plan = &launched.result.plan;
-    let is_found = launched.result.outcome == OutcomeKind::Success;
-    let course = is_found.then(|| first_half(&spec.source.robot_names(), plan.makespan, plan.actions.len()));
+    let mut course = None;
+    if launched.result.outcome == OutcomeKind::Success {
+        let arrivals = Arrivals::times(spec, launched.result.understood.subtasks.len())?;
+        let [first, last] =
+            [arrivals.iter().min(), arrivals.iter().max()].map(|it| it.map_or(0.0, |it| it.units()));
+        let task = first..last.max(first + plan.makespan);
+        course = Some(first_half(&spec.source.robot_names(), task, plan.actions.len()));
+    }
     Ok((course, deviations.iter().any(|deviation| deviation.code == DeviationCode::CutShort)))
 }
 
 /// A course in which every robot is busy alike through the first half of the task. It takes only two totals from a plan,
 /// since a fault drawn from that plan's own steps would strike lamma's allocation harder than another. And a method
 /// must be twice as fast as the plan to be done before the fault.
-fn first_half(team: &[&str], makespan: f64, steps: usize) -> Course {
-    let half = ((makespan / 2.0) as u64).max(1);
-    let times = Vec::from_iter((1..=half).step_by(half.div_ceil(MOST_TIMES) as usize));
+fn first_half(team: &[&str], task: Range<f64>, steps: usize) -> Course {
+    let (start, half) = (task.start as u64, (((task.end - task.start) / 2.0) as u64).max(1));
+    let times = Vec::from_iter((start + 1..=start + half).step_by(half.div_ceil(MOST_TIMES) as usize));
     let own_steps = (steps / team.len().max(1) / 2).max(1) as u64;
     Course {
         steps: team.iter().map(|robot| (robot.to_string(), own_steps)).collect(),
@@ -129,7 +170,7 @@ mod tests {
     #[test]
     fn every_robot_and_every_time_of_the_first_half_is_drawn() {
         let (team, kill) = (["a", "b"], ["kill any at time random".to_string()]);
-        let course = first_half(&team, 7.0, 10);
+        let course = first_half(&team, 0.0..7.0, 10);
         let drawn =
             BTreeSet::from_iter((0..100).flat_map(|seed| draw(&kill, &team, Some(&course), seed).unwrap()));
         let all = team.map(|robot| [1, 2, 3].map(|time| format!("kill {robot} at time {time}"))).concat();

@@ -10,6 +10,7 @@ use lamma_team::run::world::{PddlFiles, WorldSource};
 use serde::{Deserialize, Serialize};
 
 use crate::fault::campaign::{Campaign, Resolve};
+use crate::study::design::ToDraw;
 use crate::study::design::task::{Source, Task};
 
 /// Each variant names the type of its answer.
@@ -18,7 +19,7 @@ pub enum Order {
     /// Tests these runs without starting them, each with a description for messages. The answer is `()`.
     Check(Vec<(String, RunOrder)>),
     /// Writes the world, and draws each level of the faults. The answer is a [`Case`](super::case::Case).
-    Draw { subject: Subject, faults: Vec<Vec<String>> },
+    Draw { subject: Subject, wanted: ToDraw },
     /// The answer is an [`Observation`](crate::fault::observation::Observation). The run's folder is kept at the path.
     Run { run: RunOrder, folder: String, is_kept_if_completed: bool },
     /// The transport benchmark. The answer is a [`Spread`](crate::scale::Spread) of the barrier latency.

@@ -66,9 +66,9 @@ fn answer(order: Order, resolve: Resolve) -> Result<Value, Failure> {
             }
             Value::Null
         }
-        Order::Draw { subject, faults } => {
+        Order::Draw { subject, wanted } => {
             world::write(&subject)?;
-            json!(Case::draw(&subject, &faults, resolve)?)
+            json!(Case::draw(&subject, &wanted, resolve)?)
         }
         Order::Run { run, folder, is_kept_if_completed } => {
             adopt_orphans()?;
