@@ -192,11 +192,12 @@ pub mod internal {
     pub use lamma_machine::fleet::receipts::Receipts;
     pub use lamma_machine::language::interpreted::Interpreted;
     pub use lamma_machine::language::known::known_facts;
-    pub use lamma_machine::machine::Tidy;
+    pub use lamma_machine::machine::{PlanFile, Tidy};
     pub use lamma_planning::auction::alone::plan;
     pub use lamma_planning::auction::inspect::{Inspection, Recognised, Unrecognised, inspect};
     pub use lamma_planning::conduct::on_request::forbid_unrequested;
     pub use lamma_planning::mission::reading::Choice;
+    pub use lamma_planning::plan::given::{GIVEN, GivenPlan};
     pub use lamma_planning::plan::own_methods::{
         AllocatorRequest, Assignment, OfferedRobot, OpenJob, OwnAllocator, OwnMethods, TravelTimes,
     };

@@ -49,6 +49,16 @@ class Arrivals(InWorlds):
                 world, options = self.world(seed), TROUBLES[seed % 5 :][:1]
                 self.assertEqual(Run(world, *options).steps(), Run(world, "--arrivals=all at 0", *options).steps())
 
+    def test_listed_times_go_to_the_goals_in_the_problems_order(self):
+        write_visits({"ha": 1, "hb": 1, "hc": 1})
+        for seed in (0, 1):
+            run = Run("w", "--arrivals=at 30 0 17.5", f"--seed={seed}")
+            self.assertEqual([(it["time"], it["goal"]) for it in run.of("arrived")], [(0, "(visited b)"), (17.5, "(visited c)"), (30, "(visited a)")])
+            self.assertEqual([step[3] for step in run.steps() if step[2] == "visit"], [["b"], ["c"], ["a"]])
+        for times in ("0 4", "0 4 4 17"):
+            done = lamma("run", "--world=w", f"--arrivals=at {times}")
+            self.assertEqual((done.returncode, "times for 3 goals" in done.stderr), (20, True), done.stderr)
+
     def test_a_team_that_waits_begins_at_the_arrival(self):
         write_rooms(places=3)
         self.assertEqual([step[0] for step in Run("site", "--arrivals=1 every 50").steps()], [0, 1, 50, 51, 100, 101])

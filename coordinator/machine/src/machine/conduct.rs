@@ -39,6 +39,7 @@ impl Coordinator {
     /// Whether the team tidies up after a mission. `wish` is what the mission itself says.
     pub(crate) fn tidies(&self, is_instruction: bool, wish: Option<bool>) -> bool {
         let is_usual_method = self.options.own_methods.is_empty()
+            && self.options.given_plan.is_none()
             && self.config.rule == AllocationRule::Shortest
             && !self.config.method.model_combines;
         let by_default = match self.options.tidy {

@@ -15,6 +15,7 @@ mod delays;
 mod deviations;
 mod discoveries;
 mod drive;
+mod given;
 mod loss;
 mod memory;
 mod objects;
@@ -43,6 +44,7 @@ use lamma_planning::mission::method::Method;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::mission::understand::{MissionSpec, ScoreGoal};
 use lamma_planning::plan::allocation::AllocationRule;
+use lamma_planning::plan::given::GivenPlan;
 use lamma_planning::plan::own_methods::OwnAllocator;
 use lamma_planning::team::Team;
 use lamma_protocol::internal::{Input, Output, Packet, Payload, Report};
@@ -60,7 +62,7 @@ use crate::machine::work::{Done, WorkDone};
 pub use drive::Responsive;
 pub use drive::map_job;
 use memory::Journalling;
-pub use options::{Objective, Options, Recovery, Tidy};
+pub use options::{Objective, Options, PlanFile, Recovery, Tidy};
 use publish::Outbox;
 
 /// The settings with which a coordinator starts.
@@ -98,6 +100,7 @@ pub struct Coordinator {
     config: CoordinatorConfig,
     options: Options,
     allocator: Option<Arc<dyn OwnAllocator>>,
+    given_plan: Option<Arc<GivenPlan>>,
     interpreter: Interpreter,
     timing: Arc<Timing>,
     /// Built when it is first needed.
@@ -132,6 +135,7 @@ impl Coordinator {
             interpreter,
             options: Options::default(),
             allocator: None,
+            given_plan: None,
             timing: Arc::default(),
             timed: OnceLock::new(),
             metric: None,

@@ -65,6 +65,10 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub arrivals: Option<String>,
+    /// The plan of `--execute-plan`.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub given_plan: Option<PlanFile>,
     /// A PDDL goal by which a household's run is judged, however its instruction is read.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -98,6 +102,14 @@ fn is_normal(effort: &Effort) -> bool {
 
 fn is_off(tidy: &Tidy) -> bool {
     *tidy == Tidy::Off
+}
+
+/// A plan as the user has written it. A run keeps the text, so that a restarted coordinator or another host needs no file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[doc(hidden)]
+pub struct PlanFile {
+    pub name: String,
+    pub text: String,
 }
 
 /// After which missions a team tidies up.
@@ -152,6 +164,7 @@ impl Default for Options {
             own_methods: OwnMethods::default(),
             withholds_domains: false,
             arrivals: None,
+            given_plan: None,
             judged_by: None,
             has_failure_rate: false,
             falls_back: false,

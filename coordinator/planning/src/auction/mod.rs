@@ -9,6 +9,7 @@
 
 pub mod alone;
 mod bidding;
+mod given;
 pub mod inspect;
 mod offers;
 mod pipeline;

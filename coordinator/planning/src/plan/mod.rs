@@ -19,6 +19,7 @@ mod derived;
 pub mod draft;
 pub(crate) mod eliminate;
 pub mod focus;
+pub mod given;
 pub mod goal_facts;
 pub(crate) mod keep;
 pub mod lots;

@@ -25,7 +25,7 @@ pub struct SolveArgs {
 fn for_solve(arg: Arg) -> Arg {
     match arg.get_id().as_str() {
         "executor" | "equipment" | "step_ms" | "events" | "random_events" | "recovery" | "stall_limit"
-        | "arrivals" => arg.hide(true),
+        | "arrivals" | "execute_plan" => arg.hide(true),
         _ => arg,
     }
 }
@@ -80,10 +80,13 @@ pub struct RunArgs {
     /// --reading 1.
     #[arg(long, help_heading = "Language model")]
     pub confirm: bool,
-    /// Let the goals become known over logical time, in an order that the seed draws: "poisson 0.5" (goals in a unit of
-    /// time), "5 every 20" or "all at 0".
+    /// Let the goals become known over logical time: "at 0 4 4 17" in the problem's order, or in an order that the seed
+    /// draws, "poisson 0.5" (goals in a unit of time), "5 every 20" or "all at 0".
     #[arg(long, value_name = "PROCESS", help_heading = "Task")]
     pub arrivals: Option<String>,
+    /// Carry out this plan, in a format that `lamma validate` reads. The team plans only to repair it.
+    #[arg(long, value_name = "FILE", conflicts_with = "tidy", help_heading = "Planning")]
+    pub execute_plan: Option<PathBuf>,
     /// Inject a fault, such as "kill robot2 before 3" or "loss 30%"; may be repeated.
     #[arg(long, value_name = "FAULT", help_heading = "Faults and recovery")]
     pub fault: Vec<String>,

@@ -87,6 +87,9 @@ fn for_up(arg: Arg) -> Arg {
         "arrivals" => arg.hide(true).value_parser(|_: &str| {
             Err::<String, _>("it is for `lamma run`; a standing team has `lamma submit --after`")
         }),
+        "execute_plan" => arg.hide(true).value_parser(|_: &str| {
+            Err::<PathBuf, _>("it is for `lamma run`; a standing team plans its missions itself")
+        }),
         "instruction" | "reading" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort"
         | "plan_file" | "confirm" | "effort" | "no_improve" | "makespan_limit" => arg.hide(true),
         "time_limit" => arg.help("Time limit for making one plan, in seconds"),

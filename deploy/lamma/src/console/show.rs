@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use anstyle::{AnsiColor, Style};
-use lamma_coordinator::internal::who_planned;
+use lamma_coordinator::internal::{GIVEN, who_planned};
 use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, Reference, RunResult};
 use lamma_team::text::plain;
 
@@ -172,8 +172,11 @@ fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
         writeln!(out, "{HEAD}cost{HEAD:#}     {} (the problem's metric)", thousandths(cost))?;
     }
     let details = &result.details.plan;
-    let made = details.allocator.as_deref().zip(details.origin);
-    if let Some(who) = made.and_then(|(allocator, origin)| who_planned(allocator, origin)) {
+    let who = details.allocator.as_deref().and_then(|allocator| match allocator {
+        GIVEN => Some("the steps were given with --execute-plan".into()),
+        _ => who_planned(allocator, details.origin?),
+    });
+    if let Some(who) = who {
         let rest = if result.recoveries.is_empty() { "" } else { " (`lamma report` has the later plans)" };
         writeln!(out, "{HEAD}planned{HEAD:#}  {who}{rest}")?;
     }

@@ -17,6 +17,7 @@ use lamma_team::preferences::share_of;
 use lamma_team::run::events;
 use lamma_team::run::faults::single_faults;
 use lamma_team::run::folder::RunDir;
+use lamma_team::run::given_plan;
 use lamma_team::run::members::robots;
 use lamma_team::run::spec::Allocator;
 use lamma_team::run::spec::{LmSpec, RunSpec};
@@ -39,7 +40,9 @@ pub fn experiment_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     let mut spec = spec_from(&args.common, source(args)?).with_equipment()?;
     spec.options.confirm = args.confirm;
     spec.options.arrivals.clone_from(&args.arrivals);
-    if spec.source.has_preferences() {
+    if let Some(file) = &args.execute_plan {
+        given_plan::attach(&mut spec, file)?;
+    } else if spec.source.has_preferences() {
         spec.options.choice_ms = u64::try_from(started.elapsed().as_millis()).ok();
     }
     spec.source.constraints()?.iter().for_each(|line| eprintln!("{line}"));
@@ -70,6 +73,7 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
         (None, goal) => goal.clone().map(Task::Condition),
     };
     let choice = share_of(Duration::try_from_secs_f64(args.common.time_limit).unwrap_or(Duration::MAX));
+    let choice = args.execute_plan.is_none().then_some(choice);
     if let Some(folder) = &args.world {
         return WorldSource::of_world_within(
             UserWorld::folder(folder)?.with_agent_types(&args.agent_type).revealing(args.reveal),

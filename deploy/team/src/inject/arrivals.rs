@@ -18,10 +18,12 @@ use crate::run::world::{Task, World, WorldSource};
 const LATEST: f64 = 1e7;
 
 /// How goals arrive.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Arrivals {
     /// `all at 10`
     AllAt(f64),
+    /// `at 0 4 4 17`: a time for each goal, in the problem's order.
+    At(Vec<f64>),
     /// `poisson 0.5`: so many in a unit of time, on average.
     Poisson(f64),
     /// `5 every 20`, from time 0.
@@ -34,8 +36,14 @@ impl FromStr for Arrivals {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let number = |word: &str| word.parse().ok().filter(|it: &f64| it.is_finite() && *it >= 0.0);
         let positive = |word: &str| number(word).filter(|it| *it > 0.0);
+        let times =
+            |words: &[&str]| words.iter().map(|word| number(word)).collect::<Option<_>>().map(Arrivals::At);
         let text = text.to_ascii_lowercase();
-        let arrivals = match Vec::from_iter(text.split_whitespace())[..] {
+        // Within a word, a comma may be a decimal one.
+        let words = text.split(|it: char| it.is_whitespace() || it == ';').map(|word| word.trim_matches(','));
+        let arrivals = match Vec::from_iter(words.filter(|word| !word.is_empty()))[..] {
+            ["at", list] if list.matches(',').count() > 1 => times(&Vec::from_iter(list.split(','))),
+            ["at", ref list @ ..] if !list.is_empty() => times(list),
             ["all", "at", time] => number(time).map(Arrivals::AllAt),
             ["poisson", rate] => positive(rate).map(Arrivals::Poisson),
             [size, "every", period] => {
@@ -44,14 +52,14 @@ impl FromStr for Arrivals {
             }
             _ => None,
         };
-        arrivals.ok_or("write `all at 0`, `poisson 0.5` (goals in a unit of time, above 0) or `5 every 20`")
+        arrivals.ok_or("write `at 0 4 17.5` (a time of 0 or more for each goal), `all at 0`, `poisson 0.5` (goals in a unit of time, above 0) or `5 every 20`")
     }
 }
 
 impl Arrivals {
     /// Whether the seed has a part in the times.
-    pub fn is_drawn(self) -> bool {
-        !matches!(self, Arrivals::AllAt(_))
+    pub fn is_drawn(&self) -> bool {
+        !matches!(self, Arrivals::AllAt(_) | Arrivals::At(_))
     }
 
     /// The time of each of a run's sub-goals. Empty without `--arrivals`.
@@ -59,6 +67,12 @@ impl Arrivals {
         let Some(text) = &spec.options.arrivals else { return Ok(Vec::new()) };
         let wrong = |what: &str| Failure::bad_input(format!("--arrivals `{text}`: {what}"));
         let times = text.parse::<Arrivals>().map_err(wrong)?.draw(subgoals, spec.seed);
+        if times.len() != subgoals {
+            return Err(wrong(&format!(
+                "it has {} times for {subgoals} goals: give one for each, where all facts about one object are one goal",
+                times.len()
+            )));
+        }
         if times.iter().any(|time| *time > LATEST) {
             return Err(wrong(&format!("a goal would arrive after time {LATEST}: let them come sooner")));
         }
@@ -81,6 +95,7 @@ impl Arrivals {
         let mut times = vec![0.0; goals];
         for (rank, (_, goal)) in order.into_iter().enumerate() {
             times[goal] = match self {
+                Arrivals::At(given) => return given,
                 Arrivals::AllAt(time) => time,
                 Arrivals::Poisson(rate) => process.draw() / rate,
                 Arrivals::Batches(size, period) => (rank / size) as f64 * period,
@@ -152,7 +167,21 @@ mod tests {
         assert_eq!(sorted(" All  at 2.5", 2), [2.5, 2.5]);
         assert_eq!(sorted("2 every 20", 5), [0.0, 0.0, 20.0, 20.0, 40.0]);
         assert!((19_300.0..20_700.0).contains(&sorted("poisson 0.5", 10_000)[9_999]));
-        for wrong in ["", "poisson 0", "poisson nan", "0 every 2", "2 every", "all at -1"] {
+        for listed in ["at 4 0 2.5", "AT 4, 0, 2.5", "at 4,0,2.5", "at\t4;0;2.5\n"] {
+            assert_eq!(listed.parse::<Arrivals>().unwrap().draw(3, 7), [4.0, 0.0, 2.5], "{listed}");
+        }
+        for wrong in [
+            "",
+            "at",
+            "at 1 -2",
+            "at 1,5",
+            "at 0 1,5",
+            "poisson 0",
+            "poisson nan",
+            "0 every 2",
+            "2 every",
+            "all at -1",
+        ] {
             assert!(wrong.parse::<Arrivals>().is_err(), "{wrong}");
         }
     }

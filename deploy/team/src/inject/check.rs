@@ -10,12 +10,14 @@ use crate::fault::grammar::{Blow, Fault, Mishap, Point, Weather, Whom};
 use crate::fault::internal::{Injection, ongoing};
 use crate::fault::partition::misleading;
 use crate::fault::words::Wrong;
+use crate::run::given_plan;
 use crate::run::spec::RunSpec;
 use crate::run::world::{World, WorldSource};
 
-/// Checks the faults of a run before anything starts.
+/// Checks the faults, the arrivals and the given plan of a run before anything starts.
 pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
     spec.faults()?;
+    given_plan::of_run(spec)?;
     if let Some(warning) = spec.fault_bus.as_deref().and_then(|text| misleading(text, &spec.source.names())) {
         eprintln!("warning: {warning}");
     }

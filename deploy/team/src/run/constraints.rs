@@ -23,7 +23,14 @@ pub(crate) struct PreferredGoal {
 }
 
 impl PreferredGoal {
-    /// Reads what [`preferred_goal`] has written; `None` for any other goal.
+    /// In PDDL 3.
+    pub fn text(self) -> String {
+        let kept = self.kept.into_iter().map(|(name, formula)| Formula::Preference(name, Box::new(formula)));
+        Formula::And([Formula::Is(Constraint::AtEnd(self.required))].into_iter().chain(kept).collect())
+            .to_string()
+    }
+
+    /// Reads such a text; `None` for any other goal.
     pub fn parse(text: &str) -> Option<Self> {
         let preference = |formula: Formula| match formula {
             Formula::Preference(name, body) => Some((name, *body)),
@@ -64,27 +71,24 @@ fn joint_task(task: &TeamTask, timing: &Timing, constraints: &TaskConstraints) -
     WrittenTask { domain, problem, timing, constraints: constraints.clone().without_action_preferences() }
 }
 
-/// The goal with the preferences that are worth keeping, in PDDL 3; `None` if the problem has no preference.
+/// The goal with the preferences that are worth keeping, in PDDL 3; `None` if the problem has no preference, or if
+/// there is no `time` for the choice because a given plan makes it.
 pub(super) fn preferred_goal(
     task: &TeamTask,
     timing: &Timing,
     constraints: &TaskConstraints,
-    time: Duration,
+    time: Option<Duration>,
 ) -> Result<Option<String>, Failure> {
-    if !constraints.has_preferences() {
-        return Ok(None);
-    }
+    let Some(time) = time.filter(|_| constraints.has_preferences()) else { return Ok(None) };
     let written = joint_task(task, timing, constraints);
     let joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
     // The team's own search weighs preferences about the last state. Central searches do so better only for a few robots.
     let are_goals = joint.preferences.iter().all(|preference| preference.formula.as_goal().is_some());
     let kept =
         if are_goals && task.agents.len() > MOST_ROBOTS { joint.worthwhile() } else { chosen(&joint, time) };
-    let mut parts = vec![Formula::Is(Constraint::AtEnd(task.goal.clone()))];
-    for (preference, _) in joint.preferences.into_iter().zip(kept).filter(|(_, kept)| *kept) {
-        parts.push(Formula::Preference(preference.name, Box::new(preference.formula)));
-    }
-    Ok(Some(Formula::And(parts).to_string()))
+    let kept = joint.preferences.into_iter().zip(kept).filter(|(_, kept)| *kept);
+    let kept = kept.map(|(preference, _)| (preference.name, preference.formula)).collect();
+    Ok(Some(PreferredGoal { required: task.goal.clone(), kept }.text()))
 }
 
 /// For each preference, whether the team plans for it.

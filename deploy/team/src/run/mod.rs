@@ -8,6 +8,8 @@ pub mod equipment;
 pub mod events;
 pub mod faults;
 pub mod folder;
+#[doc(hidden)]
+pub mod given_plan;
 mod last_world;
 pub mod members;
 pub mod plan_file;

@@ -45,12 +45,12 @@ use crate::record::completion::LoggedTail;
 use crate::record::{PlanningLog, recorded};
 use crate::run::account::accounted;
 use crate::run::artefacts::write_mission;
-use crate::run::events;
 use crate::run::reading::{at_start, read_back_of_goal};
 use crate::run::spec::Allocator;
 use crate::run::spec::{EXPANSIONS, LmSpec, RunSpec, domain_file};
 use crate::run::world::Privacy;
 use crate::run::world::{AgentFiles, Task, World, WorldSource};
+use crate::run::{events, given_plan};
 use crate::team::journals::{Kept, is_standing};
 use crate::team::options::{with_wall_clock, world_options};
 
@@ -322,6 +322,7 @@ pub fn coordinator_parts(
     world: impl FnOnce() -> Result<Arc<World>, Failure>,
 ) -> Result<Parts<Responsive, Work, WorkDone>, Failure> {
     let Briefing { team, mission, score, metric, household } = briefing(spec, world)?;
+    let given_plan = given_plan::of_run(spec)?;
     let mut arrivals = Vec::new();
     if let Mission::Divide(Some(given)) | Mission::Joint(given) = &mission {
         write_mission(folder, given);
@@ -359,7 +360,11 @@ pub fn coordinator_parts(
     options.is_model_alone = spec.lm.alone && lamma_lm::internal::must_answer_fully(&spec.lm.spec);
     options.is_sequenced = sequencer::has_timed_faults(spec)?;
     options.has_failure_rate = spec.inject.iter().any(|text| has_rate(text));
-    let machine = machine.map_err(Failure::fault)?.with_options(options).with_metric(metric);
+    let machine = machine
+        .map_err(Failure::fault)?
+        .with_options(options)
+        .with_metric(metric)
+        .with_given_plan(given_plan);
     let machine =
         machine.with_allocator(allocator(&spec.options.own_methods, spec.seed)).with_arrivals(arrivals);
     let machine = machine.with_read_back(read_back_of_goal(&spec.source)).with_hidden(spec.hidden()?);

@@ -12,6 +12,7 @@ use lamma_planning::mission::bans::{Ban, preferences};
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::{Allocation, AllocationRule, Cut, NoAllocation};
+use lamma_planning::plan::given::GIVEN;
 use lamma_protocol::message::EventKind;
 use lamma_protocol::record::Entry;
 
@@ -192,10 +193,12 @@ impl Coordinator {
         self.mission.expected = if whole { 0 } else { self.facts_reached(&end) };
         self.mission.left_out = left_out;
         let details = &mut self.mission.details.plan;
-        details.origin = details.origin.max(Some(origin));
+        let is_given = allocator == GIVEN;
+        details.origin = details.origin.max((!is_given).then_some(origin));
         if details.allocator.is_none() {
             let own = &self.options.own_methods;
-            details.allocator = Some(own.allocator_name().unwrap_or_else(|| allocator.to_owned()));
+            details.allocator =
+                Some(own.allocator_name().filter(|_| !is_given).unwrap_or_else(|| allocator.to_owned()));
             details.planners.clone_from(&own.planners);
             details.declined = Some(declined);
         }
@@ -213,6 +216,9 @@ impl Coordinator {
         }
         self.note_search(&end);
         self.carry_out(plan, &allocation, end, allocation.lower_bound);
+        if is_given {
+            self.repair_for_absent_robots();
+        }
     }
 
     /// A sub-task whose robots the auction has chosen in spite of `--allocator lm`. There is nothing to choose in a team of

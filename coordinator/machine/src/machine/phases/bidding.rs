@@ -36,7 +36,10 @@ impl Coordinator {
             ..request
         };
         let cancel = CancelOnDrop::default();
-        let auction = Auction::new(request, cancel.0.clone());
+        let auction = match self.pending_given_plan() {
+            Some(plan) => Auction::of_given_plan(request, plan, cancel.0.clone()),
+            None => Auction::new(request, cancel.0.clone()),
+        };
         let stage_log = auction.stage_log();
         let job = self.hand_out(WorkKind::Resume(auction, Vec::new()));
         let (stage, awaited) = (Stage::Allocating, Awaited::Worker(job));

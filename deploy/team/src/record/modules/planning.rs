@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use lamma_coordinator::combine::TimedStep;
-use lamma_coordinator::internal::{TeamPlan, who_planned};
+use lamma_coordinator::internal::{GIVEN, TeamPlan, who_planned};
 use lamma_coordinator::products::{Allocated, Product, bids, product};
 use lamma_coordinator::{Steps, Understanding, Understood, Work, WorkDone};
 use lamma_protocol::message::{Gate, PlanResult};
@@ -106,6 +106,9 @@ impl PlanningLog {
         let Some(product) = product(done).filter(|_| self.auctions_left > 0) else { return };
         match product {
             Product::Calls(calls) => return self.keep_calls(calls),
+            Product::Allocated(allocated) if allocated.allocator == GIVEN => {
+                self.add(&self.of_plan("the coordinator", "The plan of --execute-plan.", allocated.plan));
+            }
             Product::Allocated(allocated) => {
                 let file = self.add(&self.of_allocation(&allocated));
                 self.awaits_order = self.model_combines

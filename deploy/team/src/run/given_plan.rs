@@ -1,0 +1,264 @@
+//! `--execute-plan`: reads the user's plan, validates it against the task as the user has written it, and puts it into the
+//! words of the team, in which each step begins with its robot.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use lamma_coordinator::internal::{GivenPlan, PlanFile};
+use lamma_coordinator::{Steps, house};
+use lamma_pddl::ast::TypedName;
+use lamma_pddl::durative::Moment;
+use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
+use lamma_pddl::{Name, Source};
+use lamma_planner::internal::{PlanSteps, Snapshot};
+use lamma_planner::timed::{Constraints, TimedInterpreter};
+use lamma_planner::{GroundAct, TimedStep, WorldState, read_plan, read_timed_plan};
+use lamma_world::parse_goal;
+
+use super::constraints::PreferredGoal;
+use super::spec::RunSpec;
+use super::world::{Task, World, WorldSource};
+use crate::constrained_task::WrittenTask;
+use crate::error::Failure;
+use crate::pddl_task::read_source;
+
+/// The latest time in a plan. Far beyond it, sums of times lose the thousandths that separate dependent steps.
+const LATEST: f64 = 1e7;
+
+/// Makes the plan in this file the run's first. The preferences that it keeps are those that repairs plan for.
+pub fn attach(spec: &mut RunSpec, file: &Path) -> Result<(), Failure> {
+    let source = read_source(file)?;
+    let file = PlanFile { name: source.name.to_string(), text: source.text.to_string() };
+    let (_, preferred) = read(spec, &file)?;
+    if let WorldSource::Pddl(files) = &mut spec.source {
+        files.task = files.task.take().or(preferred.map(|goal| Task::Condition(goal.text())));
+    }
+    spec.options.given_plan = Some(file);
+    Ok(())
+}
+
+/// The run's given plan, if it has one. An experiment may have changed the seed or the team since it was attached.
+pub(crate) fn of_run(spec: &RunSpec) -> Result<Option<GivenPlan>, Failure> {
+    spec.options.given_plan.as_ref().map(|file| Ok(read(spec, file)?.0)).transpose()
+}
+
+/// The plan, and in a problem with preferences the goal with those that it keeps.
+fn read(spec: &RunSpec, file: &PlanFile) -> Result<(GivenPlan, Option<PreferredGoal>), Failure> {
+    let task = GivenTask::of(spec)?;
+    let source = Source::new(file.name.as_str(), file.text.as_str());
+    let unreadable = |report| Failure::diagnosed(&report, Vec::new());
+    let timed = read_timed_plan(&source).map_err(unreadable)?;
+    let acts = match &timed {
+        Some(steps) => steps.iter().map(|step| step.act.clone()).collect(),
+        None => read_plan(&source).map_err(unreadable)?,
+    };
+    let wrong = |step: Option<usize>, what: String| {
+        let before = step.and_then(|step| source.text.get(..acts[step].action.span().start as usize));
+        let line = before.map(|text| format!(":{}", text.matches('\n').count() + 1)).unwrap_or_default();
+        Failure::bad_input(format!("--execute-plan {}{line}: {what}", file.name))
+    };
+    let wrong_step = |(step, what): (usize, String)| {
+        wrong(Some(step), format!("step {} {}: {what}", step + 1, acts[step]))
+    };
+
+    let is_out_of_range =
+        |step: &TimedStep| step.start < 0.0 || step.start + step.duration.unwrap_or(0.0) > LATEST;
+    if let Some(step) = timed.iter().flatten().position(is_out_of_range) {
+        return Err(wrong_step((step, format!("a plan's times must be from 0 to {LATEST}"))));
+    }
+    let validator = task.written.validator().map_err(Failure::bad_input)?;
+    let steps = timed.as_deref().map_or(PlanSteps::Sequence(&acts), PlanSteps::Timed);
+    let judgement = validator.judge(steps).map_err(Failure::bad_input)?;
+    let valid = judgement.verdict.map_err(|invalid| {
+        // Only `lamma validate` has that option.
+        let text = invalid.to_string();
+        wrong(invalid.step(), text.split(", or use a --tolerance").next().unwrap_or_default().into())
+    })?;
+    let preferred = judgement.end.filter(|_| task.written.constraints.has_preferences()).map(|state| {
+        let time = valid.makespan.unwrap_or(acts.len() as f64);
+        let all = judgement.monitors.preferences(Snapshot { state: &state, time, ..validator.start() });
+        let kept = all.into_iter().filter(|it| !it.is_violated).map(|it| (it.name, it.formula)).collect();
+        PreferredGoal { required: task.written.problem.goal.clone(), kept }
+    });
+
+    let has_times = timed.is_some() && !task.written.timing.is_empty();
+    if let Some(steps) = timed.as_deref().filter(|_| has_times) {
+        let driven = BTreeSet::from_iter(spec.endpoints()?.into_keys().map(Name::new));
+        if let Some(overlap) = task.overlap(steps, validator.start().state, &driven)? {
+            return Err(wrong_step(overlap));
+        }
+    }
+    let in_turn =
+        |(at, act): (usize, &GroundAct)| TimedStep { start: at as f64, act: act.clone(), duration: None };
+    let steps = timed.unwrap_or_else(|| acts.iter().enumerate().map(in_turn).collect());
+    let steps = task.with_robots(steps).map_err(wrong_step)?;
+    let plan = match has_times {
+        true => GivenPlan::Timed(steps),
+        false => GivenPlan::Sequence(steps.into_iter().map(|step| step.act).collect()),
+    };
+    Ok((plan, preferred))
+}
+
+/// A run's task in the user's words, and the way from those to the team's.
+struct GivenTask {
+    /// Its actions have their parameters in the user's order.
+    written: WrittenTask,
+    robots: Vec<TeamAgent>,
+    /// For each action, the position of its robot among the written parameters, if it has one.
+    actors: BTreeMap<Name, Option<usize>>,
+}
+
+impl GivenTask {
+    fn of(spec: &RunSpec) -> Result<GivenTask, Failure> {
+        let conflicts = [
+            (spec.instruction().is_some(), "an instruction: give the plan's goal with --goal"),
+            (
+                matches!(spec.source, WorldSource::Factored(_)),
+                "--codmap: give the task as one domain and problem",
+            ),
+            (
+                spec.options.arrivals.is_some(),
+                "--arrivals, since the plan knows all goals: leave one of them out",
+            ),
+            (
+                !spec.hidden()?.is_empty(),
+                "hidden state, which the plan cannot know: give --reveal, or leave --hide out",
+            ),
+            (
+                spec.method.steps != Steps::Planned || spec.method.model_combines,
+                "a language model that writes or combines the plan: leave one of them out",
+            ),
+        ];
+        if let Some((_, what)) = conflicts.into_iter().find(|(applies, _)| *applies) {
+            return Err(Failure::bad_input(format!("--execute-plan cannot be combined with {what}")));
+        }
+        let (task, user_world) = (team_task(spec)?, spec.source.user_world()?);
+        let problem = task.problem();
+        let TeamTask { mut domain, agents: robots, agentless, .. } = task;
+        let (mut timing, mut actors) = (spec.source.timing()?, BTreeMap::new());
+        for action in &mut domain.actions {
+            let names = Vec::from_iter(action.params.iter().map(|param| param.name.clone()));
+            let order = match &user_world {
+                Some(world) => world.written_order(&action.name, names.clone()),
+                None => names[usize::from(agentless.contains(&action.name))..].to_vec(),
+            };
+            actors.insert(action.name.clone(), order.iter().position(|name| Some(name) == names.first()));
+            let param = |name: &Name| action.params.iter().find(|param| param.name == *name).cloned();
+            action.params = Vec::<TypedName>::from_iter(order.iter().filter_map(param));
+            for durative in timing.durative.iter_mut().filter(|durative| durative.name == action.name) {
+                durative.params.clone_from(&action.params);
+            }
+        }
+        let written = WrittenTask { domain, problem, timing, constraints: spec.source.task_constraints()? };
+        Ok(GivenTask { written, robots, actors })
+    }
+
+    /// A step of a valid plan that starts during another of its robot, if that is among those `driven` by an executor.
+    fn overlap(
+        &self,
+        steps: &[TimedStep],
+        start: &WorldState,
+        driven: &BTreeSet<Name>,
+    ) -> Result<Option<(usize, String)>, Failure> {
+        if driven.is_empty() {
+            return Ok(None);
+        }
+        let WrittenTask { domain, problem, timing, .. } = &self.written;
+        let timed = TimedInterpreter::new(domain, &problem.objects, timing).map_err(Failure::bad_input)?;
+        let happenings =
+            timed.happenings(start, 0.0, steps, &Constraints::default()).map_err(Failure::bad_input)?;
+        let mut running = BTreeMap::new();
+        for (at, moment) in happenings.iter().filter_map(|happening| happening.event.step()) {
+            let GroundAct { action, args } = &steps[at].act;
+            let robot = self.actors.get(action).and_then(|position| args.get((*position)?));
+            let Some(robot) = robot.filter(|robot| driven.contains(*robot)) else { continue };
+            if moment == Moment::End {
+                running.remove(robot);
+            } else if let Some(other) = running.get(robot) {
+                let why = format!(
+                    "it starts during step {}, and the executor of {robot} takes one step at a time",
+                    other + 1
+                );
+                return Ok(Some((at, why)));
+            } else if timing.durative.iter().any(|durative| durative.name == *action) {
+                running.insert(robot, at);
+            }
+        }
+        Ok(None)
+    }
+
+    /// The steps of a valid plan in the order of their starts, each with its robot first, and spelt as the task spells its
+    /// names. The error has the position of a step that nobody can do.
+    fn with_robots(&self, steps: Vec<TimedStep>) -> Result<Vec<TimedStep>, (usize, String)> {
+        let WrittenTask { domain, problem, .. } = &self.written;
+        let objects = BTreeSet::from_iter(domain.constants.iter().chain(&problem.objects).map(|it| &it.name));
+        let robots = BTreeMap::from_iter(self.robots.iter().map(|robot| (&robot.name, robot)));
+        let mut steps = Vec::from_iter(steps.into_iter().enumerate());
+        steps.sort_by(|(_, a), (_, b)| a.start.total_cmp(&b.start));
+        let mut actors = Vec::new();
+        for (at, TimedStep { act, .. }) in &mut steps {
+            let Some((action, &position)) = self.actors.get_key_value(&act.action) else {
+                return Err((*at, "the domain has no such action".into()));
+            };
+            act.action = action.clone();
+            for arg in &mut act.args {
+                *arg = objects.get(arg).map_or_else(|| arg.clone(), |declared| (*declared).clone());
+            }
+            let actor = position.map(|position| act.args.remove(position));
+            match actor.as_ref().map(|name| (name, robots.get(name))) {
+                Some((name, None)) => return Err((*at, format!("{name} is no robot of the team"))),
+                Some((name, Some(robot))) if !robot.actions.contains(action) => {
+                    return Err((*at, format!("{name} does not have the action `{action}`")));
+                }
+                _ => actors.push(actor),
+            }
+        }
+        let (positions, mut steps): (Vec<usize>, Vec<TimedStep>) = steps.into_iter().unzip();
+        for (at, position) in positions.into_iter().enumerate() {
+            let actor = actors[at].clone().or_else(|| self.stand_in(at, &steps, &actors));
+            let actor =
+                actor.ok_or_else(|| (position, "no robot of the team has this action".to_string()))?;
+            steps[at].act.args.insert(0, actor.clone());
+            actors[at] = Some(actor);
+        }
+        Ok(steps)
+    }
+
+    /// The robot for a step that names none. It does the step where there is no equipment, so one that is free meanwhile is
+    /// preferred, and then the one that acts next.
+    fn stand_in(&self, at: usize, steps: &[TimedStep], actors: &[Option<Name>]) -> Option<Name> {
+        let able =
+            Vec::from_iter(self.robots.iter().filter(|robot| robot.actions.contains(&steps[at].act.action)));
+        if let [only] = able[..] {
+            return Some(only.name.clone());
+        }
+        let end = |step: &TimedStep| step.start + step.duration.unwrap_or(0.0);
+        let overlaps = |other: &TimedStep| other.start <= end(&steps[at]) && steps[at].start <= end(other);
+        let busy = BTreeSet::from_iter(
+            steps.iter().zip(actors).filter(|(step, _)| overlaps(step)).flat_map(|(_, it)| it),
+        );
+        let next = actors[at..].iter().flatten().next();
+        let best =
+            able.into_iter().min_by_key(|robot| (busy.contains(&robot.name), Some(&robot.name) != next));
+        best.map(|robot| robot.name.clone())
+    }
+}
+
+/// The run's world with its goal.
+fn team_task(spec: &RunSpec) -> Result<TeamTask, Failure> {
+    let setup = match spec.source.world(spec.seed)? {
+        World::Team(task) => return Ok(*task),
+        World::Household(setup) => setup,
+    };
+    let Some(Task::Condition(goal)) = spec.source.task() else {
+        return Err(Failure::bad_input("--execute-plan needs the plan's goal in PDDL: give --goal"));
+    };
+    let goal = parse_goal(goal, &setup.domain, &setup.objects)?;
+    let robot = |member: &lamma_coordinator::Member| TeamAgent {
+        name: member.name.clone(),
+        actions: member.domain.actions.iter().map(|action| action.name.clone()).collect(),
+    };
+    let agents = house::team(&setup).members.iter().map(robot).collect();
+    let (domain, objects, init) = (setup.domain, setup.objects, setup.init);
+    Ok(TeamTask { domain, objects, init, goal, metric: None, agents, agentless: Vec::new() })
+}
