@@ -2,16 +2,16 @@
 
 In each round, every robot adds the jobs to its bundle for which it outbids all that it has heard of, and then sends its
 bids. One that is outbid drops that job and all that it added later. A job's reward falls with the time at which it is
-done. Nothing is relayed, so a robot's last message stands in for the paper's time stamps. Time windows are ignored.
+done. Each robot keeps to its path, which ignores time windows.
 
-The arguments are the share of the messages that are lost, and the most rounds. With enough rounds, loss only delays the
-agreement. Without one, a job goes to its highest bidder or else to its nearest robot, since lamma needs exactly one.
+The rounds are simulated in one process, and lamma needs exactly one robot for each job. Robots that do not agree would have
+their conflicts settled centrally, at no cost. So the share of lost messages, the first argument, must be 0, and the program
+fails if there is no agreement after the most rounds, which is the second.
 
-lamma run --world site --allocator "command:python3 cbba_allocator.py 0.3 5"
+lamma run --world site --allocator "command:python3 cbba_allocator.py"
 """
 
 import math
-import random
 import sys
 from functools import partial
 
@@ -21,9 +21,22 @@ from lamma import Job, Situation, serve_allocator
 DISCOUNT = 0.8
 
 
+def begun(situation: Situation, robot: str, jobs: list[Job]) -> list[Job]:
+    """The jobs that come first, since the robot may have their loads on board: only it bids, and they begin where it is."""
+
+    def handling(job: Job) -> float:
+        # It is least for a load that need not be picked up.
+        if job.origin is None or job.destination is None:
+            return job.bids[robot]
+        return (job.work or 0.0) - situation.travel_times(robot, [job.origin, job.destination])[0][1]
+
+    return sorted((job for job in jobs if list(job.bids) == [robot] and job.origin == situation.at.get(robot)), key=handling)
+
+
 class Agent:
-    def __init__(self, name: str, situation: Situation, unit: float) -> None:
+    def __init__(self, name: str, situation: Situation, unit: float, first: list[Job]) -> None:
         self.name, self.situation, self.unit = name, situation, unit
+        self.first = self.path = tuple(first)
         # Its bids, in the order in which it made them.
         self.bundle: dict[Job, float] = {}
         self.heard: dict[str, dict[Job, float]] = {}
@@ -40,50 +53,42 @@ class Agent:
 
     def build_bundle(self, jobs: list[Job]) -> None:
         """Builds it anew, which keeps it up to the first job at which the news matter."""
-        rivals = {job: (-math.inf, "") for job in jobs if self.name in job.bids}
+        rivals = {job: (-math.inf, "") for job in jobs if self.name in job.bids and job not in self.first}
         for rival, bids in self.heard.items():
             rivals.update({job: max(rivals[job], (bid, rival)) for job, bid in bids.items() if job in rivals})
-        path: tuple[Job, ...] = ()
-        self.bundle, ceiling = {}, math.inf
+        self.path, self.bundle, ceiling = self.first, {}, math.inf
         while True:
-            offers = []
+            path, offers = self.path, []
             for job, to_beat in rivals.items():
-                longer = max(((*path[:at], job, *path[at:]) for at in range(len(path) + 1)), key=self.reward)
+                longer = max(((*path[:at], job, *path[at:]) for at in range(len(self.first), len(path) + 1)), key=self.reward)
                 gain = self.reward(longer) - self.reward(path)
                 # The rounds converge only if no bid exceeds an earlier one of its bundle.
                 if (min(gain, ceiling), self.name) > to_beat:
                     offers.append((gain, job, longer))
             if not offers:
                 return
-            gain, job, path = max(offers, key=lambda offer: offer[0])
+            gain, job, self.path = max(offers, key=lambda offer: offer[0])
             self.bundle[job] = ceiling = min(gain, ceiling)
             del rivals[job]
 
 
-def allocate(loss: float, rounds: int, robots: list[str], jobs: list[Job], situation: Situation) -> dict[str, list[Job]]:
+def allocate(rounds: int, robots: list[str], jobs: list[Job], situation: Situation) -> dict[str, tuple[Job, ...]]:
     bids = [bid for job in jobs for bid in job.bids.values()]
-    agents = [Agent(robot, situation, sum(bids) / len(bids) or 1.0) for robot in robots]
-    chance = random.Random(f"{situation.seed} {situation.time}")
+    agents = [Agent(robot, situation, sum(bids) / len(bids) or 1.0, begun(situation, robot, jobs)) for robot in robots]
     informed = set(agents)
     for _ in range(rounds):
         while informed:
             informed.pop().build_bundle(jobs)
         news = [(a, b) for a in agents for b in agents if a is not b and b.heard.get(a.name) != a.bundle]
         if not news:
-            break
+            return {agent.name: agent.path for agent in agents}
         for sender, receiver in news:
-            if chance.random() >= loss:
-                receiver.heard[sender.name] = sender.bundle
-                informed.add(receiver)
-    assigned: dict[str, list[Job]] = {robot: [] for robot in robots}
-    for job in jobs:
-        claims = [(it.bundle.get(job, -math.inf), -job.bids[it.name], it.name) for it in agents if it.name in job.bids]
-        assigned[max(claims)[2]].append(job)
-    return assigned
+            receiver.heard[sender.name] = sender.bundle
+            informed.add(receiver)
+    sys.exit(f"the robots do not agree after {rounds} rounds: allow more")
 
 
 if __name__ == "__main__":
-    share = float(sys.argv[1]) if len(sys.argv) > 1 else 0.0
-    if not 0 <= share <= 1:
-        sys.exit("the share of lost messages is from 0 to 1, such as 0.3")
-    serve_allocator(partial(allocate, share, int(sys.argv[2]) if len(sys.argv) > 2 else 1000))
+    if len(sys.argv) > 1 and float(sys.argv[1]) != 0:
+        sys.exit("the share of lost messages must be 0: conflicts would be settled centrally, so a loss would seem to cost nothing")
+    serve_allocator(partial(allocate, int(sys.argv[2]) if len(sys.argv) > 2 else 1000), ordered=True)

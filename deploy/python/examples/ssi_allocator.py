@@ -2,7 +2,7 @@
 
 Each round sells one job, for the lowest bid of any robot on any job. A robot inserts the job into its route where that
 costs least. Under MiniSum it bids what the route gets longer by, and under MiniMax the length of the whole route.
-Time windows are ignored.
+Each robot keeps to its route, which ignores time windows.
 
 lamma run --world site --allocator "command:python3 ssi_allocator.py minimax"
 """
@@ -14,10 +14,22 @@ from functools import partial
 from lamma import Job, Situation, serve_allocator
 
 
-def insertion(situation: Situation, robot: str, route: list[Job], job: Job) -> tuple[float, int]:
-    """The least time that the job adds to the route, and its position then."""
+def begun(situation: Situation, robot: str, jobs: list[Job]) -> list[Job]:
+    """The jobs that come first, since the robot may have their loads on board: only it bids, and they begin where it is."""
+
+    def handling(job: Job) -> float:
+        # It is least for a load that need not be picked up.
+        if job.origin is None or job.destination is None:
+            return job.bids[robot]
+        return (job.work or 0.0) - situation.travel_times(robot, [job.origin, job.destination])[0][1]
+
+    return sorted((job for job in jobs if list(job.bids) == [robot] and job.origin == situation.at.get(robot)), key=handling)
+
+
+def insertion(situation: Situation, robot: str, route: list[Job], job: Job, first: int) -> tuple[float, int]:
+    """The least time that the job adds to the route from the position `first` on, and its position then."""
     time, best = partial(situation.duration, robot), (math.inf, len(route))
-    for position in range(len(route) + 1):
+    for position in range(first, len(route) + 1):
         before = route[position - 1] if position else None
         added = time(job, before)
         if position < len(route):
@@ -27,14 +39,19 @@ def insertion(situation: Situation, robot: str, route: list[Job], job: Job) -> t
 
 
 def allocate(rule: str, robots: list[str], jobs: list[Job], situation: Situation) -> dict[str, list[Job]]:
-    routes: dict[str, list[Job]] = {robot: [] for robot in robots}
-    lengths = dict.fromkeys(robots, 0.0)
-    offers = {(job, robot): (bid, 0) for job in jobs for robot, bid in job.bids.items()}
+    routes = {robot: begun(situation, robot, jobs) for robot in robots}
+    fixed = {robot: len(route) for robot, route in routes.items()}
+    lengths = {robot: sum(map(partial(situation.duration, robot), route, [None, *route])) for robot, route in routes.items()}
 
-    def rank(offer: tuple[Job, str]) -> tuple[bool, float]:
-        # A job with one bidder, such as a load on board, is that robot's before the auction begins.
-        job, robot = offer
-        return len(job.bids) > 1, offers[offer][0] + (lengths[robot] if rule == "minimax" else 0)
+    def offer(job: Job, robot: str) -> tuple[float, int]:
+        return insertion(situation, robot, routes[robot], job, fixed[robot])
+
+    offers = {(job, robot): offer(job, robot) for job in jobs for robot in job.bids if job not in routes[robot]}
+
+    def rank(pair: tuple[Job, str]) -> tuple[bool, float]:
+        # A job with one bidder is that robot's before the auction begins.
+        job, robot = pair
+        return len(job.bids) > 1, offers[pair][0] + (lengths[robot] if rule == "minimax" else 0)
 
     while offers:
         sold, winner = min(offers, key=rank)
@@ -45,11 +62,11 @@ def allocate(rule: str, robots: list[str], jobs: list[Job], situation: Situation
             if job is sold:
                 del offers[job, robot]
             elif robot == winner:
-                offers[job, robot] = insertion(situation, robot, routes[robot], job)
+                offers[job, robot] = offer(job, robot)
     return routes
 
 
 if __name__ == "__main__":
     if len(sys.argv) != 2 or sys.argv[1].lower() not in ("minisum", "minimax"):
         sys.exit("name the bidding rule: minisum or minimax")
-    serve_allocator(partial(allocate, sys.argv[1].lower()))
+    serve_allocator(partial(allocate, sys.argv[1].lower()), ordered=True)

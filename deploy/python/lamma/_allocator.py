@@ -103,11 +103,15 @@ def _needs_situation(allocate: Callable[..., object]) -> bool:
 
 def serve_allocator(
     allocate: Callable[[list[str], list[Job]], _Assignment] | Callable[[list[str], list[Job], Situation], _Assignment],
+    *,
+    ordered: bool = False,
 ) -> None:
     """Answer lamma's requests until it ends the program.
 
     `allocate(robots, jobs)` or `allocate(robots, jobs, situation)` returns the jobs, or their ids, by robot. Each job
     must go to exactly one robot that has a bid for it. What the function prints goes to stderr.
+
+    With `ordered`, each robot starts its jobs in the order of its list. Otherwise lamma sequences them.
     """
     function: Callable[..., _Assignment] = allocate
     for line in sys.stdin:
@@ -117,4 +121,4 @@ def serve_allocator(
         with contextlib.redirect_stdout(sys.stderr):
             assigned = function(robots, [_job(job) for job in request["jobs"]], *situation)
         ids = {robot: [job.id if isinstance(job, Job) else job for job in own] for robot, own in assigned.items()}
-        print(json.dumps({"type": "assignment", "robots": ids}), flush=True)
+        print(json.dumps({"type": "assignment", "robots": ids} | ({"ordered": True} if ordered else {})), flush=True)

@@ -5,9 +5,10 @@ from pathlib import Path
 
 from sabotage import PATIENT
 from studies import LAZY, Experimenting, rows, write
-from visits import STUDIES, Run, allocator, write_visits
+from visits import SEEDS, STUDIES, Run, allocator, write_visits
 
 STAR = {"ha": 10, "hb": 11, "hc": 10, "hd": 11}
+EXAMPLES = ("ssi_allocator minisum", "cbba_allocator")
 LOOKING = """import json, sys
 from lamma import serve_allocator
 
@@ -38,16 +39,34 @@ class Allocators(Experimenting):
     def test_the_examples_find_the_close_pairs_in_worlds_with_equal_bids(self):
         for near in ({"ab": 1, "cd": 1}, {"ad": 1, "cb": 1}):
             write_visits(STAR | near)
-            for example in ("ssi_allocator minisum", "cbba_allocator"):
+            for example in EXAMPLES:
                 self.assertEqual(round(Run("w", allocator(f"-m {example}")).makespan), 13, example)
 
     def test_each_bidding_rule_serves_its_objective(self):
         write_visits({"ha": 10, "hb": 10, "ab": 7})
         self.assertEqual([round(Run("w", allocator(f"-m ssi_allocator {rule}")).makespan) for rule in ("minisum", "minimax")], [19, 11])
 
-    def test_lost_messages_delay_cbba_and_without_any_it_does_not_agree(self):
+    def test_cbba_refuses_to_settle_conflicts_for_robots_that_have_not_agreed(self):
         write_visits(STAR | {"ab": 1, "cd": 1})
-        self.assertEqual([round(Run("w", allocator(f"-m cbba_allocator {loss}")).makespan) for loss in (0.7, 1)], [13, 37])
+        for arguments, says in [("0.1", "settled centrally"), ("0 1", "do not agree after 1 rounds")]:
+            self.assertIn(says, Run("w", allocator(f"-m cbba_allocator {arguments}"), code=11).result["reason"])
+
+    def test_the_examples_keep_their_own_order(self):
+        # Both ignore that `b` closes, and go to the nearer `a` first.
+        write_visits({"ha": 1, "ab": 5}, b=(0, 7))
+        problem = Path("w/problem.pddl")
+        problem.write_text(problem.read_text().replace("r1 r2 -", "r1 -").replace("(robot-at r2 h)", ""))
+        write("mine.py", "import lamma\nlamma.serve_allocator(lambda robots, jobs: {'r1': jobs})")
+        self.assertEqual([step[3] for step in Run("w", allocator("mine.py")).steps() if step[2] == "visit"], [["b"], ["a"]])
+        for example in EXAMPLES:
+            self.assertEqual(Run("w", allocator(f"-m {example}"), code=11).steps(), [])
+
+    def test_the_examples_deliver_a_load_on_board_first(self):
+        for seed in SEEDS:
+            self.ok("new", f"--world=w{seed}", "--example=warehouse", f"--robots={1 + seed % 2}", "--goals=8", f"--seed={seed}")
+            for example in EXAMPLES:
+                with self.subTest(seed=seed, example=example):
+                    Run(f"w{seed}", allocator(f"-m {example}"), "--arrivals=poisson 0.3", f"--seed={seed}")
 
     def test_a_study_fills_in_the_seed_and_the_factors(self):
         write_visits(STAR)
