@@ -21,18 +21,6 @@ from lamma import Job, Situation, serve_allocator
 DISCOUNT = 0.8
 
 
-def begun(situation: Situation, robot: str, jobs: list[Job]) -> list[Job]:
-    """The jobs that come first, since the robot may have their loads on board: only it bids, and they begin where it is."""
-
-    def handling(job: Job) -> float:
-        # It is least for a load that need not be picked up.
-        if job.origin is None or job.destination is None:
-            return job.bids[robot]
-        return (job.work or 0.0) - situation.travel_times(robot, [job.origin, job.destination])[0][1]
-
-    return sorted((job for job in jobs if list(job.bids) == [robot] and job.origin == situation.at.get(robot)), key=handling)
-
-
 class Agent:
     def __init__(self, name: str, situation: Situation, unit: float, first: list[Job]) -> None:
         self.name, self.situation, self.unit = name, situation, unit
@@ -74,7 +62,9 @@ class Agent:
 
 def allocate(rounds: int, robots: list[str], jobs: list[Job], situation: Situation) -> dict[str, tuple[Job, ...]]:
     bids = [bid for job in jobs for bid in job.bids.values()]
-    agents = [Agent(robot, situation, sum(bids) / len(bids) or 1.0, begun(situation, robot, jobs)) for robot in robots]
+    # Loads that are on board are delivered first.
+    carried = {robot: [job for job in jobs if job.carried and robot in job.bids] for robot in robots}
+    agents = [Agent(robot, situation, sum(bids) / len(bids) or 1.0, carried[robot]) for robot in robots]
     informed = set(agents)
     for _ in range(rounds):
         while informed:

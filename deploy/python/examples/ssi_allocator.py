@@ -14,18 +14,6 @@ from functools import partial
 from lamma import Job, Situation, serve_allocator
 
 
-def begun(situation: Situation, robot: str, jobs: list[Job]) -> list[Job]:
-    """The jobs that come first, since the robot may have their loads on board: only it bids, and they begin where it is."""
-
-    def handling(job: Job) -> float:
-        # It is least for a load that need not be picked up.
-        if job.origin is None or job.destination is None:
-            return job.bids[robot]
-        return (job.work or 0.0) - situation.travel_times(robot, [job.origin, job.destination])[0][1]
-
-    return sorted((job for job in jobs if list(job.bids) == [robot] and job.origin == situation.at.get(robot)), key=handling)
-
-
 def insertion(situation: Situation, robot: str, route: list[Job], job: Job, first: int) -> tuple[float, int]:
     """The least time that the job adds to the route from the position `first` on, and its position then."""
     time, best = partial(situation.duration, robot), (math.inf, len(route))
@@ -39,7 +27,8 @@ def insertion(situation: Situation, robot: str, route: list[Job], job: Job, firs
 
 
 def allocate(rule: str, robots: list[str], jobs: list[Job], situation: Situation) -> dict[str, list[Job]]:
-    routes = {robot: begun(situation, robot, jobs) for robot in robots}
+    # Loads that are on board are delivered first.
+    routes = {robot: [job for job in jobs if job.carried and robot in job.bids] for robot in robots}
     fixed = {robot: len(route) for robot, route in routes.items()}
     lengths = {robot: sum(map(partial(situation.duration, robot), route, [None, *route])) for robot, route in routes.items()}
 

@@ -29,6 +29,22 @@ class Job:
     """The least time from its begin to its end, with the way between."""
     window: tuple[float, float] | None = None
     """The earliest and the latest logical time of its begin. The latest may be infinite."""
+    arrived: float = 0.0
+    """The logical time since which the team has known of it."""
+    carried: bool = False
+    """Whether its load is on board. Only the carrier has a bid then, and it can be neither deferred nor declined."""
+
+
+@dataclass(frozen=True)
+class Assignment:
+    """An answer that does not give every job to a robot. Each job, or its id, appears exactly once."""
+
+    robots: Mapping[str, Sequence[Job | str]]
+    """The jobs of each robot."""
+    deferred: Sequence[Job | str] = ()
+    """These are offered again at the next arrival or fault, or when a robot finishes its list."""
+    declined: Sequence[Job | str] = ()
+    """These are not offered again, and count as unreached."""
 
 
 def _job(job: Mapping[str, Any]) -> Job:
@@ -36,7 +52,8 @@ def _job(job: Mapping[str, Any]) -> Job:
     if "window" in job:
         earliest, latest = job["window"]
         window = (earliest, math.inf if latest is None else latest)
-    return Job(job["id"], tuple(job["goal"]), job["bids"], job.get("from"), job.get("to"), job.get("work"), window)
+    details = job.get("from"), job.get("to"), job.get("work"), window
+    return Job(job["id"], tuple(job["goal"]), job["bids"], *details, job.get("arrived", 0.0), job.get("carried", False))
 
 
 class Situation:
@@ -50,11 +67,14 @@ class Situation:
     """The place of each robot that has one, once it is free."""
     free_at: Mapping[str, float]
     """The logical time at which each robot's running step ends. Its bids include that wait."""
+    accepts: frozenset[str]
+    """Which of "ordered", "deferred" and "declined" the answer may use."""
 
     def __init__(self, request: Mapping[str, Any], output: TextIO) -> None:
         self.seed, self.time = request["seed"], request["time"]
         self.at = {robot["name"]: robot["at"] for robot in request["robots"] if "at" in robot}
         self.free_at = {robot["name"]: robot.get("free_at", self.time) for robot in request["robots"]}
+        self.accepts = frozenset(request.get("accepts", ()))
         self._output = output
         places = {job[end] for job in request["jobs"] for end in ("from", "to") if end in job}
         self._index = {place: index for index, place in enumerate(sorted(places))}
@@ -87,7 +107,17 @@ class Situation:
         return max(bid - times[-1][origin], job.work or 0.0) + times[self._index[after.destination]][origin]
 
 
-_Assignment = Mapping[str, Sequence[Job | str]]
+_Assignment = Mapping[str, Sequence[Job | str]] | Assignment
+
+
+def _answer(assigned: _Assignment, ordered: bool) -> dict[str, object]:
+    def ids(jobs: Sequence[Job | str]) -> list[str]:
+        return [job.id if isinstance(job, Job) else job for job in jobs]
+
+    whole = assigned if isinstance(assigned, Assignment) else Assignment(assigned)
+    optional = {"ordered": ordered, "deferred": ids(whole.deferred), "declined": ids(whole.declined)}
+    robots = {robot: ids(own) for robot, own in whole.robots.items()}
+    return {"type": "assignment", "robots": robots} | {key: value for key, value in optional.items() if value}
 
 
 def _needs_situation(allocate: Callable[..., object]) -> bool:
@@ -109,7 +139,8 @@ def serve_allocator(
     """Answer lamma's requests until it ends the program.
 
     `allocate(robots, jobs)` or `allocate(robots, jobs, situation)` returns the jobs, or their ids, by robot. Each job
-    must go to exactly one robot that has a bid for it. What the function prints goes to stderr.
+    must go to exactly one robot that has a bid for it, unless the function returns an `Assignment` that defers or
+    declines it. What the function prints goes to stderr.
 
     With `ordered`, each robot starts its jobs in the order of its list. Otherwise lamma sequences them.
     """
@@ -120,5 +151,4 @@ def serve_allocator(
         situation = [Situation(request, sys.stdout)] if _needs_situation(allocate) else []
         with contextlib.redirect_stdout(sys.stderr):
             assigned = function(robots, [_job(job) for job in request["jobs"]], *situation)
-        ids = {robot: [job.id if isinstance(job, Job) else job for job in own] for robot, own in assigned.items()}
-        print(json.dumps({"type": "assignment", "robots": ids} | ({"ordered": True} if ordered else {})), flush=True)
+        print(json.dumps(_answer(assigned, ordered)), flush=True)

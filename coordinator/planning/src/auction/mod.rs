@@ -67,9 +67,12 @@ impl<'a> Auction<'a> {
         let inner = exchange.clone();
         let course = async move {
             let planned = pipeline::sorted::plan(request, &inner, &cancel).await;
-            match inner.failure() {
-                Some(why) => Err(NoAllocation::GaveUp(why)),
-                None => planned.map(Box::new),
+            match (inner.failure(), planned) {
+                (Some(why), _) => Err(NoAllocation::GaveUp(why)),
+                (None, Err(NoAllocation::GaveUp(why))) if inner.is_ordered() => {
+                    Err(NoAllocation::GaveUp(format!("{why}; the order of the jobs is the allocator's")))
+                }
+                (None, planned) => planned.map(Box::new),
             }
         };
         Auction { exchange, course: Mutex::new(Box::pin(course)) }

@@ -83,6 +83,11 @@ impl Exchange {
         self.shared().assigned.insert((lot.subgoal, lot.goal.to_string()), assigned);
     }
 
+    /// Whether the user's allocator has fixed the order of any lots.
+    pub fn is_ordered(&self) -> bool {
+        self.shared().assigned.values().flatten().any(|assigned| assigned.turn.is_some())
+    }
+
     pub fn assigned_count(&self) -> usize {
         self.shared().assigned.len()
     }
