@@ -44,8 +44,8 @@ class InTraffic(Experimenting):
         early = waiting = 0
         for seed in (1, 2):
             world = self.floor(["." * 11, ".@@@@.@@@@."] * 2 + ["." * 11], 16, 16, seed)
-            waiting += 7 + Run(world, "--bus=inproc", "--effort=normal").makespan
-            early += Run(world, "--bus=inproc", "--effort=normal", "--arrivals=2 every 1").makespan
+            waiting += 7 + Run(world, "--bus=inproc").makespan
+            early += Run(world, "--bus=inproc", "--arrivals=2 every 1").makespan
         self.assertLessEqual(early, 1.3 * waiting)
 
     def test_an_arrival_changes_the_routes_of_few_robots(self):

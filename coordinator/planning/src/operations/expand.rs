@@ -44,6 +44,9 @@ const LEAST_RESTARTED_JOBS: usize = 3;
 const CROWDED: f64 = 1.5;
 /// Where traffic makes the service time this many times longer, moving jobs may have done more harm than good.
 const DELAYED: f64 = 1.25;
+/// The scheduler's rounds grow with the square of the jobs. After an arrival, its effort times that square is at least
+/// this, so that a quick repair of two or three jobs still finds the exchange between two robots.
+const LEAST_ARRIVAL_EFFORT: f64 = 10.0;
 /// The share of the router's effort that giving jobs to other robots gets.
 const REASSIGNING: f64 = 0.3;
 
@@ -192,8 +195,10 @@ fn attempt(
     let cancelled = || budget.cancel.load(Ordering::Relaxed);
     let stop = || budget.is_over();
     let translation = &translate(analysis, recipes, paths, frame, settings);
-    let schedule =
-        &lamma_schedule::solve(&translation.problem, Effort { factor: budget.factor, seed, stop: &stop })?;
+    let jobs = recipes.iter().filter(|recipes| !recipes.is_empty()).count().max(1) as f64;
+    let least = if settings.moves_jobs { LEAST_ARRIVAL_EFFORT / (jobs * jobs) } else { 0.0 };
+    let effort = Effort { factor: budget.factor.max(least), seed, stop: &stop };
+    let schedule = &lamma_schedule::solve(&translation.problem, effort)?;
     let stops = with_setups(analysis, goals, paths, stops(analysis, recipes, translation, schedule));
     let left_out = schedule.left_out.iter().copied().filter(|&job| !recipes[job].is_empty()).collect();
     let frame = &with_searchers(frame, analysis, paths, &stops);
