@@ -122,7 +122,7 @@ fn after_a_kill_another_robot_restores_or_the_run_succeeds_and_says_what_is_left
         );
         assert_eq!(result["plan"]["makespan_lower_bound"], 0.0);
     }
-    let said = "robot1, slice the tomato";
+    let said = "robot1, slice the bread";
     let result = kitchen("run", "robot1,robot2", &[said, "--no-improve", "--fault", "kill robot1 before 3"]);
     let steps = steps(&result);
     assert!(steps.iter().any(|step| step.ends_with("Knife_1 Floor_1")), "{steps:?}");

@@ -105,9 +105,9 @@ fn the_read_back_comes_from_the_mission_and_is_shown_everywhere() {
         record.lines().any(|line| line.contains("\"read_back\"") && line.contains(&read_back.to_string()))
     );
 
-    let said = ["solve", "slice the tomato, then switch off the light", "--bus", "inproc"];
+    let said = ["solve", "slice the bread, then switch off the light", "--bus", "inproc"];
     let text = String::from_utf8(output(&folder, &[&said[..], &KITCHEN].concat()).stdout).unwrap();
-    let expected = "understood: Make sure that Tomato is sliced. Then make sure that LightSwitch is off.";
+    let expected = "understood: Make sure that Bread is sliced. Then make sure that LightSwitch is off.";
     assert!(text.contains(expected), "{text}");
 }
 
@@ -115,10 +115,10 @@ fn the_read_back_comes_from_the_mission_and_is_shown_everywhere() {
 #[ignore = "long"]
 fn a_reading_is_carried_out_by_its_number() {
     let folder = Folder::new("reading");
-    let args = [&["solve", "slice the tomato and mop the floor"][..], &KITCHEN].concat();
+    let args = [&["solve", "slice the bread and mop the floor"][..], &KITCHEN].concat();
     let (code, asked) = run(&folder, &args);
     let offered = &asked["understood"]["readings"][0];
-    assert_eq!((code, &offered["text"]), (12, &json!("Make sure that Tomato is sliced.")), "{asked}");
+    assert_eq!((code, &offered["text"]), (12, &json!("Make sure that Bread is sliced.")), "{asked}");
     let (code, chosen) = run(&folder, &[&args[..], &["--reading", "1"]].concat());
     assert_eq!((code, &json!(goals(&chosen))), (0, &offered["goal"]), "{chosen}");
     let refused = output(&folder, &[&args[..], &["--reading", "3", "--bus", "inproc"]].concat());
