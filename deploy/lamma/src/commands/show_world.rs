@@ -1,5 +1,5 @@
-//! `lamma show --world`: the robots of a world, what they can achieve, goals that nobody can, its structure, and
-//! its likely mistakes.
+//! `lamma show --world`: the robots of a world, what they can achieve, goals that nobody can, its roles and
+//! structure, and its likely mistakes.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -11,6 +11,7 @@ use lamma_coordinator::internal::{Inspection, inspect};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Init, Term};
 use lamma_pddl::multi_agent::own_name;
+use lamma_roles::Roles;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::user_world::{UserWorld, vocabulary};
@@ -87,6 +88,8 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     let explained = Vec::from_iter(nobody.iter().take(MOST_EXPLAINED).copied());
     let (name, types, nobody) = (task.domain.name.as_str(), texts(&world.agent_types), texts(nobody));
     let hidden = HiddenRow::all(&world.hidden);
+    let roles = Roles::of(&task.domain);
+    let known_roles = Vec::from_iter(roles.entries().map(|entry| roles.describe(entry, &task.domain)));
     if args.format == Format::Json {
         let domain = args.domain.then(|| world.domain_text());
         let warnings = found.iter().map(|it| json!({ "code": it.check.code(), "text": it.to_string() }));
@@ -94,7 +97,7 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
             "world": name, "agent_types": types, "robots": groups, "goals": texts(goals), "unreachable": nobody,
             "examples": examples, "domain": domain, "structure": inspection.structure,
             "unrecognised": inspection.unrecognised, "unscheduled": inspection.unscheduled, "hidden": hidden,
-            "warnings": Vec::from_iter(warnings),
+            "warnings": Vec::from_iter(warnings), "roles": known_roles, "unknown_roles": texts(roles.unknown()),
         }));
         return Ok(exit::SUCCESS);
     }
@@ -123,6 +126,8 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
             .chain(causes)
             .chain([("without a robot", texts(&task.agentless))]),
     );
+    let known_roles = known_roles.into_iter().map(|role| ("role", vec![role]));
+    table(known_roles.chain([("unknown role", texts(roles.unknown()))]));
     structure(inspection);
     table(hidden.iter().map(|row| ("hidden", row.words())));
     table([("instructions such as", texts(examples.iter().map(|example| format!("\"{example}\""))))]);
