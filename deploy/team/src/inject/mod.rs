@@ -7,6 +7,7 @@ pub mod disturbance;
 pub mod evidence;
 pub mod gaps;
 pub mod model;
+mod relocation;
 pub mod schedule;
 pub mod sequencer;
 pub mod stage;
