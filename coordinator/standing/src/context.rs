@@ -43,7 +43,7 @@ impl Context {
         let domain = &core.team().domain;
         let vocabulary = Vocabulary::of(domain);
         Context {
-            closures: Closures::new(domain, &vocabulary.structure.moves, core.timed_predicates()),
+            closures: Closures::new(domain, vocabulary.roles.moves(), core.timed_predicates()),
             vocabulary,
             core,
             settings: Rules::default(),
@@ -70,8 +70,14 @@ impl Context {
             let exists = |name: &Name| core.interpreter().has_object(name);
             closures.follow(facts, view.status().disturbances, |name| view.changes_of(name), exists);
         }
-        let sources =
-            Sources { core, robots, progress, closures, missions, place_types: &vocabulary.place_types };
+        let sources = Sources {
+            core,
+            robots,
+            progress,
+            closures,
+            missions,
+            place_types: vocabulary.roles.place_types(),
+        };
         unavailable.update(sources.outages(), core.now(), |outage| sources.words(outage));
         // Equipment that hangs may be lost later, and a paused robot may also stay for a mission.
         for outage in robots.paused.iter().copied().map(Outage::Halted).chain([Outage::Equipment]) {
@@ -96,6 +102,6 @@ impl Context {
     }
 
     pub fn loads(&self, facts: &BTreeSet<GroundAtom>) -> Vec<Load> {
-        self.vocabulary.loads(self.core.team(), facts)
+        self.vocabulary.loads(&self.core, facts)
     }
 }

@@ -96,7 +96,7 @@ fn halted_loads(
     if objects.is_empty() && missions.leftovers.abandoned_loads.is_empty() {
         return BTreeMap::new();
     }
-    let mut loads = vocabulary.loads(core.team(), core.view().last_known_facts());
+    let mut loads = vocabulary.loads(core, core.view().last_known_facts());
     missions.leftovers.abandoned_loads.retain(|object| loads.iter().any(|load| load.object == *object));
     objects.extend(missions.leftovers.abandoned_loads.iter().cloned());
     let available = core.roster().available();

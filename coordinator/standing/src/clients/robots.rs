@@ -185,7 +185,7 @@ pub(super) fn release_leavers(
     // A robot with a wanted load is not done even without steps: the job for that load may be out for bids.
     let has_wanted_load = |agent: AgentId| {
         let Some(facts) = core.view().facts() else { return true };
-        let mut own = vocabulary.loads(core.team(), facts).into_iter().filter(|load| load.carrier == agent);
+        let mut own = vocabulary.loads(core, facts).into_iter().filter(|load| load.carrier == agent);
         own.any(|load| missions.submitted().any(|mission| mission.competes() && mission.names(&load.object)))
     };
     let is_done = |agent: &AgentId| {

@@ -15,6 +15,7 @@ use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::constraints::MissionConstraint;
 use lamma_planning::mission::parts::condition_of;
 use lamma_planning::mission::result::OutcomeKind;
+use lamma_roles::Role;
 
 use super::goals::{ground_goals, understand};
 use crate::api::{Objective, State, Submission};
@@ -26,10 +27,11 @@ use crate::vocabulary::Vocabulary;
 pub(crate) const NO_PLACE: &str =
     "the load can go neither back nor elsewhere (submit a mission for it, or observe where it has been put)";
 
-/// Notes where the objects of a mission's goal are: for each argument of each goal fact, the present fact of that
-/// predicate about it, if there is exactly one.
+/// Notes where the loads of a mission's goal are: for each goal fact that places one, the present fact of that predicate
+/// about it, if there is exactly one.
 pub(crate) fn note_origins(
     core: &ServiceView,
+    vocabulary: &Vocabulary,
     missions: &mut Missions,
     key: Key,
     facts: &BTreeSet<GroundAtom>,
@@ -38,13 +40,12 @@ pub(crate) fn note_origins(
     let mut origins = BTreeSet::new();
     for goal in ground_goals(core, mission).unwrap_or_default() {
         for atom in goal.literals().into_iter().map(|literal| &literal.atom) {
+            let Some(at) = vocabulary.roles.subject(&atom.predicate, &Role::Lying) else { continue };
             let first = GroundAtom { predicate: atom.predicate.clone(), args: Vec::new() };
             let kin = facts.range(first..).take_while(|fact| fact.predicate == atom.predicate);
-            for (at, object) in atom.args.iter().enumerate().filter(|_| atom.args.len() > 1) {
-                let mut own = kin.clone().filter(|fact| fact.args.get(at) == Some(object));
-                if let (Some(only), None) = (own.next(), own.next()) {
-                    origins.insert(only.to_string());
-                }
+            let mut own = kin.filter(|fact| fact.args.get(at) == atom.args.get(at));
+            if let (Some(only), None) = (own.next(), own.next()) {
+                origins.insert(only.to_string());
             }
         }
     }
@@ -60,7 +61,7 @@ pub(crate) fn return_loads(
     ended: &Mission,
     facts: &BTreeSet<GroundAtom>,
 ) {
-    let mut loads = vocabulary.loads(core.team(), facts);
+    let mut loads = vocabulary.loads(core, facts);
     loads.retain(|load| {
         ended.status.robots.contains(&core.name_of(load.carrier))
             && !missions.submitted().any(|other| other.names(&load.object))
@@ -78,6 +79,12 @@ pub(crate) fn return_loads(
             missions.leftovers.abandoned_loads.extend(own);
         }
         return;
+    }
+    // A load that rides along is at its origin as soon as its robot is, and still has to be unloaded.
+    if !vocabulary.roles.riding().is_empty() {
+        parts.extend(
+            loads.iter().map(|load| condition_of(&Literal { atom: load.fact.clone(), holds: false })),
+        );
     }
     let goal = if parts.len() == 1 { parts.remove(0) } else { Condition::And(parts) };
     let mut submission = Submission::new(id, Objective::Goal(goal.to_string()));
@@ -109,7 +116,9 @@ pub(crate) fn divert_load(
     let revoked = Vec::from_iter(mission.revoked_facts());
     let goals = ground_goals(core, mission).unwrap_or_default();
     let origins = goals.iter().flat_map(|goal| goal.literals());
-    let goal = all(origins.map(|origin| elsewhere(core, vocabulary, &origin.atom, &revoked)));
+    let goal = all(origins.map(|origin| {
+        if origin.holds { elsewhere(core, vocabulary, &origin.atom, &revoked) } else { condition_of(origin) }
+    }));
     missions.edit(key, |mission| {
         mission.status.submission.objective = Objective::Goal(goal.to_string());
         mission.is_diverted = true;
@@ -128,7 +137,7 @@ fn elsewhere(
     fact: &GroundAtom,
     revoked: &[GroundAtom],
 ) -> Condition {
-    let subject = vocabulary.structure.variables.subjects.among(&fact.predicate, &fact.args);
+    let subject = vocabulary.roles.subject(&fact.predicate, &Role::Lying).and_then(|at| fact.args.get(at));
     let predicates = &core.team().domain.predicates;
     let params = predicates.iter().filter(|it| it.name == fact.predicate).flat_map(|it| &it.params);
     let mut variables: Vec<TypedName> = Vec::new();
@@ -165,7 +174,7 @@ pub(crate) fn guard_diverted_loads(
     for key in missions.keys(|it| it.is_diverted || is_held_up(it) && !it.is_withdrawing()) {
         missions.note(key, |mission| mission.history.is_guarded = true);
         let Some(mission) = missions.get(key) else { continue };
-        let loads = vocabulary.loads(core.team(), core.view().last_known_facts());
+        let loads = vocabulary.loads(core, core.view().last_known_facts());
         let load = loads.iter().map(|load| &load.object).find(|load| mission.names(load));
         let successor = load.and_then(|load| missions.submitted().find(|it| it.key != key && it.names(load)));
         if load.is_some() && successor.is_none() {

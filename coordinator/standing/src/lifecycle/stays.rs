@@ -139,7 +139,7 @@ fn note_places(
     let asked = BTreeSet::from_iter(literals.map(|literal| literal.atom.predicate.clone()));
     let mut places =
         Vec::from_iter(stay.robots.iter().flat_map(|agent| positions_of(core, vocabulary, *agent)));
-    places.retain(|fact| vocabulary.required.contains(&fact.predicate) || asked.contains(&fact.predicate));
+    places.retain(|fact| vocabulary.roles.is_position(&fact.predicate) || asked.contains(&fact.predicate));
     missions.keep(key, |mission| mission.places = Some(places));
 }
 

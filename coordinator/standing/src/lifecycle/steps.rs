@@ -171,12 +171,12 @@ fn adopt_attempts(cx: &Context, missions: &mut Missions) {
     };
     let unknown = Vec::from_iter(cx.core.view().status().attempts.iter().filter(is_unknown).cloned());
     let Some(facts) = unknown.first().and_then(|_| cx.core.view().state()) else { return };
+    let loads = cx.loads(&facts);
     for Attempt { id, agent, act, .. } in unknown {
         let robot = Name::new(cx.core.name_of(agent));
         // The robot's own place is left out, since other missions name it too.
-        let own = facts.iter().filter(|it| {
-            it.args.contains(&robot) && !cx.vocabulary.structure.carrying.contains(&it.predicate)
-        });
+        let own =
+            facts.iter().filter(|it| it.args.contains(&robot) && loads.iter().all(|load| load.fact != **it));
         let others = BTreeSet::from_iter(own.flat_map(|fact| &fact.args).chain([&robot]));
         let objects =
             Vec::from_iter(act.args.iter().map(Name::new).filter(|object| !others.contains(object)));
