@@ -1,6 +1,6 @@
 //! The household's floor plan as a map. Its robots go to objects, and are at many of them at once.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use lamma_protocol::record::{Applied, Room};
 
@@ -30,7 +30,7 @@ pub(super) fn motion(room: &Room, facts: &[String], robots: usize) -> Motion {
         }
     }
     let object_at = vec!["in".into(), "holding".into()];
-    let mut motion = Motion::new(site, Predicates { robot_at: BTreeMap::new(), object_at, nested: true });
+    let mut motion = Motion::new(site, Predicates { object_at, nested: true, ..Predicates::default() });
     (0..robots).for_each(|robot| motion.move_robot(robot, Move { start: 0.0, end: 0.0, place: 0 }));
     motion
 }

@@ -32,11 +32,18 @@ pub(crate) struct Thing {
 }
 
 /// The predicates that say where something is.
+#[derive(Default)]
 pub(crate) struct Predicates {
     /// With the index of the robot's argument.
     pub robot_at: BTreeMap<String, usize>,
     /// These relate an object to a place or a robot.
     pub object_at: Vec<String>,
+    /// For those that say who carries a load, the index of the load's argument.
+    pub load_at: BTreeMap<String, usize>,
+    /// The robot of each gripper that they name in its place, by the gripper's name in lower case.
+    pub grippers: BTreeMap<String, String>,
+    /// Whether a carried load keeps a place, which follows its robot.
+    pub loads_ride: bool,
     /// Whether they may also put their first argument into another object.
     pub nested: bool,
 }
@@ -94,16 +101,28 @@ impl Motion {
             self.thing_names.insert(subject);
         }
         self.things.resize_with(self.thing_names.all().len(), Thing::default);
-        for (subject, _) in deleted {
-            if let Some(thing) = self.thing_names.find(subject) {
-                self.put(thing, end, Holder::Nowhere, None);
+        for (subject, holder) in deleted {
+            let Some(thing) = self.thing_names.find(subject) else { continue };
+            match robots.find(&holder) {
+                Some(robot) if self.predicates.loads_ride => {
+                    self.put(
+                        thing,
+                        end,
+                        self.place_of_robot(robot).map_or(Holder::Nowhere, Holder::Place),
+                        None,
+                    );
+                }
+                None if self.is_riding(thing) => {}
+                _ => self.put(thing, end, Holder::Nowhere, None),
             }
         }
         for (subject, holder) in &added {
             let place = self.site.places.find(holder);
             if let (Some(robot), Some(place)) = (robots.find(subject), place) {
                 self.move_robot(robot, Move { start, end, place });
-            } else if let Some(thing) = self.thing_names.find(subject) {
+            } else if let Some(thing) = self.thing_names.find(subject)
+                && !(place.is_some() && self.is_riding(thing))
+            {
                 let direct = robots.find(holder).map(Holder::Robot).or(place.map(Holder::Place));
                 let container = self.thing_names.find(holder).filter(|_| direct.is_none());
                 let inherited = container.map_or(Holder::Nowhere, |container| self.holder(container));
@@ -123,6 +142,16 @@ impl Motion {
         let (predicate, args) = words(fact);
         let is = |name: &String| name.eq_ignore_ascii_case(predicate);
         let split = |at: usize| Some((*args.get(at)?, [&args[..at], &args[at + 1..]].concat().join(" ")));
+        let robot_of = |arg: &&str| match self.predicates.grippers.get(&arg.to_lowercase()) {
+            Some(robot) => Some(robot.clone()),
+            None => robots.find(arg).map(|_| (*arg).to_owned()),
+        };
+        if let Some((_, at)) = self.predicates.load_at.iter().find(|(name, _)| is(name))
+            && let Some(load) = args.get(*at).filter(|load| robots.find(load).is_none())
+            && let Some(robot) = args.iter().find_map(robot_of)
+        {
+            return Some((*load, robot));
+        }
         if let Some((_, at)) = self.predicates.robot_at.iter().find(|(name, _)| is(name)) {
             return split(*at);
         }
@@ -137,6 +166,11 @@ impl Motion {
         let placed =
             (0..args.len()).filter_map(split).find(|(thing, place)| is_place(place) && !is_place(thing));
         placed.or_else(|| split(0).filter(|_| self.predicates.nested))
+    }
+
+    /// Whether a thing is on a robot, whose moves also change its place.
+    fn is_riding(&self, thing: usize) -> bool {
+        self.predicates.loads_ride && matches!(self.holder(thing), Holder::Robot(_))
     }
 
     fn holder(&self, thing: usize) -> Holder {

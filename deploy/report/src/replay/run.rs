@@ -219,7 +219,18 @@ impl Run {
             return;
         }
         let site = Site::of_map(&map);
-        let predicates = Predicates { robot_at: map.robot_at, object_at: map.object_at, nested: false };
+        let predicates = Predicates {
+            robot_at: map.robot_at,
+            object_at: map.object_at,
+            load_at: map.load_at,
+            grippers: map
+                .grippers
+                .into_iter()
+                .map(|(gripper, robot)| (gripper.to_lowercase(), robot))
+                .collect(),
+            loads_ride: map.loads_ride,
+            nested: false,
+        };
         self.motion = site.map(|site| Motion::new(site, predicates));
         self.resources = Resources::new(&map.resources);
         self.batteries = map.batteries;

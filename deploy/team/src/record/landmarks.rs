@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term};
-use lamma_structure::actions::{atoms, conjuncts, effects, has_actor, needs_no_robot, own_changes};
-use lamma_structure::{DomainStructure, Layout, Roles, Structure, World};
+use lamma_roles::Roles;
+use lamma_structure::actions::{atoms, conjuncts, effects, has_actor, needs_no_robot};
+use lamma_structure::{Layout, Structure, World};
 
 /// The indices of places.
 pub(super) type Places = BTreeMap<String, BTreeSet<usize>>;
@@ -43,9 +44,8 @@ fn properties(action: &Action) -> impl Iterator<Item = &Atom> {
 }
 
 /// `station`, `charger`, and under its predicate's name what a derived predicate asks of a robot's place.
-pub(super) fn of_places(world: &World<'_>, layout: &Layout) -> Places {
-    let refills = Roles::new(world, &BTreeSet::new()).refills;
-    let carrying = DomainStructure::of(world.domain).carrying;
+pub(super) fn of_places(world: &World<'_>, roles: &Roles, layout: &Layout) -> Places {
+    let refills = lamma_structure::Roles::new(world, &BTreeSet::new()).refills;
     let mut marks: BTreeMap<&Name, String> = BTreeMap::new();
     for axiom in &world.domain.axioms {
         if atoms(&axiom.body).any(|atom| layout.positions.contains_key(&atom.predicate)) {
@@ -53,8 +53,7 @@ pub(super) fn of_places(world: &World<'_>, layout: &Layout) -> Places {
         }
     }
     for action in &world.domain.actions {
-        let (deleted, added) = own_changes(action);
-        let handles_load = deleted.iter().chain(&added).any(|atom| carrying.contains(&atom.predicate));
+        let handles_load = roles.handling(&action.name).is_some();
         let mark =
             if refills.contains(&action.name) { Some("charger") } else { handles_load.then_some("station") };
         if let Some(mark) = mark {

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::ast::{Domain, Effect, Init};
+use lamma_pddl::ast::Init;
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::WorldState;
 use lamma_protocol::record::Entry;
+use lamma_roles::{Role, Roles};
 use lamma_structure::{Layout, Robot};
 use serde::{Deserialize, Serialize};
 
@@ -35,6 +36,15 @@ pub struct MapEntry {
     pub robot_at: BTreeMap<String, usize>,
     /// The other predicates that may say where an object is or who carries it.
     pub object_at: Vec<String>,
+    /// For those of them that say who carries a load, the index of the load's argument.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub load_at: BTreeMap<String, usize>,
+    /// The robot of each gripper that such facts name in its place.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub grippers: BTreeMap<String, String>,
+    /// Whether a carried load keeps a place, which follows its robot.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub loads_ride: bool,
     /// The initial facts of both kinds; the `world` event may be cut short.
     pub facts: Vec<String>,
     /// The functions of a robot that its steps use up.
@@ -105,9 +115,10 @@ fn of_task(
         .filter(|agent| !agent.name.as_str().is_empty())
         .map(|agent| Robot { name: agent.name.clone(), skills: agent.actions.iter().cloned().collect() });
     let domain = domain_of_robots(&task.domain, on_lost);
+    let roles = Roles::of(&domain);
     let read = |world: &lamma_structure::World<'_>| {
         let layout = Layout::of(world);
-        (landmarks::of_places(world, &layout), landmarks::of_lanes(world, &layout), layout)
+        (landmarks::of_places(world, &roles, &layout), landmarks::of_lanes(world, &layout), layout)
     };
     let (place_marks, lane_marks, layout) =
         lamma_structure::World::at_start(&domain, timing, &task.objects, &state, robots.collect(), read)
@@ -115,8 +126,11 @@ fn of_task(
     let places: Vec<String> = layout.places.iter().map(|objects| texts(objects).join(" ")).collect();
     let positions: BTreeMap<Name, [f64; 2]> =
         positions.iter().map(|(name, at)| (Name::new(name), *at)).collect();
-    let mut object_at = relations(&task.domain);
+    let of_objects = roles.entries().filter(|it| !matches!(it.role, Role::Position | Role::RobotState));
+    let mut object_at =
+        BTreeSet::from_iter(of_objects.map(|it| &it.predicate).chain(roles.unknown()).cloned());
     object_at.retain(|name| !layout.positions.contains_key(name) && !layout.resources.contains(name));
+    let carrying = roles.entries().filter(|it| matches!(it.role, Role::Carried(_)));
     let is_located = |name: &Name| layout.positions.contains_key(name) || object_at.contains(name);
     let count = places.len();
     let direct = layout.lanes.len() > MOST_LANES_PER_PLACE * count
@@ -129,6 +143,13 @@ fn of_task(
         direct,
         robot_at: layout.positions.iter().map(|(name, at)| (name.to_string(), *at)).collect(),
         facts: texts(state.facts.iter().filter(|fact| is_located(&fact.predicate))),
+        load_at: carrying.map(|it| (it.predicate.to_string(), it.subject)).collect(),
+        grippers: roles
+            .parts(&state.facts)
+            .iter()
+            .map(|(part, robot)| (part.to_string(), robot.to_string()))
+            .collect(),
+        loads_ride: !roles.riding().is_empty(),
         object_at: texts(&object_at),
         batteries: texts(&layout.batteries),
         resources: texts(&layout.resources),
@@ -149,19 +170,6 @@ fn robot_types(task: &TeamTask) -> BTreeMap<String, Vec<String>> {
         }
     }
     if types.len() > 1 { types } else { BTreeMap::new() }
-}
-
-/// The predicates of several arguments that actions both add and delete.
-fn relations(domain: &Domain) -> BTreeSet<Name> {
-    let (mut added, mut deleted) = (BTreeSet::new(), BTreeSet::new());
-    for effect in domain.actions.iter().flat_map(|action| action.effect.leaves()) {
-        match effect {
-            Effect::Add(atom) if atom.args.len() > 1 => added.insert(atom.predicate.clone()),
-            Effect::Delete(atom) => deleted.insert(atom.predicate.clone()),
-            _ => false,
-        };
-    }
-    &added & &deleted
 }
 
 /// The shortest lanes from each place.
