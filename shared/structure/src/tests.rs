@@ -111,10 +111,9 @@ fn a_battery_has_its_charger_and_the_energy_to_get_there() {
 }
 
 #[test]
-fn a_load_is_carried_and_is_no_battery() {
+fn a_load_is_no_battery() {
     assert!(map("loads").roles.batteries.is_empty());
     let domain = DomainStructure::of(&load("loads").task.domain);
-    assert_eq!(Vec::from_iter(domain.carrying), [Name::new("carries")]);
     assert!(domain.consumables.is_empty());
 }
 

@@ -6,8 +6,9 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term};
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::Interpreter;
-use lamma_structure::actions::{conjuncts, destinations, effects, has_actor, needs_no_robot, own_changes};
-use lamma_structure::{Battery, DomainStructure, Roles, Structure, World, fillers, written};
+use lamma_roles::{Handling, Holder, Role};
+use lamma_structure::actions::{conjuncts, effects, has_actor, needs_no_robot, own_changes};
+use lamma_structure::{Battery, Roles, Structure, World, fillers, written};
 use lamma_vda5050::{Action as VehicleAction, Node, Refill};
 use lamma_world::Settings;
 use lamma_world::internal::{layout, positions, vehicles};
@@ -36,8 +37,9 @@ pub(crate) enum Unfit {
 /// What is known of the domain as a whole.
 struct Recogniser<'a> {
     world: &'a World<'a>,
+    /// The scheduler's view, with the batteries.
     roles: Roles,
-    carrying: BTreeSet<Name>,
+    table: lamma_roles::Roles,
 }
 
 impl Site {
@@ -60,16 +62,23 @@ impl Site {
 impl<'a> Recogniser<'a> {
     fn new(world: &'a World<'a>) -> Result<Self, Unfit> {
         let mut roles = Roles::new(world, &BTreeSet::new());
+        let table = lamma_roles::Roles::of(world.domain);
         if roles.positions.is_empty() {
             // No action only moves its robot. A vehicle can still drive one that does more.
-            let moved = world.domain.actions.iter().find_map(|action| {
-                let to = *destinations(action).first()?;
-                let at = to.args.iter().position(|term| has_actor(action, std::slice::from_ref(term)))?;
-                Some((to.predicate.clone(), at))
-            });
-            roles.positions.extend([moved.ok_or(Unfit::NoMoves)?]);
+            let positions = table.entries().filter(|entry| entry.role == Role::Position);
+            roles.positions.extend(positions.map(|entry| (entry.predicate.clone(), entry.subject)));
         }
-        Ok(Recogniser { world, roles, carrying: DomainStructure::of(world.domain).carrying })
+        if roles.positions.is_empty() {
+            return Err(Unfit::NoMoves);
+        }
+        Ok(Recogniser { world, roles, table })
+    }
+
+    /// The predicates whose facts about a robot are its loads, one each. A vehicle counts them.
+    fn carrying(&self) -> BTreeSet<String> {
+        let own = self.table.entries().filter(|entry| matches!(entry.role, Role::Carried(Holder::Robot(_))));
+        let is_countable = |name: &&Name| !self.table.is_position(name) && !self.table.has_blanks(name);
+        own.map(|entry| &entry.predicate).filter(is_countable).map(key).collect()
     }
 
     fn site(&self, world: &lamma_world::World, is_vehicle: &dyn Fn(&str) -> bool) -> Result<Site, Unfit> {
@@ -117,7 +126,7 @@ impl<'a> Recogniser<'a> {
             places,
             tolerance: layout.tolerance.unwrap_or(Node::TOLERANCE),
             graphs: graphs.collect(),
-            carrying: self.carrying.iter().map(key).collect(),
+            carrying: self.carrying(),
             floor: Default::default(),
             map: layout.map.clone(),
             lanes: by_key(&layout.lanes),
@@ -217,10 +226,9 @@ impl<'a> Recogniser<'a> {
             let (from, to) = way.ok_or(Unfit::VagueMove(name))?;
             return Ok(Skill::Move { from, to, openings: self.openings(action) });
         }
-        let loads =
-            |atoms: &[&Atom]| atoms.iter().filter(|atom| self.carrying.contains(&atom.predicate)).count();
-        let load_change = loads(&added) as i64 - loads(&deleted) as i64;
-        let action_type = match (loads(&added) > 0, loads(&deleted) > 0) {
+        let Handling { picked, dropped } = self.table.handling(&action.name).unwrap_or_default();
+        let load_change = picked as i64 - dropped as i64;
+        let action_type = match (picked > 0, dropped > 0) {
             _ if self.roles.refills.contains(&action.name) => VehicleAction::CHARGE.into(),
             (true, false) => VehicleAction::PICK.into(),
             (false, true) => VehicleAction::DROP.into(),

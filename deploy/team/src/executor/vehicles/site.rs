@@ -270,7 +270,7 @@ impl Site {
         let handles_loads = skills
             .flat_map(|(_, robot)| robot.skills.values())
             .any(|skill| matches!(skill, Skill::Work { load_change, .. } if *load_change != 0));
-        belief.loads = handles_loads.then_some(loads);
+        belief.loads = (handles_loads && !self.carrying.is_empty()).then_some(loads);
         belief
     }
 
