@@ -10,7 +10,7 @@ use std::time::Duration;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, GroundAtom, Term};
 
-use super::effects::{Literal, is_position, is_used_up, literals, undoes};
+use super::effects::{Literal, is_used_up, literals, undoes};
 use super::extent::Extent;
 use super::forbidden::Forbidden;
 use super::vocabulary::Vocabulary;
@@ -168,7 +168,7 @@ impl Draft {
             let by_anyone = matches!(step.goal, Condition::Exists(..)) && step.text != text;
             let is_held = |(old, _): Literal<'_>| {
                 step.text != text
-                    && !is_position(&vocabulary.domain, &old.predicate)
+                    && !vocabulary.is_robots_value(&old.predicate)
                     && matches!(old.args.first(), Some(Term::Constant(name)) if vocabulary.robots.contains(name))
             };
             let released = |old| {
@@ -183,7 +183,7 @@ impl Draft {
                     .first()
                     .is_some_and(|who| is_worker(who) || by_anyone && matches!(who, Term::Variable(_)))
                     && !new.iter().any(|(atom, _)| atom.args.iter().any(is_worker))
-                    && is_position(&vocabulary.domain, &old.predicate)
+                    && vocabulary.is_robots_value(&old.predicate)
             };
             // "Charge, then deliver" does not ask for a full battery at the end.
             let is_spent = after.contains(&at) && is_used_up(&vocabulary.domain, &step.goal);

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Term};
 
-use super::effects::{has_place_first, literals, locates_actor};
+use super::effects::literals;
 use super::meaning::Step;
 use super::vocabulary::Vocabulary;
 
@@ -52,7 +52,7 @@ fn subject<'g>(goal: &'g Condition, vocabulary: &Vocabulary) -> Option<(&'g Name
     }
     let [(atom, _)] = literals(goal)[..] else { return None };
     let subject = match &atom.args[..] {
-        [_, second] if has_place_first(&vocabulary.domain, &atom.predicate) => object(second),
+        [_, second] if vocabulary.has_place_first(&atom.predicate) => object(second),
         // What a robot holds is the subject, but not the place where it stands.
         [first, second, ..] if object(first).is_none() => {
             object(second).filter(|_| !is_place_of(first, &atom.predicate, vocabulary))
@@ -64,7 +64,7 @@ fn subject<'g>(goal: &'g Condition, vocabulary: &Vocabulary) -> Option<(&'g Name
 
 /// Whether a predicate gives the place of its first argument, which is a robot or left to be chosen.
 fn is_place_of(first: &Term, predicate: &Name, vocabulary: &Vocabulary) -> bool {
-    matches!(first, Term::Variable(_)) || locates_actor(&vocabulary.domain, predicate)
+    matches!(first, Term::Variable(_)) || vocabulary.is_position(predicate)
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use lamma_pddl::ast::{Domain, GroundAtom, Signature, TypedName};
 use lamma_pddl::internal::{Objects, State};
 use lamma_pddl::suggest::did_you_mean;
 use lamma_pddl::{Name, TimedLiteral};
+use lamma_roles::{Role, Roles};
 
 use crate::LmError;
 
@@ -15,6 +16,7 @@ use crate::LmError;
 #[derive(Clone, Debug)]
 pub struct Vocabulary {
     pub(crate) domain: Domain,
+    roles: Roles,
     /// The domain's constants included.
     pub(super) objects: Objects,
     pub(crate) robots: BTreeSet<Name>,
@@ -46,6 +48,7 @@ impl Vocabulary {
     pub fn new(domain: &Domain, objects: &[TypedName], robots: &[Name]) -> Self {
         Self {
             domain: domain.clone(),
+            roles: Roles::of(domain),
             objects: Objects::new(&domain.types, objects.iter().chain(&domain.constants)),
             robots: robots.iter().cloned().collect(),
             abilities: BTreeMap::new(),
@@ -200,6 +203,21 @@ impl Vocabulary {
             }
             (None, _) => Ok(value),
         }
+    }
+
+    /// Whether a predicate says where a robot is.
+    pub(super) fn is_position(&self, predicate: &Name) -> bool {
+        self.roles.is_position(predicate)
+    }
+
+    /// Whether a robot's next fact of a predicate replaces its last, as with its place or its heading.
+    pub(super) fn is_robots_value(&self, predicate: &Name) -> bool {
+        self.roles.entries_of(predicate).any(|it| matches!(it.role, Role::Position | Role::RobotState))
+    }
+
+    /// Whether a predicate names a place before what is there, as in `(holds ?room ?robot)`.
+    pub(super) fn has_place_first(&self, predicate: &Name) -> bool {
+        self.roles.entries_of(predicate).any(|it| it.subject == 1 && !matches!(it.role, Role::Carried(_)))
     }
 
     pub(super) fn can(&self, robot: &Name, action: &Name) -> bool {

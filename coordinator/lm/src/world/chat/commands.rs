@@ -4,9 +4,10 @@
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Domain, Effect, Term, TypedName};
 
+use super::movement::{locates_actor, movement};
 use super::objects::{joined, type_of};
 use crate::world::Vocabulary;
-use crate::world::effects::{Literal, effects, is_static, literals, locates_actor, movement};
+use crate::world::effects::{Literal, effects, is_static, literals};
 use crate::world::words::{stems, words};
 
 /// What a command does. A prompt lists them in this order.

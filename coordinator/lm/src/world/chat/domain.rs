@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Signature, Term, TypedName};
 
+use super::movement::movement;
 use super::objects::{Distinction, joined, type_of};
-use crate::world::effects::{is_static, literals, movement};
+use crate::world::effects::{is_static, literals};
 use crate::world::meaning::WorldRequest;
 use crate::world::vocabulary::Vocabulary;
 

@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Effect, GroundAtom, NumericExpr, Term};
 
+use super::movement::movement;
 use crate::world::WorldRequest;
-use crate::world::effects::{is_static, literals, movement};
+use crate::world::effects::{is_static, literals};
 
 /// Lengths are added as integers, in this many parts of a unit.
 const PARTS: f64 = 1e3;

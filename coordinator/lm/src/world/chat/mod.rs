@@ -15,6 +15,7 @@ pub mod glossary;
 pub mod goals;
 mod map;
 mod modifiers;
+mod movement;
 mod objects;
 pub mod prompt;
 mod relevance;

@@ -9,7 +9,7 @@ use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term};
 use lamma_pddl::internal::{ground, not, terms, with_object};
 
 use super::Ranked;
-use crate::world::effects::{achievable, has_place_first, literals};
+use crate::world::effects::{achievable, literals};
 use crate::world::meaning::step;
 use crate::world::words::words;
 use crate::world::{Meaning, Step, WorldRequest};
@@ -109,7 +109,7 @@ pub fn back(
     let lasting = last.steps.iter().filter(|step| step.lasting);
     for (atom, value) in lasting.flat_map(|step| literals(&step.goal)) {
         let Some(fact) = ground(&atom.predicate, &atom.args) else { continue };
-        let at = usize::from(has_place_first(domain, &fact.predicate));
+        let at = usize::from(request.vocabulary.has_place_first(&fact.predicate));
         let subject = fact.args.get(at);
         if named.is_some_and(|named| subject.is_none_or(|it| !named.contains(it))) {
             continue;

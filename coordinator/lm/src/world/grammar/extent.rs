@@ -12,7 +12,7 @@ use lamma_pddl::internal::substitute;
 use super::choices::taken_note;
 use super::modifiers::{Modifier, Reach, Said, modifiers};
 use super::sentence::tokens;
-use crate::world::effects::{is_feasible, is_only_added, is_position, literals};
+use crate::world::effects::{is_feasible, is_only_added, literals};
 use crate::world::extent::{Extent, Stay, Times};
 use crate::world::forbidden::{Forbidden, against_effects};
 use crate::world::meaning::{Meaning, Step, WorldRequest};
@@ -107,9 +107,7 @@ fn is_trip(request: &WorldRequest<'_>, goal: &Condition) -> bool {
     };
     match (goal, &literals(goal)[..]) {
         (Condition::Or(options), _) => options.iter().all(|option| is_trip(request, option)),
-        (_, [(atom, true)]) => {
-            is_position(&vocabulary.domain, &atom.predicate) && atom.args.iter().any(is_robot)
-        }
+        (_, [(atom, true)]) => vocabulary.is_robots_value(&atom.predicate) && atom.args.iter().any(is_robot),
         _ => false,
     }
 }

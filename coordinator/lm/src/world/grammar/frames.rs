@@ -5,7 +5,7 @@ use lamma_pddl::ast::{Action, Atom, Domain, Signature, Term, TypedName};
 
 use super::senses::phrasal_readings;
 use super::tree::Cost;
-use crate::world::effects::{achievable, effects, has_place_first, is_static, locates_actor};
+use crate::world::effects::{achievable, effects, is_static};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, words};
 
@@ -68,7 +68,7 @@ pub fn frames(vocabulary: &Vocabulary) -> Vec<Frame> {
         all.extend(comment.map(|comment| frame(Source::Comment, comment)));
         if let Some(source) = place_source(predicate, vocabulary) {
             let mut frame = frame(source, predicate.name.as_str());
-            if has_place_first(domain, &predicate.name) {
+            if vocabulary.has_place_first(&predicate.name) {
                 frame.params.reverse();
             }
             all.push(frame);
@@ -95,7 +95,7 @@ fn place_source(predicate: &Signature, vocabulary: &Vocabulary) -> Option<Source
     let [thing, _] = &predicate.params[..] else { return None };
     let is_location = |it: &Signature| {
         let is_named_so = words(it.name.as_str()).iter().any(|word| word.is_a("location"));
-        it.params.len() == 2 && (is_named_so || locates_actor(domain, &it.name))
+        it.params.len() == 2 && (is_named_so || vocabulary.is_position(&it.name))
     };
     // Of something that can be moved, a fixed place such as `belongs-in` is not where it is.
     let moves_it = |other: &Signature| {

@@ -23,7 +23,7 @@ use super::outdated::OUTDATED;
 use super::scope::{Effects, Goal, Scope};
 use super::tree::{Cost, Node};
 use super::world::{Unread, World};
-use crate::world::effects::{is_feasible, is_position, literals};
+use crate::world::effects::{is_feasible, literals};
 use crate::world::meaning::MOST_GOALS;
 use crate::world::words::Word;
 
@@ -539,7 +539,7 @@ impl World<'_> {
     pub fn mover(&self, condition: &Condition) -> Option<Name> {
         let [(atom, _)] = literals(condition)[..] else { return None };
         let is_moving = self.frames.iter().any(|it| it.is_place() && it.name == atom.predicate)
-            && is_position(&self.vocabulary.domain, &atom.predicate);
+            && self.vocabulary.is_robots_value(&atom.predicate);
         let robot = |term: &Term| {
             if let Term::Constant(it) = term { self.is_robot(it).then(|| it.clone()) } else { None }
         };

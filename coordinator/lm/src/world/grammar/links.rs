@@ -15,7 +15,7 @@ use super::numbers::Measure;
 use super::senses::phrasal_readings;
 use super::tree::Cost;
 use super::world::{Unread, World};
-use crate::world::effects::{achievable, is_position};
+use crate::world::effects::achievable;
 use crate::world::words::Word;
 
 /// The meaning of a clause for objects of certain types.
@@ -122,9 +122,8 @@ impl<'a> Linker<'a> {
         let is_reversible =
             frame.source == Source::Relation && !(takes_robots(&0) && self.act.has("moves_itself"));
         // To go to a tote is not to hold it.
-        let holds = frame.source == Source::Relation
-            && !is_position(&vocabulary.domain, &frame.name)
-            && takes_robots(&0);
+        let holds =
+            frame.source == Source::Relation && !vocabulary.is_robots_value(&frame.name) && takes_robots(&0);
         let is_misordered = if is_swapped { is_ordered && !is_dative && !is_reversible } else { holds };
         let has_described_receiver = is_dative && {
             let receiver = &arguments[usize::from(!is_swapped)].group;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use lamma_pddl::Name;
 
 use super::tree::Cost;
-use crate::world::effects::{has_place_first, is_position, is_static};
+use crate::world::effects::is_static;
 use crate::world::lexicon::{items, lines};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, words};
@@ -193,9 +193,10 @@ fn is_kind(name: &[Word], vocabulary: &Vocabulary) -> bool {
 fn places(vocabulary: &Vocabulary) -> BTreeSet<Name> {
     let domain = &vocabulary.domain;
     let mut places = BTreeSet::new();
-    for predicate in domain.predicates.iter().filter(|it| is_position(domain, &it.name)) {
+    for predicate in domain.predicates.iter().filter(|it| vocabulary.is_robots_value(&it.name)) {
         let [one, other] = &predicate.params[..] else { continue };
-        let (who, place) = if has_place_first(domain, &predicate.name) { (other, one) } else { (one, other) };
+        let (who, place) =
+            if vocabulary.has_place_first(&predicate.name) { (other, one) } else { (one, other) };
         if vocabulary.robots.iter().any(|robot| vocabulary.fits(robot, who)) {
             places.extend(vocabulary.values(place).filter(|it| !vocabulary.robots.contains(*it)).cloned());
         }

@@ -16,7 +16,7 @@ use super::numbers::comparison_mark;
 use super::tree::Node;
 use super::world::World;
 use super::{is_same, sorts};
-use crate::world::effects::{has_place_first, literals};
+use crate::world::effects::literals;
 use crate::world::forbidden::{Forbidden, against_robots};
 use crate::world::meaning::{Meaning, Step};
 use crate::world::sequence::order_by_object;
@@ -97,7 +97,7 @@ impl World<'_> {
 
     fn literal_trees(&self, atom: &Atom, set: bool) -> Vec<Tree> {
         let mut objects = constants(&atom.args);
-        if has_place_first(&self.vocabulary.domain, &atom.predicate) {
+        if self.vocabulary.has_place_first(&atom.predicate) {
             objects.reverse();
         }
         let mut trees = Vec::new();
@@ -110,10 +110,10 @@ impl World<'_> {
             match objects[..] {
                 [place] => trees.push(vec![leaf("verb", "go"), self.name("to", place)]),
                 [one, other] => {
-                    for (theme, place) in [(one, other), (other, one)]
-                        .into_iter()
-                        .filter(|(it, to)| !self.is_robot(it) && !self.is_robot(to) || self.is_place(to))
-                    {
+                    // "Bring the office to the letter" may lead back to the goal, but no reader would confirm it.
+                    let is_swapped = self.is_place(one) && !self.is_place(other);
+                    let (theme, place) = if is_swapped { (other, one) } else { (one, other) };
+                    if !self.is_robot(theme) && !self.is_robot(place) || self.is_place(place) {
                         let verb = if self.is_robot(theme) { "send" } else { "bring" };
                         trees.push(vec![leaf("verb", verb), self.name("arg", theme), self.name("to", place)]);
                     }

@@ -7,13 +7,13 @@ use lamma_pddl::ast::Condition;
 
 use super::scope::{Effects, Goal};
 use super::world::World;
-use crate::world::effects::{is_position, literals, undoes};
+use crate::world::effects::{literals, undoes};
 use crate::world::meaning::MOST_GOALS;
 
 impl World<'_> {
     /// Whether a goal wants any robot at a place.
     pub fn is_visit(&self, goal: &Condition) -> bool {
-        let is_place = |name| is_position(&self.vocabulary.domain, name);
+        let is_place = |name| self.vocabulary.is_robots_value(name);
         matches!(goal, Condition::Exists(..))
             && literals(goal).first().is_some_and(|(atom, set)| *set && is_place(&atom.predicate))
     }

@@ -11,7 +11,6 @@ use super::generate::{branch, leaf};
 use super::sentence::{is_end, tokens};
 use super::tree::Node;
 use super::world::World;
-use crate::world::effects::has_place_first;
 use crate::world::meaning::Step;
 
 /// Whether a PDDL name is what is left of another name in ASCII. An import puts one letter before a name that has none.
@@ -67,7 +66,7 @@ impl World<'_> {
         if atoms.iter().any(|it| it.predicate != *predicate || it.args.len() != 2) {
             return None;
         }
-        let theme = usize::from(has_place_first(&self.vocabulary.domain, predicate));
+        let theme = usize::from(self.vocabulary.has_place_first(predicate));
         let terms = |at: usize| {
             let mut distinct: Vec<&Term> = Vec::new();
             for term in atoms.iter().map(|atom| &atom.args[at]) {

@@ -9,7 +9,7 @@ use lamma_pddl::Name;
 
 use super::tagger::{ACTION, FIXED, MOVABLE, ROBOT, Tagger};
 use crate::world::WorldRequest;
-use crate::world::effects::{achievable, effects, has_place_first};
+use crate::world::effects::{achievable, effects};
 use crate::world::words::{Word, words};
 
 /// Words that tell nothing about which object is meant.
@@ -60,7 +60,8 @@ fn movable<'a>(request: &WorldRequest<'a>) -> BTreeSet<&'a Name> {
     let changes = |name: &&Name| achievable(domain, name, true) && achievable(domain, name, false);
     let places =
         domain.predicates.iter().filter(|it| it.params.len() == 2).map(|it| &it.name).filter(changes);
-    let subjects = BTreeMap::from_iter(places.map(|name| (name, usize::from(has_place_first(domain, name)))));
+    let subjects =
+        BTreeMap::from_iter(places.map(|name| (name, usize::from(vocabulary.has_place_first(name)))));
     let placed = request.facts.iter().filter_map(|fact| fact.args.get(*subjects.get(&fact.predicate)?));
     let mut found = BTreeSet::from_iter(placed);
     if !domain.types.is_empty() {
