@@ -180,6 +180,33 @@ fn inferred_agent_types_cover_everything_that_acts() {
 }
 
 #[test]
+fn a_lane_or_a_gate_among_the_parameters_of_a_move_does_not_hide_the_robots() {
+    let (boat, channel, ends) = ("?v - boat", "?c - channel", "?a ?b - water");
+    for parameters in [[boat, channel, ends], [channel, boat, ends], [channel, ends, boat]] {
+        for gate in ["", "(open ?c)"] {
+            let domain = format!(
+                "(define (domain d) (:types boat water channel)
+                   (:predicates (afloat ?v - boat ?w - water) (joins ?c - channel ?a ?b - water) (open ?c - channel)
+                     (fenced ?w - water) (skimmed ?w - water))
+                   (:action sail :parameters ({}) :precondition (and (afloat ?v ?a) (joins ?c ?a ?b) {gate})
+                     :effect (and (not (afloat ?v ?a)) (afloat ?v ?b)))
+                   (:action unlock :parameters (?c - channel) :effect (open ?c))
+                   (:action fence :parameters (?w - water ?v - boat) :precondition (afloat ?v ?w) :effect (fenced ?w))
+                   (:action skim :parameters (?w - water ?v - boat) :precondition (afloat ?v ?w) :effect (skimmed ?w)))",
+                parameters.join(" ")
+            );
+            let problem =
+                "(define (problem p) (:domain d) (:objects v - boat w - water c - channel) (:init))";
+            let folder = tempfile::tempdir().unwrap();
+            std::fs::write(folder.path().join("domain.pddl"), domain).unwrap();
+            std::fs::write(folder.path().join("problem.pddl"), problem).unwrap();
+            let types = World::load(folder.path()).unwrap().agent_types;
+            assert_eq!(format!("{types:?}"), "[boat]", "{parameters:?} {gate}");
+        }
+    }
+}
+
+#[test]
 fn what_handles_a_load_is_a_robot_if_nothing_moves_and_is_else_named_in_the_doubt() {
     let work = |name: &str, kind: &str, effect: &str| {
         format!(
