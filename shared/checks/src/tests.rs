@@ -301,12 +301,18 @@ fn a_load_is_a_stock_only_if_the_goal_wants_it_delivered_twice() {
         .replace("(at start (not (lies ?b ?p)))", "")
         .replace("(wrapped ?b - box)", "(wrapped ?b - box ?p - place)");
     let domain = domain.replace("(wrapped ?x)", "(wrapped ?x ?s)");
-    assert_eq!(warnings(&domain, &SITE.replace("(lies b1 x)", "(and (lies b1 x) (lies b1 y))")), [""; 0]);
-    let found = warnings(&domain, &SITE.replace("(lies b1 x)", "(and (wrapped b1 x) (wrapped b1 y))"));
-    assert!(
-        matches!(&found[..], [only] if only.starts_with("world::two-places domain.pddl:11: `load`")),
-        "{found:?}"
-    );
+    let twice = |predicate: &str| {
+        SITE.replace("(lies b1 x)", &format!("(and ({predicate} b1 x) ({predicate} b1 y))"))
+    };
+    let shipping = domain
+        .replace("(at end (lies ?b ?q))", "(at end (shipped ?b ?q))")
+        .replace("(plug ?p - place)", "(plug ?p - place) (shipped ?b - box ?p - place)");
+    let is_copied = |domain: &str, problem: &str| {
+        warnings(domain, problem).iter().any(|it| it.starts_with("world::two-places domain.pddl:11: `load`"))
+    };
+    assert!(!is_copied(&shipping, &twice("shipped")));
+    assert!(is_copied(&domain, &twice("lies")));
+    assert!(is_copied(&domain, &twice("wrapped")));
 }
 
 #[test]

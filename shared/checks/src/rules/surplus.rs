@@ -225,7 +225,8 @@ impl<'a> Step<'a> {
         kept.predicate != self.added.predicate && self.site.schemas.iter().any(requires_both)
     }
 
-    /// Whether the load stands for a stock: it is filled into another load, or the goal wants one delivered twice.
+    /// Whether the load stands for a stock: it is filled into another load, or the goal wants one delivered twice. A goal
+    /// that wants it to lie in two places, in the predicate from which this step takes it, asks for a copy.
     fn is_stock(&self) -> bool {
         let Owner::Object { term: load, is_robot: false } = self.group.owner else { return false };
         let (site, schema, positions) = (self.site, self.group.schema, self.positions);
@@ -245,6 +246,7 @@ impl<'a> Step<'a> {
                 other.written(true).any(|added| added.predicate == *predicate && is_moved(&added.args[index]))
             })
         };
+        let is_origin = |predicate: &Name| schema.required(true).any(|atom| atom.predicate == *predicate);
         let mut wanted = BTreeSet::new();
         for goal in site.world.task.goal.conjuncts() {
             let Condition::Atom(goal) = goal else { continue };
@@ -252,6 +254,7 @@ impl<'a> Step<'a> {
                 if matches!(arg, Term::Constant(name) if site.kinds.contains(schema.kinds(load), name))
                     && !wanted.insert((&goal.predicate, index, arg))
                     && is_destination(&goal.predicate, index)
+                    && !is_origin(&goal.predicate)
                 {
                     return true;
                 }
