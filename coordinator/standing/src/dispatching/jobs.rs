@@ -28,7 +28,6 @@ use crate::missions::admission::rank;
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions, Phase};
 use crate::outbox::Outbox;
-use crate::vocabulary::Vocabulary;
 
 /// The most missions in one enquiry. The first robots set out while the others are bid for.
 const MOST_MISSIONS: usize = 64;
@@ -269,7 +268,7 @@ impl Dispatching {
         let urgency = urgency(cx, mission, missions.count());
         let preempts = preempts(cx, missions, &plan, mission);
         let bans = mission.bans().to_vec();
-        self.note_placed(&cx.core, &cx.vocabulary, missions, key, &plan.state().facts);
+        self.note_placed(&cx.core, missions, key, &plan.state().facts);
         missions.note(key, |mission| mission.history.has_had_jobs = true);
         let mut is_placed = plan.add(cx.core.team(), key, jobs, &bans, urgency);
         if is_placed && !plan.has_map() && missions.is(key, is_planned_work) {
@@ -288,14 +287,13 @@ impl Dispatching {
     pub(super) fn note_placed(
         &mut self,
         core: &ServiceView,
-        vocabulary: &Vocabulary,
         missions: &mut Missions,
         key: Key,
         facts: &BTreeSet<GroundAtom>,
     ) {
         self.goal_record.has_news = true;
         self.reviewed_at = Tick(0);
-        note_origins(core, vocabulary, missions, key, facts);
+        note_origins(core, missions, key, facts);
         if missions.is(key, |mission| !mission.behind.is_empty()) {
             missions.edit(key, |mission| mission.behind.clear());
         }

@@ -79,9 +79,9 @@ impl Dispatching {
                 meet_obstacle(cx, missions, key, outage);
                 continue;
             }
-            let appended = match self.append(cx, missions, &whole, Ordering::ByFootprint) {
+            let appended = match self.append(&cx.core, missions, &whole, Ordering::ByFootprint) {
                 Err(Misfit::Outdated | Misfit::Breach) if needs_clock(&cx.core, missions, &whole) => {
-                    self.append_timed(cx, missions, &whole)
+                    self.append_timed(&cx.core, missions, &whole)
                 }
                 appended => appended,
             };
@@ -110,27 +110,26 @@ impl Dispatching {
 
     fn append(
         &mut self,
-        cx: &Context,
+        core: &ServiceView,
         missions: &mut Missions,
         whole: &WholePlan,
         ordering: Ordering,
     ) -> Result<Vec<Committed>, Misfit> {
         let bidders = self.enquiries.bidders();
-        let (plan, semantics) = self.plan.as_mut().zip(cx.core.semantics()).ok_or(Misfit::NotYet)?;
+        let (plan, semantics) = self.plan.as_mut().zip(core.semantics()).ok_or(Misfit::NotYet)?;
         let before = plan.state().facts.clone();
         let (committed, changed) = plan.append(semantics, &bidders, whole, ordering)?;
         self.enquiries.note_changes(changed);
-        self.note_placed(&cx.core, &cx.vocabulary, missions, whole.mission, &before);
+        self.note_placed(core, missions, whole.mission, &before);
         Ok(committed)
     }
 
     fn append_timed(
         &mut self,
-        cx: &Context,
+        core: &ServiceView,
         missions: &mut Missions,
         whole: &WholePlan,
     ) -> Result<Vec<Committed>, Misfit> {
-        let core = &cx.core;
         let key = whole.mission;
         let (plan, semantics) = self.plan.as_mut().zip(core.semantics()).ok_or(Misfit::NotYet)?;
         let is_scheduled = missions.is(key, |it| it.escalation.approach == Approach::Scheduled);
@@ -147,7 +146,7 @@ impl Dispatching {
             defer_early_missions(core, missions);
             return Err(Misfit::NotYet);
         }
-        self.append(cx, missions, whole, Ordering::ByTime)
+        self.append(core, missions, whole, Ordering::ByTime)
     }
 
     fn plan_again(&mut self, cx: &Context, missions: &mut Missions, whole: &WholePlan, misfit: Misfit) {

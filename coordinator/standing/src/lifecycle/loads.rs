@@ -27,11 +27,11 @@ use crate::vocabulary::Vocabulary;
 pub(crate) const NO_PLACE: &str =
     "the load can go neither back nor elsewhere (submit a mission for it, or observe where it has been put)";
 
-/// Notes where the loads of a mission's goal are: for each goal fact that places one, the present fact of that predicate
-/// about it, if there is exactly one.
+/// Notes where the objects of a mission's goal are: for each argument of each goal fact, the present fact of that
+/// predicate about it, if there is exactly one. This does not ask the table of roles, since "put it back" also undoes
+/// changes of objects that are no loads.
 pub(crate) fn note_origins(
     core: &ServiceView,
-    vocabulary: &Vocabulary,
     missions: &mut Missions,
     key: Key,
     facts: &BTreeSet<GroundAtom>,
@@ -40,12 +40,13 @@ pub(crate) fn note_origins(
     let mut origins = BTreeSet::new();
     for goal in ground_goals(core, mission).unwrap_or_default() {
         for atom in goal.literals().into_iter().map(|literal| &literal.atom) {
-            let Some(at) = vocabulary.roles.subject(&atom.predicate, &Role::Lying) else { continue };
             let first = GroundAtom { predicate: atom.predicate.clone(), args: Vec::new() };
             let kin = facts.range(first..).take_while(|fact| fact.predicate == atom.predicate);
-            let mut own = kin.filter(|fact| fact.args.get(at) == atom.args.get(at));
-            if let (Some(only), None) = (own.next(), own.next()) {
-                origins.insert(only.to_string());
+            for (at, object) in atom.args.iter().enumerate().filter(|_| atom.args.len() > 1) {
+                let mut own = kin.clone().filter(|fact| fact.args.get(at) == Some(object));
+                if let (Some(only), None) = (own.next(), own.next()) {
+                    origins.insert(only.to_string());
+                }
             }
         }
     }

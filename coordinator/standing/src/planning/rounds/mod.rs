@@ -203,7 +203,7 @@ impl Rounds {
         }
         let facts = cx.core.view().state().unwrap_or_default();
         for key in decision.admitted {
-            note_origins(&cx.core, &cx.vocabulary, missions, key, &facts);
+            note_origins(&cx.core, missions, key, &facts);
             self.begin(missions, key);
         }
     }
