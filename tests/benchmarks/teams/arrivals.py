@@ -72,7 +72,7 @@ def dense(lamma: program.Lamma, folder: str, seeds: list[int]) -> None:
         )
         waiting = [max(served.arrivals.values()) + at_once[seed] for seed, served in zip(seeds, own, strict=True)]
         columns = [it.service_time for it in own], [it.service_time for it in ssi], [it.makespan for it in own], waiting
-        rows.append([f"{rate:g}", *(f"{statistics.mean(column):.1f}" for column in columns)])
+        rows.append([f"{rate:g}", *(f"{statistics.mean(column):.2f}" for column in columns)])
     print(Table(["rate", "service time", "SSI's", "makespan", "after waiting"], rows))
 
 
