@@ -15,7 +15,6 @@ use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::constraints::MissionConstraint;
 use lamma_planning::mission::parts::condition_of;
 use lamma_planning::mission::result::OutcomeKind;
-use lamma_roles::Role;
 
 use super::goals::{ground_goals, understand};
 use crate::api::{Objective, State, Submission};
@@ -138,7 +137,7 @@ fn elsewhere(
     fact: &GroundAtom,
     revoked: &[GroundAtom],
 ) -> Condition {
-    let subject = vocabulary.roles.subject(&fact.predicate, &Role::Lying).and_then(|at| fact.args.get(at));
+    let subject = vocabulary.structure.variables.subjects.among(&fact.predicate, &fact.args);
     let predicates = &core.team().domain.predicates;
     let params = predicates.iter().filter(|it| it.name == fact.predicate).flat_map(|it| &it.params);
     let mut variables: Vec<TypedName> = Vec::new();
