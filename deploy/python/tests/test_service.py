@@ -74,7 +74,10 @@ class StoredState(InYard):
         for role in "coordinator", "simulator":
             journal = Path(f"run/journal/{role}.jsonl")
             whole = journal.read_bytes()
-            shorter = b"".join(whole.splitlines(keepends=True)[:-2])
+            records = whole.splitlines(keepends=True)
+            # The simulator loses its last step whole. Of half a step, the robot would be in doubt.
+            granted = [n for n, record in enumerate(records) if b'"granted"' in record]
+            shorter = b"".join(records[: granted[-1] if role == "simulator" else -2])
             for left in None, b"", whole[:-1], whole[:90] + b"?" + whole[91:], shorter:
                 journal.unlink() if left is None else journal.write_bytes(left)
                 up = lamma("up", "--run-dir=run")
