@@ -30,6 +30,7 @@ impl Roles {
         let mut roles = Roles::default();
         robots::add_positions(&mut roles, &schemas);
         robots::add_moves(&mut roles, &schemas);
+        robots::add_switches(&mut roles, &schemas);
         loads::add_loads(&mut roles, &schemas);
         add_states(&mut roles, &schemas);
         let added = BTreeSet::from_iter(schemas.iter().flat_map(|it| &it.added).map(|atom| &atom.predicate));

@@ -3,6 +3,7 @@
 //! A *hold* is a fact that ties an object to a robot, or to a part of one. It means carrying if an action gives up the
 //! object's place for it, if the robot's moves take the object along, or if it begins at one place and ends at another.
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Term};
 
 use crate::robots::{blank_of, is_about_robot, places};
@@ -225,10 +226,14 @@ impl<'d> Work<'_, 'd> {
                 Vec::from_iter((0..atom.args.len()).filter(|&at| !self.places.contains(&&atom.args[at])));
             let [at] = loads[..] else { continue };
             let load = &atom.args[at];
-            let new = Vec::from_iter(self.schema.added.iter().filter(|new| new.predicate == atom.predicate));
+            let is_alike =
+                |new: &&&Atom| new.predicate == atom.predicate && self.schema.robot_in(new).is_none();
+            let new = Vec::from_iter(self.schema.added.iter().filter(is_alike));
             // A counter or a mode of the place gets another value in place of this one.
             let is_state_of_place = new.iter().any(|new| new.args[at] != *load);
-            let is_door = new.is_empty() && self.is_move(roles);
+            let is_place_type = |name: &Name| *name != "object" && roles.place_types.contains(name);
+            let is_place = self.schema.param(load).is_some_and(|it| it.types.iter().any(is_place_type));
+            let is_door = new.is_empty() && (self.is_move(roles) || is_place);
             if atom.args.len() > 1
                 && self.schema.param(load).is_some()
                 && !is_state_of_place

@@ -198,6 +198,19 @@ pub(crate) fn add_moves(roles: &mut Roles, schemas: &[Schema<'_>]) {
     (roles.moves, roles.place_types) = (moves, types);
 }
 
+pub(crate) fn add_switches(roles: &mut Roles, schemas: &[Schema<'_>]) {
+    for schema in schemas {
+        let replaced = own_replacements(schema);
+        let is_move = roles.moves.contains(&schema.action.name);
+        let is_switch = |atom: &&Atom| {
+            replaced.iter().any(|(_, to, _)| to == atom)
+                || is_move && position_of(roles, atom) == Some(&schema.actor)
+        };
+        let switches = schema.added.iter().copied().filter(is_switch).cloned().collect();
+        roles.switches.insert(schema.action.name.clone(), switches);
+    }
+}
+
 /// Whose position an atom would be.
 fn position_of<'d>(roles: &Roles, atom: &'d Atom) -> Option<&'d Term> {
     atom.args.get(roles.subject(&atom.predicate, &Role::Position)?)

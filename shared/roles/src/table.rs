@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Domain, TypedName};
+use lamma_pddl::ast::{Atom, Domain, TypedName};
 
 /// What a fact says about its subject.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -61,6 +61,8 @@ pub struct Handling {
 pub struct Roles {
     pub(crate) entries: BTreeSet<Entry>,
     pub(crate) moves: BTreeSet<Name>,
+    /// By action: the positions and states that it gives its actor in place of others.
+    pub(crate) switches: BTreeMap<Name, Vec<Atom>>,
     pub(crate) handlings: BTreeMap<Name, Handling>,
     /// The predicates of lying loads that also follow a carried load.
     pub(crate) riding: BTreeSet<Name>,
@@ -98,6 +100,11 @@ impl Roles {
     /// The actions by which a robot travels: those that change its position, and the turns between them.
     pub fn moves(&self) -> &BTreeSet<Name> {
         &self.moves
+    }
+
+    /// The positions and states that an action gives its actor in place of others.
+    pub fn switches(&self, action: &Name) -> &[Atom] {
+        self.switches.get(action).map_or(&[], Vec::as_slice)
     }
 
     /// What an action does with the loads of its actor, if anything.
