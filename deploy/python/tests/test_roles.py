@@ -3,7 +3,6 @@
 import json
 import re
 import threading
-import unittest
 from pathlib import Path
 
 from lamma import Executor
@@ -104,11 +103,6 @@ class RidingLoads(Answers, Experimenting):
 
 class ConstantForNoLoad(Answers, Experimenting):
     encoding = Encoding("a constant for no load")
-
-    @unittest.expectedFailure
-    def test_the_report_shows_the_crate_on_its_cart_and_then_in_the_bay(self):
-        """The report draws the scheduler's map, which does not come from the table and takes `carries` for the position."""
-        super().test_the_report_shows_the_crate_on_its_cart_and_then_in_the_bay()
 
 
 class SecondPredicates(Experimenting):

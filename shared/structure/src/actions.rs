@@ -123,13 +123,6 @@ pub fn own_changes(action: &Action) -> (Vec<&Atom>, Vec<&Atom>) {
     (deleted, added)
 }
 
-/// Where an action moves its actor: the atoms that replace another of the same predicate, such as `(at ?r ?to)`.
-pub fn destinations(action: &Action) -> Vec<&Atom> {
-    let (deleted, mut added) = own_changes(action);
-    added.retain(|to| deleted.iter().any(|from| from.predicate == to.predicate && from != to));
-    added
-}
-
 /// The atoms that an action may add, and those that it may delete.
 pub(crate) fn changes(action: &Action) -> (Vec<&Atom>, Vec<&Atom>) {
     let mut added = Vec::new();

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, AssignOp, Domain, Effect, FunctionTerm};
+use lamma_roles::Roles;
 
-use crate::actions::{destinations, has_actor};
+use crate::actions::has_actor;
 use crate::schema::compared;
 
 /// An action's use of a number of its robot.
@@ -47,7 +48,8 @@ pub struct Consumables {
 impl Consumables {
     /// Those of a domain whose actions have their actor first.
     pub fn of(domain: &Domain) -> Self {
-        let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
+        let roles = Roles::of(domain);
+        let moves = domain.actions.iter().filter(|action| !roles.switches(&action.name).is_empty());
         // A number that only grows is a tally, unless the move sets it a limit.
         let used = moves.flat_map(uses).filter(|used| used.is_checked || used.sign > 0.0);
         let used = Consumables { signs: used.map(|used| (used.function.clone(), used.sign)).collect() };

@@ -11,17 +11,6 @@ use lamma_pddl::ast::{Action, Atom, Effect, Term};
 use crate::actions::{atoms, changes, has_actor, own_changes};
 use crate::schema::Valued;
 
-/// The predicates that say where a load is: such effects both add and delete them.
-pub(crate) fn load_positions(actions: &[Action]) -> BTreeSet<Name> {
-    let mut written = BTreeSet::new();
-    for action in actions {
-        let writes = action.effect.conjuncts().into_iter().filter_map(|effect| load_changes(action, effect));
-        written.extend(writes.flatten().map(|(atom, value)| (&atom.predicate, value)));
-    }
-    let both = written.iter().filter(|&&(predicate, value)| written.contains(&(predicate, !value)));
-    both.map(|&(predicate, _)| predicate.clone()).collect()
-}
-
 /// The action without the effects that take loads along.
 pub(crate) fn without_loads(action: &Action, positions: &BTreeSet<Name>) -> Action {
     let moves_loads = |effect: &Effect| {

@@ -1,18 +1,19 @@
-//! The role of each action, predicate and function in getting around, read from the action schemas.
+//! The role of each action, predicate and function in getting around: the scheduler's stricter layer above the table of
+//! `lamma_roles`, which says what the positions are.
 //!
 //! The map is built on these [`Roles`]. A `Transition` is *pure*, and may be a move, if all its other effects go with
 //! moving, such as taking room at the target. A *gate* is a shared fact that a move needs, such as an open door. A
 //! schema is *plain* if its effects are not quantified and do not depend on the state.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Domain, GroundAtom, Term};
+use lamma_roles::Role;
 
 use crate::actions::{atoms, fluents};
 use crate::consumption::uses;
-use crate::loads::{load_positions, takes_along, without_loads};
+use crate::loads::{takes_along, without_loads};
 use crate::postures::Postures;
 use crate::schema::{Schema, Valued, compared};
 use crate::unfit::Unfit;
@@ -92,7 +93,8 @@ impl Roles {
 
     /// As [`Roles::new`]. If `has_postures` is false, no postures are recognised, and turns count as work.
     pub(crate) fn find(world: &World<'_>, excluded: &BTreeSet<Name>, has_postures: bool) -> Roles {
-        let mut loads = load_positions(&world.domain.actions);
+        let table = lamma_roles::Roles::of(world.domain);
+        let mut loads = table.riding().clone();
         let bare = Vec::from_iter(world.domain.actions.iter().map(|action| without_loads(action, &loads)));
         let postures = if has_postures { Postures::of(world, &bare, excluded) } else { Postures::default() };
         let bare = Vec::from_iter(bare.iter().filter_map(|action| postures.strip(action)));
@@ -118,7 +120,7 @@ impl Roles {
         });
         let candidates: Vec<Transition<'_>> =
             transitions.filter(|t| t.from != t.to && roles.side_effect(t, &schemas).is_none()).collect();
-        roles.find_positions(world, &schemas, &candidates, excluded);
+        roles.find_positions(world, &table, &candidates, excluded);
         for transition in candidates.iter().filter(|t| roles.positions.contains_key(&t.from.predicate)) {
             if roles.positions.contains_key(&transition.to.predicate) {
                 roles.moves.insert(transition.schema.action.name.clone());
@@ -135,7 +137,7 @@ impl Roles {
         roles.load_positions = loads;
         roles.find_batteries(&schemas);
         roles.find_enablers(&schemas);
-        roles.find_unfit(world, &schemas, excluded);
+        roles.find_unfit(world, &table, &schemas, excluded);
         roles
     }
 
@@ -254,21 +256,21 @@ impl Roles {
         schema.writes.iter().find(|write| !goes_with_it(write)).map(|write| write.0)
     }
 
-    /// A position is a predicate that a pure transition changes from one fact to another, or that such transitions link
-    /// to one. Of two that a robot has at once, such as its place and its tool, it is the one that more actions require.
+    /// The map's positions are those of the table that a pure transition changes, and the predicates that such
+    /// transitions link to them. A robot without such a position may move between its states instead.
     fn find_positions(
         &mut self,
         world: &World<'_>,
-        schemas: &[Schema<'_>],
+        table: &lamma_roles::Roles,
         candidates: &[Transition<'_>],
         excluded: &BTreeSet<Name>,
     ) {
         let same = candidates
             .iter()
             .filter(|t| t.from.predicate == t.to.predicate && !excluded.contains(&t.to.predicate));
-        let mut seeds: Vec<(&Name, usize)> =
-            same.filter_map(|t| Some((&t.to.predicate, t.schema.actor_in(&t.to.args)?))).collect();
-        seeds.sort_by_key(|(predicate, _)| Reverse(requiring(schemas, predicate)));
+        let seeds = [Role::Position, Role::RobotState].into_iter().flat_map(|role| {
+            same.clone().filter_map(move |t| Some((&t.to.predicate, table.subject(&t.to.predicate, &role)?)))
+        });
         let robots: BTreeSet<&Name> = world.robots.iter().map(|robot| &robot.name).collect();
         let mut located: BTreeSet<&Name> = BTreeSet::new();
         for (predicate, at) in seeds {
@@ -339,16 +341,22 @@ impl Roles {
         self.enablers = enablers.map(|schema| schema.action.name.clone()).collect();
     }
 
-    fn find_unfit(&mut self, world: &World<'_>, schemas: &[Schema<'_>], excluded: &BTreeSet<Name>) {
+    fn find_unfit(
+        &mut self,
+        world: &World<'_>,
+        table: &lamma_roles::Roles,
+        schemas: &[Schema<'_>],
+        excluded: &BTreeSet<Name>,
+    ) {
         let changes_value = |(from, to): &(&Atom, &Atom)| {
             from.predicate == to.predicate && from != to && !excluded.contains(&to.predicate)
         };
         let mut positions: BTreeSet<&Name> = self.positions.keys().collect();
         if positions.is_empty() {
-            // No move is pure, so the position is guessed.
+            // No move is pure, and the reasons are given for the moves of the table.
             let changed = schemas.iter().flat_map(Schema::transitions).filter(changes_value);
-            positions
-                .extend(changed.map(|(_, to)| &to.predicate).max_by_key(|name| requiring(schemas, name)));
+            let changed = changed.map(|(_, to)| &to.predicate);
+            positions.extend(changed.max_by_key(|name| table.is_position(name)));
         }
         let unfit = |schema: &Schema<'_>| {
             let action = schema.action.name.clone();
@@ -380,14 +388,6 @@ impl Roles {
 fn is_of(schema: &Schema<'_>, &(atom, _): &Valued<'_>, predicates: &[&Name]) -> bool {
     let is_same = |(other, _): &Valued<'_>| predicates.contains(&&other.predicate) && other.args == atom.args;
     schema.writes.iter().any(is_same)
-}
-
-/// How many actions require a fact of this predicate.
-fn requiring(schemas: &[Schema<'_>], predicate: &Name) -> usize {
-    schemas
-        .iter()
-        .filter(|schema| schema.requires.iter().any(|(atom, _)| atom.predicate == *predicate))
-        .count()
 }
 
 impl<'a> Transition<'a> {

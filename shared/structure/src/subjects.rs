@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
+use lamma_roles::{Role, Roles};
 
 use crate::invariants::{Invariant, complete};
 
@@ -44,6 +45,9 @@ impl Subjects {
             let position = predicate.params.iter().position(|param| handled_types.contains(&&param.types));
             positions.insert(predicate.name.clone(), position.unwrap_or(0));
         }
+        let roles = Roles::of(domain);
+        let of_loads = roles.entries().filter(|entry| matches!(entry.role, Role::Carried(_)));
+        positions.extend(of_loads.map(|entry| (entry.predicate.clone(), entry.subject)));
         Subjects(positions)
     }
 
