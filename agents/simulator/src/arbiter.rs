@@ -49,7 +49,7 @@ use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Epoch, Machine, Revision, StepIndex, Tick};
-use lamma_structure::actions::destinations;
+use lamma_roles::Roles;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
@@ -245,7 +245,6 @@ impl Arbiter {
         let zones = Zones::of(&config, &options.timing, &state);
         let variables = zones.map(|zones| Variables::of(&config.domain, &state.facts, zones));
         let agents = config.agents.len();
-        let moves = config.domain.actions.iter().filter(|action| !destinations(action).is_empty());
         let publisher = Publisher::new(agents, declared.is_some());
         let mut arbiter = Arbiter {
             interpreter,
@@ -258,7 +257,7 @@ impl Arbiter {
             objects: ObjectChanges::default(),
             observable: Observable::of(&config.domain),
             watched: Watched::new(options.constraints, &config.domain, &config.objects),
-            moves: moves.map(|action| action.name.clone()).collect(),
+            moves: Roles::of(&config.domain).moves().clone(),
             domain: config.domain,
             predicates_of_added: None,
             variables: variables.map(OnceLock::from).unwrap_or_default(),
