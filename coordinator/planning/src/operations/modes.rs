@@ -396,10 +396,8 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
             Work::Act(act) => act,
             Work::Visit(_) => return Vec::from_iter(analysis.map.is_mobile(robot).then(|| work.clone())),
         };
-        let moves = analysis.world.action(&act.action).is_some_and(|action| {
-            let targets = lamma_bidding::schema::destinations(action);
-            targets.iter().any(|to| analysis.map.roles.positions.contains_key(&to.predicate))
-        });
+        let targets = analysis.model.roles.switches(&act.action);
+        let moves = targets.iter().any(|to| analysis.map.roles.positions.contains_key(&to.predicate));
         let goal = self.goal;
         let is_fixed = |arg: &Name| goal.lot.objects.contains(arg) || moves && analysis.places.contains(arg);
         let mut acts = self.sandbox.instances(act, robot, is_fixed);

@@ -76,7 +76,7 @@ impl<'a> Index<'a> {
         let map = &analysis.map;
         let statics = &analysis.model.statics;
         let work = || world.domain.actions.iter().filter(|action| map.roles.is_work(&action.name));
-        let moved = work().flat_map(lamma_bidding::schema::destinations);
+        let moved = work().flat_map(|action| analysis.model.roles.switches(&action.name));
         let mut index = Index {
             analysis,
             declared: world.objects.iter().map(|object| (&object.name, object)).collect(),

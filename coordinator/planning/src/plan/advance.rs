@@ -1,8 +1,6 @@
 //! Moves each restoring step forward, to just after the last use of what it restores. Goals alone would have a robot
 //! close all doors in a final tour.
 
-use lamma_bidding::schema::destinations;
-use lamma_pddl::ast::Term;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, Literal, WorldState};
 
@@ -147,7 +145,7 @@ impl<'a> Advance<'a> {
             model.interpreter.apply(&mut state, action).ok()?;
             // A door is needed as long as work names it. An object is also named when it is only put aside.
             let uses = !literal.holds
-                && !is_move(model, &action.act)
+                && !model.is_move(&action.act)
                 && literal.atom.args.first().is_some_and(|subject| action.act.args.contains(subject));
             match (held, holds(literal, &state.facts)) {
                 (false, true) => found = Some((first, at)),
@@ -250,7 +248,7 @@ impl<'a> Advance<'a> {
     fn last_move(&self, before: usize, robot: usize) -> Option<usize> {
         self.steps[..before]
             .iter()
-            .rposition(|it| it.agent == robot && is_move(self.task.model, &it.action.act))
+            .rposition(|it| it.agent == robot && self.task.model.is_move(&it.action.act))
     }
 
     /// The steps with `inserted` before position `at`. An object that is back in its place is not fetched again.
@@ -279,7 +277,7 @@ impl<'a> Advance<'a> {
     fn without_approach(&self, draft: Draft, effort: &mut usize) -> Draft {
         let (model, robot) = (self.task.model, self.steps[self.last].agent);
         let own = self.steps[..self.last].iter().rev().filter(|step| step.agent == robot);
-        let approach = own.take_while(|step| is_move(model, &step.action.act)).count();
+        let approach = own.take_while(|step| model.is_move(&step.action.act)).count();
         if approach == 0 && draft.steps.len() == self.steps.len() {
             return draft;
         }
@@ -291,25 +289,13 @@ impl<'a> Advance<'a> {
         let mut steps = draft.steps.clone();
         for _ in 0..approach {
             match steps.iter().rposition(|step| step.agent == robot) {
-                Some(at) if is_move(model, &steps[at].action.act) => drop(steps.remove(at)),
+                Some(at) if model.is_move(&steps[at].action.act) => drop(steps.remove(at)),
                 _ => break,
             }
         }
         let shorter = Draft::of(model, steps.iter().map(|step| &step.action.act));
         shorter.filter(|it| self.task.trace(&it.steps, &it.state).is_some()).unwrap_or(draft)
     }
-}
-
-/// Whether a step takes its robot to one of its arguments. `Model::moves` also has actions that count free hands.
-pub(super) fn is_move(model: &Model, act: &GroundAct) -> bool {
-    let Some(action) = model.team.domain.actions.iter().find(|it| it.name == act.action) else {
-        return false;
-    };
-    let is_given = |term: &Term| match term {
-        Term::Variable(name) => action.params.iter().any(|param| param.name == *name),
-        Term::Constant(_) => true,
-    };
-    destinations(action).iter().any(|place| place.args.iter().all(is_given))
 }
 
 pub(super) fn with_actor(model: &Model, act: &GroundAct, robot: usize) -> GroundAct {

@@ -2,7 +2,7 @@
 //! any of them, and a robot seems to fetch the knife when it is going to the sink.
 
 use super::Plan;
-use super::advance::{LONG, NOISE, in_time, is_as_good_but_for_time, is_move};
+use super::advance::{LONG, NOISE, in_time, is_as_good_but_for_time};
 use super::draft::Draft;
 use super::task::DecomposedTask;
 
@@ -14,10 +14,10 @@ pub(crate) fn with_plain_moves(task: &DecomposedTask<'_>, plan: &Plan) -> Option
     let model = task.model;
     let steps = in_time(task, plan)?.steps;
     let (mut acts, mut changed) = (plan.acts(), None);
-    for (at, step) in steps.iter().enumerate().filter(|(_, step)| is_move(model, &step.action.act)) {
+    for (at, step) in steps.iter().enumerate().filter(|(_, step)| model.is_move(&step.action.act)) {
         let Some(next) = steps[at + 1..].iter().find(|other| other.agent == step.agent) else { continue };
         let (work, target) = (&next.action.act, step.action.act.args.last()?);
-        if is_move(model, work) || work.args.contains(target) {
+        if model.is_move(work) || work.args.contains(target) {
             continue;
         }
         for object in work.args.iter().skip(1).rev() {

@@ -3,14 +3,13 @@
 //! A step that reads a derived fact is ordered against all that change what any is derived from, so robots would move one
 //! at a time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_bidding::schema::destinations;
 use lamma_pddl::ast::{Atom, Condition, Domain, Term};
 use lamma_pddl::{Name, Timing};
 
 /// Rewrites the conditions of moves. Says whether any has changed.
-pub(super) fn inline_in_moves(domain: &mut Domain, timing: &mut Timing) -> bool {
+pub(super) fn inline_in_moves(domain: &mut Domain, timing: &mut Timing, moves: &BTreeSet<Name>) -> bool {
     if domain.axioms.is_empty() {
         return false;
     }
@@ -22,7 +21,7 @@ pub(super) fn inline_in_moves(domain: &mut Domain, timing: &mut Timing) -> bool 
         });
         std::mem::replace(condition, inlined) != *condition
     };
-    for action in domain.actions.iter_mut().filter(|action| !destinations(action).is_empty()) {
+    for action in domain.actions.iter_mut().filter(|action| moves.contains(&action.name)) {
         has_changed |= inline(&mut action.precondition);
         for durative in timing.durative.iter_mut().filter(|durative| durative.name == action.name) {
             for condition in [&mut durative.at_start, &mut durative.over_all, &mut durative.at_end] {

@@ -60,7 +60,7 @@ fn with_direct_moves(task: &DecomposedTask<'_>, draft: &Draft) -> Option<Draft> 
         let own = &step.action.act;
         let Some(next) = draft.steps[at + 1..].iter().find(|next| next.agent == step.agent) else { continue };
         let (named, target) = (&next.action.act.args[1..], own.args.len() - 1);
-        if !task.model.moves.contains(&own.action) || target == 0 || named.last() == own.args.last() {
+        if !task.model.is_move(own) || target == 0 || named.last() == own.args.last() {
             continue;
         }
         let valid = named.iter().rev().find_map(|object| {

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_bidding::schema::{atoms, destinations, objects_in};
+use lamma_bidding::schema::{atoms, objects_in};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, GroundAtom, Init, Problem, Term};
 use lamma_planner::WorldState;
@@ -165,15 +165,15 @@ fn sorts(model: &Model) -> Vec<Vec<Name>> {
     sorts.into_values().collect()
 }
 
-/// Objects that robots can move to, or that the map names.
+/// Objects that robots can move to or that stand for their states, and those that the map names.
 fn landmarks(model: &Model) -> BTreeSet<Name> {
     let mut objects = BTreeSet::new();
     let (mut map, mut positions) = (BTreeSet::new(), BTreeSet::new());
-    for action in model.team.domain.actions.iter().filter(|action| model.moves.contains(&action.name)) {
+    for action in model.team.domain.actions.iter().filter(|it| !model.roles.switches(&it.name).is_empty()) {
         map.extend(
             atoms(&action.precondition).filter(|atom| atom.args.len() > 1).map(|atom| &atom.predicate),
         );
-        for to in destinations(action) {
+        for to in model.roles.switches(&action.name) {
             positions.insert(&to.predicate);
             let params =
                 action.params.iter().skip(1).filter(|p| to.args.contains(&Term::Variable(p.name.clone())));

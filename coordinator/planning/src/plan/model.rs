@@ -7,12 +7,13 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use lamma_bidding::schema::{atoms, conjuncts, destinations, fluents, named_objects, objects_in};
+use lamma_bidding::schema::{atoms, conjuncts, fluents, named_objects, objects_in};
 use lamma_pddl::ast::{Action, Condition, Domain, GroundAtom, Problem};
 use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::InterpretError;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
+use lamma_roles::Roles;
 use lamma_structure::{Objective, Statics, fillers};
 
 use super::derived::inline_in_moves;
@@ -43,8 +44,8 @@ pub struct Model {
     /// Derived predicates, and what they are derived from.
     pub derived: BTreeSet<Name>,
     pub premises: BTreeSet<Name>,
-    /// Actions that move their actor.
-    pub moves: BTreeSet<Name>,
+    /// What says where robots and loads are, and which actions are moves.
+    pub roles: Roles,
     /// Whether a robot among another's parameters is busy meanwhile.
     pub partners_are_busy: bool,
     /// Whether some robots are not available. They may be in the way.
@@ -92,7 +93,8 @@ impl Model {
             let added = required.iter().filter(|(name, _)| *name == action.name).map(|(_, c)| c.clone());
             action.at_start = Condition::And(added.chain([action.at_start.clone()]).collect());
         }
-        let is_rewritten = inline_in_moves(&mut domain, &mut timing) || !bans.is_empty();
+        let roles = Roles::of(&given.domain);
+        let is_rewritten = inline_in_moves(&mut domain, &mut timing, roles.moves()) || !bans.is_empty();
         let team = Team { domain: Arc::new(domain), ..given.with_numbers(&request.state) };
         let domain = &team.domain;
         let derived: BTreeSet<Name> = domain.axioms.iter().map(|axiom| axiom.head.name.clone()).collect();
@@ -124,10 +126,9 @@ impl Model {
             .metric
             .as_ref()
             .map_or(Ok(Objective::default()), |metric| Objective::of(metric, fixed, effects));
-        let moves = domain.actions.iter().filter(|action| !destinations(action).is_empty());
         Ok(Model {
             interpreter: if is_rewritten { team.interpreter()? } else { plain },
-            moves: moves.map(|action| action.name.clone()).collect(),
+            roles,
             members: team.members.iter().enumerate().map(|(at, m)| (m.name.clone(), at)).collect(),
             partners_are_busy: !request.ma_pddl,
             has_absent: request.available.len() < team.robot_count(),
@@ -153,6 +154,10 @@ impl Model {
 
     pub fn member(&self, name: &Name) -> Option<usize> {
         self.members.get(name).copied()
+    }
+
+    pub fn is_move(&self, act: &GroundAct) -> bool {
+        self.roles.moves().contains(&act.action)
     }
 
     pub fn name(&self, member: usize) -> &Name {

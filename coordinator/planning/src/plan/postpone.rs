@@ -7,7 +7,7 @@
 use lamma_planner::{GroundAct, Literal};
 
 use super::Plan;
-use super::advance::{LONG, NOISE, in_time, is_as_good_but_for_time, is_move, with_actor};
+use super::advance::{LONG, NOISE, in_time, is_as_good_but_for_time, with_actor};
 use super::draft::Draft;
 use super::eliminate::without_needless_steps;
 use super::task::DecomposedTask;
@@ -79,11 +79,11 @@ impl<'a> Use<'a> {
     /// off again. It does so where it is, or with one move there and one back. On a map those moves are invalid.
     fn sequences(&self, after: usize) -> Vec<Vec<GroundAct>> {
         let (model, robot) = (self.task.model, self.robots[after]);
-        if is_move(model, &self.acts[after]) {
+        if model.is_move(&self.acts[after]) {
             return Vec::new();
         }
         let [on, off] = [self.on, self.off].map(|at| with_actor(model, &self.acts[at], robot));
-        let own_move = |at: &usize| self.robots[*at] == robot && is_move(model, &self.acts[*at]);
+        let own_move = |at: &usize| self.robots[*at] == robot && model.is_move(&self.acts[*at]);
         let move_to = |target: Option<_>| {
             let mut act = self.acts[(0..after).rfind(own_move)?].clone();
             *act.args.last_mut()? = Clone::clone(target?);

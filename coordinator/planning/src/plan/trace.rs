@@ -120,7 +120,7 @@ impl Trace {
         let mut next = BTreeMap::new();
         for (at, step) in steps.iter().enumerate().rev() {
             let own = next.insert(step.agent, at);
-            let yields = model.moves.contains(&step.action.act.action)
+            let yields = model.is_move(&step.action.act)
                 && consumer[at].is_some_and(|later| steps[later].agent != step.agent);
             let later = if yields { own.or(consumer[at]) } else { consumer[at].or(own) };
             if let Some(later) = later.filter(|_| self.serves[at].is_empty()) {

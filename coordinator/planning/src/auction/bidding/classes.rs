@@ -127,7 +127,7 @@ impl Classes {
         subjects: [&BTreeSet<Name>; 2],
     ) -> Profile {
         let robot = model.name(bidder);
-        let works = |act: &GroundAct| !model.moves.contains(&act.action);
+        let works = |act: &GroundAct| !model.is_move(act);
         let handles = |objects: &BTreeSet<Name>| {
             bid.acts().position(|act| works(act) && act.args[1..].iter().any(|arg| objects.contains(arg)))
         };

@@ -61,7 +61,7 @@ impl Market<'_> {
                 continue;
             };
             let Some(Assigned { member, turn: Some(turn) }) = self.assigned(lot) else { continue };
-            if member != step.agent || self.model.moves.contains(&step.action.act.action) {
+            if member != step.agent || self.model.is_move(&step.action.act) {
                 continue;
             }
             started.insert(lot);

@@ -39,7 +39,7 @@ fn load_of_robots(task: &DecomposedTask<'_>, plan: &Plan) -> f64 {
     };
     let steps = plan.schedule.timeline.iter().filter(|step| step.member == busiest);
     let (moves, work): (Vec<GroundAct>, Vec<GroundAct>) =
-        steps.map(|step| ground_act(&step.act)).partition(|act| model.moves.contains(&act.action));
+        steps.map(|step| ground_act(&step.act)).partition(|act| model.is_move(act));
     // To tow a trailer is a move, so a robot's work may be all moves.
     let offered = if work.is_empty() { moves } else { work };
     let is_peer = |robot: usize| {

@@ -57,7 +57,7 @@ impl<'w, 'a> Prospects<'w, 'a> {
     /// work steps, or lots), so that spare robots do not lower it.
     pub fn utilisation(&self, plan: &Plan) -> f64 {
         let DecomposedTask { model, request, lots, .. } = self.task;
-        let work = plan.steps.iter().filter(|step| !model.moves.contains(&step.action.act.action));
+        let work = plan.steps.iter().filter(|step| !model.is_move(&step.action.act));
         let trips = lots.len().max(work.count() / STEPS_OF_A_TRIP);
         let robots = request.available.len().min(trips).max(1);
         plan.score(model).work / (robots as f64 * plan.makespan())

@@ -12,7 +12,7 @@ use lamma_planner::{GroundAct, GroundAction, GroundCondition, Interpreter};
 use lamma_structure::actions::{atoms, fluents as changed_by};
 use lamma_structure::{RobotId, Statics, World, compared};
 
-use super::schemas::{Schema, travels};
+use super::schemas::Schema;
 use crate::operations::analysis::world;
 use crate::plan::lots::{UNFOLDINGS, definition};
 use crate::plan::model::Model;
@@ -77,7 +77,7 @@ impl<'a> Actions<'a> {
     pub fn new(model: &'a Model, members: &'a [usize]) -> Option<Self> {
         let domain = &*model.team.domain;
         let (moves, others): (Vec<_>, Vec<_>) =
-            domain.actions.iter().partition(|it| travels(it).next().is_some());
+            domain.actions.iter().partition(|it| model.roles.moves().contains(&it.name));
         let about_robots =
             model.start.facts.iter().filter(|fact| model.members_in(&fact.args).next().is_some());
         let stated = about_robots.map(|fact| &fact.predicate).collect();
@@ -109,7 +109,11 @@ impl<'a> Actions<'a> {
             model,
             members,
             world: world(model, &model.start),
-            positions: moves.iter().copied().flat_map(travels).collect(),
+            positions: moves
+                .iter()
+                .flat_map(|it| model.roles.switches(&it.name))
+                .map(|to| &to.predicate)
+                .collect(),
             read_by_moves: moves
                 .into_iter()
                 .flat_map(|it| atoms(&it.precondition))

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term, TypedName};
+use lamma_pddl::ast::{Action, Condition, Effect, Term, TypedName};
 use lamma_pddl::durative::Moment;
 use lamma_pddl::internal::reads;
 use lamma_pddl::{DurativeAction, Name};
-use lamma_structure::actions::{destinations, needs_no_robot, own_changes};
+use lamma_structure::actions::needs_no_robot;
 use lamma_structure::fillers;
 
 use crate::plan::model::Model;
@@ -40,16 +40,6 @@ pub(super) fn target(effect: &Effect) -> Option<(&Name, &[Term], Option<bool>)> 
         Effect::Assign(_, number, _) => Some((&number.function, &number.args, None)),
         Effect::And(_) | Effect::Forall(..) | Effect::When(..) => None,
     }
-}
-
-/// The predicates in which an action moves its robot. A change from or to a constant, such as `idle`, is one of state.
-pub(super) fn travels(action: &Action) -> impl Iterator<Item = &Name> {
-    let is_open = |atom: &Atom| atom.args.iter().all(|term| matches!(term, Term::Variable(_)));
-    let (left, _) = own_changes(action);
-    let is_travel = move |to: &&Atom| {
-        is_open(to) && left.iter().any(|from| from.predicate == to.predicate && is_open(from))
-    };
-    destinations(action).into_iter().filter(is_travel).map(|to| &to.predicate)
 }
 
 impl<'a> Schema<'a> {
