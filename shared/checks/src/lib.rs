@@ -3,7 +3,7 @@
 //! internal to lamma.
 //!
 //! A site has invariants: each robot and load is in one place, and a place or gripper is either free or in use. A
-//! mistake breaks an invariant, so `positions`, `unplaced` and `capacities` infer the intended ones from the parts of the
+//! mistake breaks an invariant, so `intended`, `unplaced` and `capacities` infer the intended ones from the parts of the
 //! actions that are right, and `groups` states them alike. Wherever an action is not known to keep one, a search looks
 //! for a `witness`: steps from the initial state after which the `harm` shows. Only then is there a warning. The other
 //! `rules` state harms in the same way, or read the initial state. A world whose actions are balanced needs no search.
@@ -14,6 +14,7 @@
 mod capacities;
 mod groups;
 mod harm;
+mod intended;
 mod kinds;
 mod location;
 mod positions;

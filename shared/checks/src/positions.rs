@@ -1,16 +1,15 @@
-//! Infers a world's *positions*, for the rules that warn of mistakes: the predicates that say where a robot or a load
-//! is. They are found from the actions (`Schema`s) that move robots, and that pick loads up and put them down.
-//!
-//! One missing condition or effect must not hide a position. So a fact that an action only requires counts as evidence
-//! too, where no action deletes it.
+//! A world's *positions*, for the rules that warn of mistakes: the predicates that say where a robot or a load is, with
+//! the kinds of objects that they are about. They come from the table of roles, and `intended` adds those that a
+//! mistake hides from it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Atom, Condition, Term};
+use lamma_pddl::ast::{Atom, Term};
+use lamma_roles::Roles;
 
 use crate::kinds::KindSet;
-use crate::schema::{Schema, variable};
+use crate::schema::Schema;
 use crate::site::Site;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,30 +60,15 @@ pub(crate) struct Positions<'w> {
     pub places: KindSet,
 }
 
-/// An action's turning one fact about a load into another, as a pickup does.
-struct Transfer<'w> {
-    from: End<'w>,
-    to: End<'w>,
-    objects: KindSet,
-    /// Whether the action deletes the first fact, and does not merely require it.
-    is_complete: bool,
-}
-
-/// The fact before or after a transfer. Its argument `key` is the load.
-#[derive(Clone, Copy, PartialEq)]
-struct End<'w> {
-    predicate: &'w Name,
-    key: usize,
-    arity: usize,
-    is_at_place: bool,
-}
-
 impl<'w> Positions<'w> {
     pub fn of(site: &Site<'w>) -> Self {
         let mut positions = Positions::default();
-        positions.add_moving_robots(site);
+        let roles = Roles::of(&site.world.task.domain);
+        positions.add_known_robots(site, &roles);
+        positions.add_intended_robots(site);
         positions.add_other_robots(site);
-        positions.add_loads(site);
+        positions.add_known_loads(site, &roles);
+        positions.add_intended_loads(site);
         positions.add_attached_loads(site);
         positions
     }
@@ -112,68 +96,11 @@ impl<'w> Positions<'w> {
         self.all.iter().any(|position| position.predicate == predicate)
     }
 
-    fn add(&mut self, predicate: &'w Name, key: usize, objects: &KindSet, role: Role) {
+    pub fn add(&mut self, predicate: &'w Name, key: usize, objects: &KindSet, role: Role) {
         let is_same = |it: &&mut Position<'_>| (it.predicate, it.key, it.role) == (predicate, key, role);
         match self.all.iter_mut().find(is_same) {
             Some(known) => known.objects.add(objects),
             None => self.all.push(Position { predicate, key, objects: objects.clone(), role }),
-        }
-    }
-
-    fn add_moving_robots(&mut self, site: &Site<'w>) {
-        for schema in &site.schemas {
-            for from in schema.written(false) {
-                self.add_move(site, schema, from, true);
-            }
-        }
-        // A move that lacks its delete. Where robots move properly, such an action adds knowledge, as in `(visited ?r ?to)`.
-        let (moving, mut placed) = (self.places.clone(), KindSet::default());
-        self.all.iter().for_each(|position| placed.add(&position.objects));
-        for schema in &site.schemas {
-            let names = |atom: &Atom, kinds| atom.args.iter().any(|arg| schema.kinds(arg).overlaps(kinds));
-            let is_elsewhere = |atom: &&Atom| !names(atom, &moving) || !names(atom, &placed);
-            for from in schema.required(true).filter(is_elsewhere) {
-                self.add_move(site, schema, from, false);
-            }
-        }
-    }
-
-    /// Takes the fact's predicate for a position if the action replaces the fact, or deletes it to follow a lane.
-    fn add_move(&mut self, site: &Site<'w>, schema: &Schema<'w>, from: &'w Atom, is_deleted: bool) {
-        let is_robot = |term: &Term| schema.kinds(term).is_within(&site.kinds.robots);
-        let Some(key) = from.args.iter().position(is_robot) else { return };
-        let robot = &from.args[key];
-        let origin = Vec::from_iter(from.args.iter().filter(|arg| *arg != robot));
-        if origin.is_empty() || origin.iter().any(|term| is_robot(term)) {
-            return;
-        }
-        let replaces = |to: &&Atom| to.predicate == from.predicate && to.args[key] == *robot && *to != from;
-        let target = schema.written(true).find(replaces);
-        let has_lane = origin.iter().any(|place| lane_from(site, schema, place).is_some());
-        // A robot that swaps one tool for another has neither a lane nor, as a rule, a tool at the start.
-        let is_stated = !site.facts_of(&from.predicate).is_empty();
-        // Without a lane, a fact that changes along with others is an attribute, such as a part's colour and treatment.
-        let is_stated_place = is_stated && replaced_facts(schema, robot) == 1;
-        // A fact that only this action asks for is a job that it ticks off.
-        let asks = |other: &&Schema<'_>| other.tested(true).any(|atom| atom.predicate == from.predicate);
-        let is_asked = site.schemas.iter().filter(asks).count() > 1 || site.schemas.len() == 1;
-        let is_position = match target {
-            Some(_) => has_lane || is_stated_place,
-            None => {
-                has_lane
-                    && is_asked
-                    && is_stated
-                    && is_deleted
-                    && !schema.required(false).any(|atom| atom == from)
-            }
-        };
-        if is_position
-            && !is_added_for_many(site, &from.predicate, key)
-            && starts_with_one_value(site, from, key, has_lane)
-        {
-            self.add(&from.predicate, key, schema.kinds(robot), Role::Robot);
-            let places = origin.into_iter().chain(target.into_iter().flat_map(|to| &to.args));
-            places.filter(|term| *term != robot).for_each(|place| self.places.add(schema.kinds(place)));
         }
     }
 
@@ -188,137 +115,111 @@ impl<'w> Positions<'w> {
         }
     }
 
-    fn add_loads(&mut self, site: &Site<'w>) {
-        let transfers = Vec::from_iter(site.schemas.iter().flat_map(|schema| self.transfers(site, schema)));
-        for pushed in transfers.iter().filter(|it| it.from == it.to && it.from.is_at_place && it.is_complete)
-        {
-            self.add(pushed.from.predicate, pushed.from.key, &pushed.objects, Role::Lying);
-        }
-        let pickups = transfers.iter().filter(|it| it.from.is_at_place && !it.to.is_at_place);
-        let mut cycles = Vec::from_iter(pickups.filter_map(|pickup| Cycle::of(site, pickup, &transfers)));
-        // The best evidence comes first. A flag that is set along with the real fact, such as `(secured ?t)`, then loses.
-        cycles.sort_by_key(Cycle::doubt);
-        for (index, cycle) in cycles.iter().enumerate() {
-            let Transfer { from, to, objects, .. } = cycle.pickup;
-            let is_better = |other: &Cycle<'_, '_>| {
-                other.doubt() < cycle.doubt() && other.pickup.objects.overlaps(objects)
-            };
-            if cycles[..index].iter().any(is_better) {
-                continue;
-            }
-            self.add(to.predicate, to.key, objects, Role::Carried);
-            for end in cycle.drops.iter().map(|drop| &drop.to).chain([from]) {
-                self.add(end.predicate, end.key, objects, Role::Lying);
-            }
-        }
-        self.add_hand_overs(&transfers);
-    }
-
-    /// A load that passes from one carrier to another and back, as from a crane to a truck, is carried by both.
-    fn add_hand_overs(&mut self, transfers: &[Transfer<'w>]) {
-        for over in transfers.iter().filter(|it| !it.to.is_at_place && it.to.arity > 1) {
-            // One predicate may say both who has a crate and what a crate has in it, so the objects must agree too.
-            let is_carried = self.all.iter().any(|known| {
-                (known.predicate, known.key, known.role)
-                    == (over.from.predicate, over.from.key, Role::Carried)
-                    && known.objects.overlaps(&over.objects)
-            });
-            let is_way_back = |back: &Transfer<'_>| {
-                (back.from, back.to) == (over.to, over.from)
-                    && back.objects.overlaps(&over.objects)
-                    && (back.is_complete || over.is_complete)
-            };
-            if is_carried && transfers.iter().any(is_way_back) {
-                self.add(over.to.predicate, over.to.key, &over.objects, Role::Carried);
-            }
-        }
-    }
-
-    /// Finds the loads in moves with an effect such as `(forall (?b) (when (on ?b ?r) (at ?b ?to)))`.
-    fn add_attached_loads(&mut self, site: &Site<'w>) {
-        for schema in &site.schemas {
-            let Some(actor) = schema.actor.as_ref().filter(|_| self.is_move(schema)) else { continue };
-            for load in schema.quantified.iter().copied().map(variable) {
-                let objects = schema.kinds(&load);
-                if objects.overlaps(&self.places) || objects.overlaps(&site.kinds.robots) {
+    /// Adds the table's positions of robots, unless the initial state shows that they are something else.
+    fn add_known_robots(&mut self, site: &Site<'w>, roles: &Roles) {
+        for schema in site.schemas.iter().filter(|schema| roles.moves().contains(&schema.action.name)) {
+            for from in schema.written(false) {
+                let Some(key) = roles.subject(&from.predicate, &lamma_roles::Role::Position) else {
                     continue;
+                };
+                let robot = &from.args[key];
+                let has_lane = has_lane(site, schema, from, key);
+                // A robot that swaps one tool for another has neither a lane nor, as a rule, a tool at the start. A fact
+                // that changes along with others is an attribute, such as a part's colour and treatment.
+                let is_stated =
+                    !site.facts_of(&from.predicate).is_empty() && replaced_facts(schema, robot) == 1;
+                if has_lane || is_stated {
+                    self.add_robot(site, schema, from, key);
                 }
-                let key_in = |atom: &Atom| atom.args.iter().position(|arg| *arg == load);
-                let is_place = |term: &Term| schema.kinds(term).overlaps(&self.places);
-                // Without an initial fact it is knowledge, as in `(seen ?b ?to)`.
-                let is_lying = |atom: &&Atom| {
-                    atom.args.contains(&load)
-                        && atom.args.iter().any(is_place)
-                        && !site.facts_of(&atom.predicate).is_empty()
-                };
-                let is_attachment = |atom: &&Atom| {
-                    atom.args.contains(&load) && atom.args.contains(actor) && !site.is_static(atom)
-                };
-                let lying = schema.changes.iter().map(|change| change.atom).find(is_lying);
-                let (Some(lying), Some(attached)) = (lying, schema.tested(true).find(is_attachment)) else {
-                    continue;
-                };
-                for (atom, role) in [(lying, Role::Lying), (attached, Role::Attached)] {
-                    // An action that picks the load up and keeps its place has made the attachment look like a position.
-                    self.all
-                        .retain(|known| *known.predicate != atom.predicate || known.role != Role::Carried);
-                    if let Some(key) = key_in(atom) {
-                        self.add(&atom.predicate, key, objects, role);
+            }
+        }
+    }
+
+    /// Takes a fact that a move leaves for a robot's position, if a robot has one such fact at a time.
+    pub fn add_robot(&mut self, site: &Site<'w>, schema: &Schema<'w>, from: &'w Atom, key: usize) {
+        let robot = &from.args[key];
+        let is_robot = |term: &&Term| schema.kinds(term).is_within(&site.kinds.robots);
+        if from.args.iter().filter(is_robot).eq([robot])
+            && !is_added_for_many(site, &from.predicate, key)
+            && starts_with_one_value(site, from, key, has_lane(site, schema, from, key))
+        {
+            self.add(&from.predicate, key, schema.kinds(robot), Role::Robot);
+            let targets =
+                schema.written(true).filter(|to| to.predicate == from.predicate && to.args[key] == *robot);
+            let places = targets.chain([from]).flat_map(|atom| &atom.args);
+            places.filter(|term| *term != robot).for_each(|place| self.places.add(schema.kinds(place)));
+        }
+    }
+
+    /// Adds the table's facts about loads wherever an action replaces one by another. A warning needs that much
+    /// evidence: what is only used up or recorded has no place to keep.
+    fn add_known_loads(&mut self, site: &Site<'w>, roles: &Roles) {
+        // A container is recognised once its load has a place, which a later action may show.
+        for schema in site.schemas.iter().chain(&site.schemas) {
+            let [old, new] = [false, true].map(|holds| self.known_loads(site, schema, roles, holds));
+            for (these, those) in [(&old, &new), (&new, &old)] {
+                for (position, load) in these {
+                    if those.iter().any(|(_, other)| other == load) {
+                        self.add(position.predicate, position.key, &position.objects, position.role);
                     }
                 }
             }
         }
     }
 
-    fn transfers(&self, site: &Site<'w>, schema: &Schema<'w>) -> Vec<Transfer<'w>> {
+    /// The facts about loads that an action adds or deletes, each with its load.
+    fn known_loads(
+        &self,
+        site: &Site<'w>,
+        schema: &Schema<'w>,
+        roles: &Roles,
+        holds: bool,
+    ) -> Vec<(Position<'w>, &'w Term)> {
         let is_place = |term: &Term| schema.kinds(term).overlaps(&self.places);
-        let end = |atom: &'w Atom, key: usize| {
-            let mut others = atom.args.iter().enumerate().filter(|(index, _)| *index != key);
-            let is_at_place = atom.args.len() > 1 && others.all(|(_, arg)| is_place(arg));
-            End { predicate: &atom.predicate, key, arity: atom.args.len(), is_at_place }
+        let is_placed = |load: &Term| {
+            self.all.iter().any(|it| it.role == Role::Lying && it.objects.overlaps(schema.kinds(load)))
         };
-        let deleted = schema.certain(false).map(|change| (change.atom, true));
-        let kept = schema.required(true).filter(|atom| !schema.written(false).any(|other| other == *atom));
-        let kept = kept
-            .filter(|atom| !site.is_static(atom) || has_single_loads(site, atom))
-            .map(|atom| (atom, false));
-        let mut transfers = Vec::new();
-        for (from, is_complete) in deleted.chain(kept) {
-            for (key, load) in from.args.iter().enumerate() {
-                if is_place(load) || schema.kinds(load).is_within(&site.kinds.robots) {
-                    continue;
-                }
-                for to in schema.certain(true).map(|change| change.atom).filter(|to| *to != from) {
-                    let Some(to_key) = to.args.iter().position(|arg| arg == load) else { continue };
-                    let objects = schema.kinds(load).clone();
-                    transfers.push(Transfer {
-                        from: end(from, key),
-                        to: end(to, to_key),
-                        objects,
-                        is_complete,
-                    });
+        let mut found = Vec::new();
+        for atom in schema.certain(holds).map(|change| change.atom) {
+            for entry in roles.entries_of(&atom.predicate) {
+                let load = &atom.args[entry.subject];
+                // The kinds of objects tell the entries of a shared predicate apart.
+                let is_at_place = atom.args.iter().filter(|term| *term != load).all(is_place);
+                let role = match entry.role {
+                    lamma_roles::Role::Lying if is_at_place => Role::Lying,
+                    lamma_roles::Role::Carried(_)
+                        if !is_at_place && site.is_written(&atom.predicate, false) =>
+                    {
+                        Role::Carried
+                    }
+                    // It lies in a container, which is no place for robots.
+                    lamma_roles::Role::Lying
+                        if roles.entries_of(&atom.predicate).count() == 1 && is_placed(load) =>
+                    {
+                        Role::Carried
+                    }
+                    _ => continue,
+                };
+                let objects = schema.kinds(load).clone();
+                if matches!(load, Term::Variable(_))
+                    && !is_place(load)
+                    && !objects.is_within(&site.kinds.robots)
+                {
+                    found.push((
+                        Position { predicate: &atom.predicate, key: entry.subject, objects, role },
+                        load,
+                    ));
                 }
             }
         }
-        transfers
+        found
     }
 }
 
-/// Whether the goal wants each object of a static fact once, and with another second argument. The fact then says where
-/// a load starts, and not where a stock is.
-fn has_single_loads(site: &Site<'_>, atom: &Atom) -> bool {
-    let facts = site.facts_of(&atom.predicate);
-    let mut wanted: BTreeMap<&Name, Vec<&Name>> = BTreeMap::new();
-    for goal in site.world.task.goal.conjuncts().into_iter().take_while(|_| atom.args.len() == 2) {
-        if let Condition::Atom(goal) = goal
-            && let [Term::Constant(load), Term::Constant(place)] = &goal.args[..]
-        {
-            wanted.entry(load).or_default().push(place);
-        }
-    }
-    let is_moved =
-        |args: &[Name]| wanted.get(&args[0]).is_some_and(|places| places.len() == 1 && *places[0] != args[1]);
-    !wanted.is_empty() && !facts.is_empty() && facts.iter().all(|fact| is_moved(&fact.args))
+/// Whether the action requires a lane from the place that a position names.
+pub(crate) fn has_lane(site: &Site<'_>, schema: &Schema<'_>, position: &Atom, key: usize) -> bool {
+    let mut places = position.args.iter().filter(|term| **term != position.args[key]);
+    places.any(|place| lane_from(site, schema, place).is_some())
 }
 
 /// Whether some action adds the predicate for many places at once. It then says what a robot reserves, or what is in its reach.
@@ -332,7 +233,7 @@ fn is_added_for_many(site: &Site<'_>, predicate: &Name, key: usize) -> bool {
 }
 
 /// How many predicates of several arguments the action both deletes and adds about the object.
-fn replaced_facts(schema: &Schema<'_>, object: &Term) -> usize {
+pub(crate) fn replaced_facts(schema: &Schema<'_>, object: &Term) -> usize {
     let predicates = |holds: bool| {
         let about = schema.written(holds).filter(|atom| atom.args.len() > 1 && atom.args.contains(object));
         BTreeSet::from_iter(about.map(|atom| &atom.predicate))
@@ -352,39 +253,6 @@ fn starts_with_one_value(site: &Site<'_>, atom: &Atom, key: usize, has_lane: boo
     // The only robot of a world may be the one that starts in two places.
     let is_one_mistake = has_lane && atom.args.len() == 2 && counts.values().eq([&2]);
     2 * single >= counts.len() || is_one_mistake
-}
-
-/// How a load is picked up, and how it is put down again.
-struct Cycle<'a, 'w> {
-    pickup: &'a Transfer<'w>,
-    drops: Vec<&'a Transfer<'w>>,
-    /// Whether some action deletes the fact that the pickup adds.
-    is_released: bool,
-}
-
-impl<'a, 'w> Cycle<'a, 'w> {
-    fn of(site: &Site<'_>, pickup: &'a Transfer<'w>, transfers: &'a [Transfer<'w>]) -> Option<Self> {
-        let is_drop = |it: &&Transfer<'_>| {
-            it.from == pickup.to && it.to.is_at_place && it.objects.overlaps(&pickup.objects)
-        };
-        let mut drops = Vec::from_iter(transfers.iter().filter(is_drop));
-        if drops.iter().any(|drop| drop.is_complete) {
-            drops.retain(|drop| drop.is_complete);
-        }
-        let is_released = site.is_written(pickup.to.predicate, false);
-        let is_cycle = match drops.first() {
-            Some(drop) => {
-                pickup.is_complete || drop.is_complete || drop.to == pickup.from && pickup.to.arity > 1
-            }
-            None => pickup.is_complete && is_released && pickup.to.arity > 1,
-        };
-        is_cycle.then_some(Cycle { pickup, drops, is_released })
-    }
-
-    /// Lower is better evidence: a fact that names the carrier, and a pickup and a release that both delete their fact.
-    fn doubt(&self) -> (bool, bool) {
-        (self.pickup.to.arity == 1, !(self.pickup.is_complete && self.is_released))
-    }
 }
 
 /// A static fact that the action requires between this place and another.
