@@ -243,6 +243,74 @@ fn what_handles_a_load_is_a_robot_if_nothing_moves_and_is_else_named_in_the_doub
     }
 }
 
+/// The world of a domain's actions, each with its parameters rotated by `shift`.
+fn with_rotated_parameters(
+    head: &str,
+    actions: &[(&str, &[&str], &str)],
+    objects: &str,
+    shift: usize,
+) -> World {
+    let actions = actions.iter().map(|(name, parameters, body)| {
+        let mut parameters = parameters.to_vec();
+        let by = shift % parameters.len();
+        parameters.rotate_left(by);
+        format!("(:action {name} :parameters ({}) {body})", parameters.join(" "))
+    });
+    let folder = tempfile::tempdir().unwrap();
+    let domain = format!("(define (domain d) {head} {})", Vec::from_iter(actions).join(" "));
+    let problem = format!("(define (problem p) (:domain d) (:objects {objects}) (:init))");
+    std::fs::write(folder.path().join("domain.pddl"), domain).unwrap();
+    std::fs::write(folder.path().join("problem.pddl"), problem).unwrap();
+    World::load(folder.path()).unwrap()
+}
+
+#[test]
+fn the_order_of_parameters_does_not_decide_the_team() {
+    let head = "(:types crane box pile sprayer)
+        (:predicates (on ?b - box ?p - pile) (holds ?c - crane ?b - box) (idle ?c - crane) (painted ?b - box) (full ?s - sprayer))";
+    let handling: &[&str] = &["?c - crane", "?b - box", "?p - pile"];
+    let actions = [
+        (
+            "take",
+            handling,
+            ":precondition (and (on ?b ?p) (idle ?c)) :effect (and (not (on ?b ?p)) (not (idle ?c)) (holds ?c ?b))",
+        ),
+        (
+            "put",
+            handling,
+            ":precondition (holds ?c ?b) :effect (and (on ?b ?p) (idle ?c) (not (holds ?c ?b)))",
+        ),
+        (
+            "paint",
+            &["?s - sprayer", "?b - box"],
+            ":precondition (full ?s) :effect (and (painted ?b) (not (full ?s)))",
+        ),
+        ("fill", &["?s - sprayer"], ":effect (full ?s)"),
+    ];
+    let teams = [0, 1, 2].map(|shift| {
+        let world = with_rotated_parameters(head, &actions, "c - crane b - box p - pile s - sprayer", shift);
+        std::collections::BTreeSet::from_iter(world.agent_types.iter().map(Name::to_string))
+    });
+    assert!(
+        teams.iter().all(|team| *team == teams[0] && team.contains("crane") && !team.contains("box")),
+        "{teams:?}"
+    );
+}
+
+#[test]
+fn a_team_that_only_the_order_of_parameters_decides_is_in_doubt() {
+    let head = "(:types ant bee) (:predicates (met ?a - ant ?b - bee))";
+    let actions: [(&str, &[&str], &str); 1] = [("meet", &["?a - ant", "?b - bee"], ":effect (met ?a ?b)")];
+    for shift in [0, 1] {
+        let world = with_rotated_parameters(head, &actions, "a - ant b - bee", shift);
+        assert!(
+            team_doubts(&world).iter().any(|doubt| doubt.contains("--agent-type")),
+            "{:?}",
+            team_doubts(&world)
+        );
+    }
+}
+
 const GRID: &str = "type octile\nheight 2\nwidth 3\nmap\n..@\n...\n";
 const ROUTES: &str = r#"{"features": [
   {"properties": {"id": 1}, "geometry": {"type": "Point", "coordinates": [0, 0]}},

@@ -1,11 +1,14 @@
 //! Which types are robots, where the user has not said so.
 
+mod subjects;
+
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term, TypedName};
 
+use self::subjects::Ties;
 use crate::files::DomainFile;
 use crate::hierarchy::Hierarchy;
 
@@ -16,12 +19,33 @@ pub(crate) struct Inferred {
     pub doubts: Vec<String>,
 }
 
+/// The agent types. If only the written order of some parameters has decided them, that is a doubt.
+pub(crate) fn infer(files: &[DomainFile], objects: &[TypedName], hierarchy: &Hierarchy) -> Inferred {
+    let [mut inferred, other] =
+        [Ties::AsWritten, Ties::LastFirst].map(|ties| infer_with(files, objects, hierarchy, ties));
+    if inferred.doubts.is_empty() && BTreeSet::from_iter(&inferred.types) != BTreeSet::from_iter(&other.types)
+    {
+        inferred.doubts.push(format!(
+            "only the order of the parameters shows which objects are robots; confirm it with --agent-type {}, or name others",
+            list(inferred.types.iter().collect())
+        ));
+    }
+    inferred
+}
+
+fn list(names: Vec<&Name>) -> String {
+    Vec::from_iter(names.into_iter().map(Name::as_str)).join(",")
+}
+
 /// By the first rule that gives any: the types of `:agent` parameters and of the owners of domains; a type called
 /// `robot` or `agent`; the types of what moves by itself and is never carried; the types of first parameters that
 /// move; the type that most actions have a parameter of. Then the actors of the actions that are left without one.
-pub(crate) fn infer(files: &[DomainFile], objects: &[TypedName], hierarchy: &Hierarchy) -> Inferred {
-    let domain = Actions::new(files, hierarchy);
-    let actions = || files.iter().flat_map(|file| &file.timed.domain.actions);
+fn infer_with(files: &[DomainFile], objects: &[TypedName], hierarchy: &Hierarchy, ties: Ties) -> Inferred {
+    let written = files.iter().map(|file| file.timed.domain.actions.as_slice());
+    let written = Actions::new(files, written.collect(), hierarchy);
+    let ordered = written.ordered(false, ties);
+    let domain = Actions::new(files, ordered.iter().map(Vec::as_slice).collect(), hierarchy);
+    let actions = || domain.all();
     let owners = files.iter().filter_map(|file| file.owner.as_ref()).flat_map(|owner| {
         let robot = objects.iter().find(|object| object.name == *owner);
         robot.map_or(std::slice::from_ref(owner), |robot| &robot.types)
@@ -63,6 +87,8 @@ pub(crate) fn infer(files: &[DomainFile], objects: &[TypedName], hierarchy: &Hie
         rules.map(|types| Vec::from_iter(types.into_iter().filter(|name| *name != "object").cloned()));
     let is_guess = rules.iter().rev().skip(1).all(Vec::is_empty);
     let mut types = rules.into_iter().find(|types| !types.is_empty()).unwrap_or_default();
+    let ordered = written.ordered(true, ties);
+    let domain = Actions::new(files, ordered.iter().map(Vec::as_slice).collect(), hierarchy);
     let mut doubted = Vec::new();
     // Where nothing moves, nothing tells a robot from a machine that holds a load.
     let least = if is_guess { Verdict::Handler } else { Verdict::LikelyRobot };
@@ -73,7 +99,6 @@ pub(crate) fn infer(files: &[DomainFile], objects: &[TypedName], hierarchy: &Hie
         }
     }
     let equipment = BTreeSet::from_iter(domain.candidates(&types).into_iter().map(|(kind, _)| kind));
-    let list = |names: Vec<&Name>| Vec::from_iter(names.into_iter().map(Name::as_str)).join(",");
     let mut doubts = Vec::new();
     if is_guess {
         doubts.push(format!(
@@ -116,6 +141,8 @@ type Positions<'a> = BTreeSet<(&'a Name, usize)>;
 
 struct Actions<'a> {
     files: &'a [DomainFile],
+    /// The actions of each file.
+    by_file: Vec<&'a [Action]>,
     hierarchy: &'a Hierarchy,
     /// The predicates that some action adds, and those that some action deletes.
     added: BTreeSet<&'a Name>,
@@ -123,8 +150,9 @@ struct Actions<'a> {
 }
 
 impl<'a> Actions<'a> {
-    fn new(files: &'a [DomainFile], hierarchy: &'a Hierarchy) -> Self {
-        let mut actions = Actions { files, hierarchy, added: BTreeSet::new(), deleted: BTreeSet::new() };
+    fn new(files: &'a [DomainFile], by_file: Vec<&'a [Action]>, hierarchy: &'a Hierarchy) -> Self {
+        let mut actions =
+            Actions { files, by_file, hierarchy, added: BTreeSet::new(), deleted: BTreeSet::new() };
         let timed = files.iter().flat_map(|file| &file.timed.durative).flat_map(|action| &action.effects);
         let effects = actions.all().map(|action| &action.effect).chain(timed.map(|timed| &timed.effect));
         for effect in effects.flat_map(Effect::leaves) {
@@ -138,7 +166,7 @@ impl<'a> Actions<'a> {
     }
 
     fn all(&self) -> impl Iterator<Item = &'a Action> + use<'a> {
-        self.files.iter().flat_map(|file| &file.timed.domain.actions)
+        self.by_file.clone().into_iter().flatten()
     }
 
     /// The most general type of a first parameter that includes this one. Joint actions may give each robot a subtype.
@@ -155,47 +183,64 @@ impl<'a> Actions<'a> {
 
     /// The parameter that the action moves by itself: no other object's position or load matters to it.
     fn mover(&self, action: &'a Action) -> Option<&'a TypedName> {
+        let alone = action.params.iter().filter(|param| {
+            // A leading parameter that is only allowed to move the object is its handler all the same.
+            self.moves_alone(action, param) && !self.bystanders(action, param).contains(&&action.params[0])
+        });
+        // On a grid, the coordinate that stays is in both facts too.
+        alone.min_by_key(|param| !self.travels(action, param))
+    }
+
+    /// The atoms that can change, and that the action tests or changes.
+    fn involved<'b>(&self, action: &'b Action) -> Vec<&'b Atom> {
         let tested = action.precondition.leaves().into_iter().filter_map(|leaf| match leaf {
             Condition::Atom(atom) if self.is_changing(&atom.predicate) => Some(atom),
             _ => None,
         });
-        let involved = Vec::from_iter(tested.chain(changed(action)));
-        let alone = action.params.iter().filter(|param| {
-            let own = moves(action, param);
-            let is_place = |other: &TypedName| own.iter().any(|atom| mentions(atom, other));
-            let is_bystander = |other: &TypedName| involved.iter().all(|atom| !mentions(atom, other));
-            // A leading parameter that is only allowed to move the object is its handler all the same.
-            !own.is_empty()
-                && (is_place(&action.params[0]) || self.leading(action).is_some_and(is_place))
-                && action.params.iter().all(|it| is_place(it) || is_bystander(it))
-        });
-        // On a grid, the coordinate that stays is in both facts too. It stands behind the robot.
-        alone.min_by_key(|param| {
-            let term = Term::Variable(param.name.clone());
-            moves(action, param)[0].args.iter().position(|arg| *arg == term)
+        tested.chain(changed(action)).collect()
+    }
+
+    /// Whether the action occupies the parameter for as long as it runs.
+    fn locks(&self, action: &Action, param: &TypedName) -> bool {
+        let durative =
+            self.files.iter().flat_map(|file| &file.timed.durative).filter(|it| it.name == action.name);
+        let effects = Vec::from_iter(durative.flat_map(|it| &it.effects).flat_map(|it| it.effect.leaves()));
+        effects.iter().any(|effect| {
+            matches!(effect, Effect::Add(atom) if atom.args.len() == 1 && mentions(atom, param)
+                && effects.contains(&&Effect::Delete(atom.clone())))
         })
     }
 
-    /// The first parameter, apart from lanes and doors: those that a static fact ties to both ends of a move.
-    fn leading(&self, action: &'a Action) -> Option<&'a TypedName> {
+    /// Whether the action moves the parameter, and tests and changes nothing about others than it and its places.
+    fn moves_alone(&self, action: &Action, param: &TypedName) -> bool {
+        let involved = self.involved(action);
+        let own = moves(action, param);
+        let is_in = |atoms: &[&Atom], other: &TypedName| atoms.iter().any(|atom| mentions(atom, other));
+        !own.is_empty() && action.params.iter().all(|it| is_in(&own, it) || !is_in(&involved, it))
+    }
+
+    /// The parameters of a move other than the mover, its places and its lane.
+    fn bystanders(&self, action: &'a Action, mover: &TypedName) -> Vec<&'a TypedName> {
+        let own = moves(action, mover);
+        let others = action.params.iter().filter(|it| own.iter().all(|atom| !mentions(atom, it)));
+        others.filter(|it| !self.is_way(action, it)).collect()
+    }
+
+    /// Whether the parameter is a lane or a door: a static fact ties it to both ends of a move.
+    fn is_way(&self, action: &Action, param: &TypedName) -> bool {
         let moved = Vec::from_iter(action.params.iter().flat_map(|param| moves(action, param)));
-        let is_moved = |param: &&TypedName| moved.iter().any(|atom| mentions(atom, param));
+        let is_moved = |param: &TypedName| moved.iter().any(|atom| mentions(atom, param));
         let ends =
-            Vec::from_iter(action.params.iter().filter(is_moved).filter(|it| moves(action, it).is_empty()));
-        let is_way = |param: &TypedName| {
-            action.precondition.conjuncts().into_iter().any(|condition| {
+            Vec::from_iter(action.params.iter().filter(|it| is_moved(it) && moves(action, it).is_empty()));
+        !is_moved(param)
+            && action.precondition.conjuncts().into_iter().any(|condition| {
                 matches!(condition, Condition::Atom(atom) if !self.is_changing(&atom.predicate)
                     && mentions(atom, param) && ends.iter().filter(|end| mentions(atom, end)).count() > 1)
             })
-        };
-        let mut others = action.params.iter().filter(|param| is_moved(param) || !is_way(param));
-        // The ends of a lane may follow it.
-        let has_way = action.params.iter().any(|param| !is_moved(&param) && is_way(param));
-        others.find(|param| !has_way || !ends.contains(param))
     }
 
     fn first_moved(&self, action: &'a Action) -> Option<&'a TypedName> {
-        self.leading(action).filter(|first| !moves(action, first).is_empty())
+        action.params.first().filter(|first| !moves(action, first).is_empty())
     }
 
     /// Whether actions change objects of a kind for good, as they do loads and orders.
@@ -254,8 +299,12 @@ impl<'a> Actions<'a> {
     /// The kinds that may be the actors of the actions without one, the surest first.
     fn candidates(&self, robots: &[Name]) -> Vec<(&'a Name, Verdict)> {
         // An action in a robot's own file is that robot's.
-        let common =
-            self.files.iter().filter(|file| file.owner.is_none()).flat_map(|file| &file.timed.domain.actions);
+        let common = self
+            .files
+            .iter()
+            .zip(&self.by_file)
+            .filter(|(file, _)| file.owner.is_none())
+            .flat_map(|(_, own)| *own);
         let mut all = Vec::from_iter(
             common.filter(|it| !self.has(it, robots)).filter_map(|it| self.candidate(it, robots)),
         );
@@ -267,7 +316,9 @@ impl<'a> Actions<'a> {
         let mover = self.mover(action).or_else(|| self.first_moved(action));
         let subject = mover.or(action.params.first())?;
         let kind = *self.kinds(action, subject).first()?;
-        if mover.is_some() {
+        if mover.is_some_and(|mover| {
+            self.travels(action, mover) || !self.is_load(kind) && !self.is_carried(kind, robots)
+        }) {
             let verdict = match (self.is_carried(kind, robots), self.works(kind, robots)) {
                 (false, true) => Verdict::Robot,
                 (true, false) => Verdict::LikelyNoRobot,
@@ -281,11 +332,13 @@ impl<'a> Actions<'a> {
         {
             return Some((handler, Verdict::Handler));
         }
-        let is_worked_on = self.changes_for_good(action, subject);
+        let is_worked_on = self.is_worked_on(kind) || self.is_load(kind);
         let acts = changed(action).any(|atom| !atom.args.is_empty() && !mentions(atom, subject));
         let is_object = self.uses_of(kind).any(|(other, param)| {
-            *param != other.params[0] && (std::ptr::eq(other, action) || self.has(other, robots))
+            param != subject && std::ptr::eq(other, action)
+                || self.has(other, robots) && !self.locks(other, param)
         });
+        let is_object = is_object && !self.handles_loads(kind, robots);
         let verdict = if is_object || is_worked_on { Verdict::LikelyNoRobot } else { Verdict::LikelyRobot };
         (acts && !self.is_place(kind)).then_some((kind, verdict))
     }
