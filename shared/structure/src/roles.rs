@@ -96,7 +96,13 @@ impl Roles {
         let table = lamma_roles::Roles::of(world.domain);
         let mut loads = table.riding().clone();
         let bare = Vec::from_iter(world.domain.actions.iter().map(|action| without_loads(action, &loads)));
-        let postures = if has_postures { Postures::of(world, &bare, excluded) } else { Postures::default() };
+        // A robot's load changes from value to value too, if a constant stands for none.
+        let carrying = table
+            .entries()
+            .filter(|it| matches!(it.role, Role::Carried(_)) && !table.is_position(&it.predicate));
+        let no_places = carrying.map(|it| &it.predicate).chain(excluded).cloned().collect();
+        let postures =
+            if has_postures { Postures::of(world, &bare, &no_places) } else { Postures::default() };
         let bare = Vec::from_iter(bare.iter().filter_map(|action| postures.strip(action)));
         let schemas = Vec::from_iter(bare.iter().map(|action| Schema::new(action, world.statics.changing)));
         let written = |value: bool| {
