@@ -31,7 +31,8 @@ class Answers:
         self.assertEqual([group["names"] for group in shown["robots"]], [["r1"]])
         # A gripper's being open says nothing about where anything is.
         unknown = ["open"] if self.encoding.form == "named gripper" else []
-        self.assertEqual((len(shown["roles"]), shown["unknown_roles"], shown["warnings"]), (3, unknown, []), shown["roles"])
+        count = 4 if self.encoding.form == "state variables" else 3
+        self.assertEqual((len(shown["roles"]), shown["unknown_roles"], shown["warnings"]), (count, unknown, []), shown["roles"])
 
     def test_an_instruction_is_read_back(self):
         solved = self.json("solve", "Bring crate1 to bay5", "--bus=inproc", "--no-improve")
@@ -103,6 +104,10 @@ class RidingLoads(Answers, Experimenting):
 
 class ConstantForNoLoad(Answers, Experimenting):
     encoding = Encoding("a constant for no load")
+
+
+class StateVariables(Answers, Experimenting):
+    encoding = Encoding("state variables", is_untyped=True)
 
 
 class SecondPredicates(Experimenting):

@@ -60,6 +60,9 @@ FORMS = {
     "a constant for no load": Form(
         CARRIES, (LIES, "(carries ?r nothing)"), (HOLDS,), "(carries r1 nothing)", constants="nothing - crate"
     ),
+    "state variables": Form(
+        CARRIES, (LIES, "(carries ?r nothing)"), (HOLDS, "(crate-at ?c ?r)"), "(carries r1 nothing)", constants="nothing - crate"
+    ),
 }
 TYPED = re.compile(r"(\S+) - (\w+)")
 

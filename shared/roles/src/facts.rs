@@ -96,7 +96,11 @@ impl Roles {
             is_load.then_some(Load { carrier, object, fact })
         };
         let held = self.facts(facts, |role| matches!(role, Role::Carried(_)));
-        held.filter_map(|fact| self.entries_of(&fact.predicate).find_map(|entry| load(fact, entry))).collect()
+        let all =
+            held.filter_map(|fact| self.entries_of(&fact.predicate).find_map(|entry| load(fact, entry)));
+        // A world may say it both of the robot and of the load.
+        let mut seen = BTreeSet::new();
+        all.filter(|load| seen.insert((load.carrier, load.object))).collect()
     }
 
     /// Whether an argument of a fact stands for no load.

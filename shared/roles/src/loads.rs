@@ -276,8 +276,11 @@ impl<'d> Work<'_, 'd> {
         let is_own = |hold: &&Hold<'_>| {
             self.schema.robot_in(hold.atom).is_none() || hold.atom.args.contains(&self.schema.actor)
         };
-        let [picked, dropped] = [&self.schema.added, &self.schema.deleted]
-            .map(|atoms| self.carried(roles, atoms).iter().filter(is_own).count());
+        let [picked, dropped] = [&self.schema.added, &self.schema.deleted].map(|atoms| {
+            let holds = self.carried(roles, atoms);
+            let loads = Vec::from_iter(holds.iter().filter(is_own).map(|hold| hold.load));
+            (0..loads.len()).filter(|&at| !loads[..at].contains(&loads[at])).count()
+        });
         if picked + dropped > 0 {
             roles.handlings.insert(self.schema.action.name.clone(), Handling { picked, dropped });
         }
