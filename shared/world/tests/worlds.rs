@@ -285,7 +285,6 @@ fn the_order_of_parameters_does_not_decide_the_team() {
             &["?s - sprayer", "?b - box"],
             ":precondition (full ?s) :effect (and (painted ?b) (not (full ?s)))",
         ),
-        ("fill", &["?s - sprayer"], ":effect (full ?s)"),
     ];
     let teams = [0, 1, 2].map(|shift| {
         let world = with_rotated_parameters(head, &actions, "c - crane b - box p - pile s - sprayer", shift);

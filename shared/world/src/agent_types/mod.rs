@@ -340,14 +340,19 @@ impl<'a> Actions<'a> {
         });
         let is_object = is_object && !self.handles_loads(kind, robots);
         let verdict = if is_object || is_worked_on { Verdict::LikelyNoRobot } else { Verdict::LikelyRobot };
-        (acts && !self.is_place(kind)).then_some((kind, verdict))
+        let is_of_work =
+            |param| self.kinds(action, param).first().is_some_and(|kind| self.is_worked_on(kind));
+        let handler = || self.handler(action).filter(|_| action.params.iter().any(is_of_work));
+        (acts && !self.is_place(kind))
+            .then_some((kind, verdict))
+            .or_else(|| Some((handler()?, Verdict::Handler)))
     }
 
     /// The kind of a later parameter that the action occupies or frees, as by `(not (free ?arm))`.
     fn handler(&self, action: &'a Action) -> Option<&'a Name> {
         let is_occupied =
             |param: &&TypedName| changed(action).any(|atom| atom.args.len() == 1 && mentions(atom, param));
-        let occupied = action.params.iter().skip(1).filter(is_occupied);
+        let occupied = action.params.iter().filter(is_occupied);
         let mut kinds = occupied.filter_map(|param| self.kinds(action, param).first().copied());
         kinds.find(|kind| !self.is_worked_on(kind) && !self.is_place(kind))
     }
