@@ -96,6 +96,11 @@ fn dead_chargers_and_broken_machines_stop_only_what_needs_them() {
     check("LAMMA_LASTING", "0..300", Schedules::run_lasting_fault);
 }
 
+in_both_tiers!(no_robot_runs_flat_on_a_tight_site);
+fn no_robot_runs_flat_on_a_tight_site(tier: Tier) {
+    check("LAMMA_TIGHT", tier.pick("0..2", "0..100"), Schedules::run_tight_site);
+}
+
 /// In 441 and 453 the coordinator dies between handing out the last step before a stay and seeing it begin.
 #[test]
 #[ignore = "long"]

@@ -23,6 +23,8 @@ pub enum Invariant {
     RulesKept,
     /// No step begins between a confirmed pause and its end.
     PauseKept,
+    /// Every robot has the charge to reach a charger that works.
+    CanRecharge,
 }
 
 /// A broken invariant, and how it was broken.
@@ -125,6 +127,9 @@ pub struct Totals {
     /// Edits of a site's files that a restarted team has taken over.
     #[doc(hidden)]
     pub edits: usize,
+    /// Robots that were stranded on a site whose battery cannot cover the allowances.
+    #[doc(hidden)]
+    pub excused_robots: usize,
 }
 
 impl Totals {
@@ -150,5 +155,6 @@ impl Totals {
         self.judged_missions += other.judged_missions;
         self.undecided_missions += other.undecided_missions;
         self.edits += other.edits;
+        self.excused_robots += other.excused_robots;
     }
 }

@@ -19,6 +19,7 @@ mod routine;
 mod rules;
 mod schedule;
 mod shift;
+mod tight;
 mod truth;
 mod verdict;
 

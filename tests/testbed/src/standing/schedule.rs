@@ -164,6 +164,12 @@ impl Schedules {
         super::lasting::run(number, &mut self.totals, self.verbose)
     }
 
+    /// Runs the shift on the site with tight batteries that has this number.
+    #[doc(hidden)]
+    pub fn run_tight_site(&mut self, number: u64) -> Result<(), Violation> {
+        super::tight::run(number, &mut self.totals, self.verbose)
+    }
+
     /// Runs the schedule with a series, a stay and a hold that has this number.
     #[doc(hidden)]
     pub fn run_routine(&mut self, number: u64) -> Result<(), Violation> {

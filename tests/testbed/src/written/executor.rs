@@ -43,7 +43,7 @@ impl Step {
     }
 
     /// What the executor reports of it, if anything.
-    pub(super) fn report(&self) -> Option<FromExecutor> {
+    pub(super) fn report(&self, observations: Vec<String>) -> Option<FromExecutor> {
         let id = self.attempt.clone();
         let reason = match self.conduct? {
             Conduct::Hangs => return None,
@@ -51,7 +51,7 @@ impl Step {
             Conduct::Fails => Some("jammed".into()),
             Conduct::Succeeds => None,
         };
-        Some(FromExecutor::End { id, ok: reason.is_none(), reason, observations: Vec::new() })
+        Some(FromExecutor::End { id, ok: reason.is_none(), reason, observations })
     }
 }
 

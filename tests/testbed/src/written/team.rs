@@ -37,6 +37,9 @@ enum Event {
     StepIsDue(usize),
 }
 
+/// What the executor observes at the end of a step, given the simulator's state just before.
+type Observer = Box<dyn Fn(&Step, &WorldState) -> Vec<String>>;
+
 /// The coordinator, the simulator and the robots of a standing team, with their executor.
 pub struct VirtualTeam {
     /// All that the executor has been given, in order.
@@ -49,6 +52,7 @@ pub struct VirtualTeam {
     pub searches: usize,
     setup: Setup,
     conduct: Box<dyn Fn(&Step) -> Conduct>,
+    observer: Observer,
     coordinator: Standing,
     journal: Vec<String>,
     arbiter: Arbiter,
@@ -82,6 +86,7 @@ impl VirtualTeam {
             effort: Duration::ZERO,
             searches: 0,
             conduct: Box::new(|_| Conduct::Succeeds),
+            observer: Box::new(|_, _| Vec::new()),
             coordinator: setup.coordinator(&[], Tick(0)),
             journal: Vec::new(),
             arbiter: setup.arbiter(),
@@ -123,6 +128,11 @@ impl VirtualTeam {
     pub fn set_fault(&mut self, words: &str, conduct: Conduct) {
         let words = words.to_owned();
         self.set_conduct(move |step| if step.has(&words) { conduct } else { Conduct::Succeeds });
+    }
+
+    /// Says what the executor observes with each step from now on.
+    pub fn set_observer(&mut self, observer: impl Fn(&Step, &WorldState) -> Vec<String> + 'static) {
+        self.observer = Box::new(observer);
     }
 
     /// The executor sends a message about a robot.
@@ -270,7 +280,8 @@ impl VirtualTeam {
 
     fn end_step(&mut self, index: usize) {
         self.steps[index].conduct = Some((self.conduct)(&self.steps[index]));
-        if let Some(report) = self.steps[index].report() {
+        let observations = (self.observer)(&self.steps[index], self.state());
+        if let Some(report) = self.steps[index].report(observations) {
             self.link(self.steps[index].agent, LinkEvent::Message(report));
         }
     }

@@ -1,0 +1,265 @@
+//! A shift on a *tight site*, whose batteries last for a few jobs, judged from the true charges.
+//!
+//! Every order is possible by construction. A tug is *stranded* if its charge, at the real drain, reaches no charger that
+//! works without falling below a rule's bound. That is *excused* only on a site whose battery cannot cover the allowances.
+
+mod floor_plan;
+mod site;
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use std::time::Duration;
+
+use lamma_coordinator::standing::{Request, RuleText, State};
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::WorldState;
+
+use super::invariants::{Invariant, Totals, Violation};
+use crate::rng::Rng;
+use crate::written::{Conduct, Setup, Step, VirtualTeam};
+use floor_plan::{name, number};
+use site::{Fault, Site};
+
+/// A team that has begun no step for so long has stopped. It is longer than any pause before a retry.
+const REST_MS: u64 = 35_000;
+/// No drawn shift needs half as many.
+const MOST_STEPS: usize = 2_500;
+/// A step that has no effect may be tried so often in a shift.
+const MOST_FUTILE_STEPS: usize = 30;
+/// While all chargers are dead, the team has to come to rest for so long. It is then watched for as long again, and may
+/// spend so much effort.
+const CALM_MS: u64 = 5_000;
+const MOST_IDLE_EFFORT: Duration = Duration::from_secs(1);
+
+type Verdict = Result<(), Violation>;
+
+struct Shift {
+    site: Rc<Site>,
+    team: VirtualTeam,
+    /// The fault that is in force.
+    fault: Fault,
+    /// The bound of the rule, once that is in force.
+    floor: Option<f64>,
+    excused: BTreeSet<String>,
+}
+
+/// Runs the shift with this number.
+pub(super) fn run(number: u64, totals: &mut Totals, verbose: bool) -> Verdict {
+    let mut rng = Rng::new(number);
+    let site = Rc::new(Site::draw(&mut rng));
+    let team = VirtualTeam::up(Setup { seed: number, ..site.setup() });
+    let mut shift =
+        Shift { site: site.clone(), team, fault: Fault::None, floor: None, excused: BTreeSet::new() };
+    shift.set_fault(Fault::None);
+    let mut verdict = shift.work();
+    if verbose {
+        let Site { capacity, drain, tugs, rule, fault, plan, has_idle_rule, .. } = &*site;
+        println!("{}", shift.team.story());
+        println!(
+            "{fault:?}, drain {drain}, capacity {capacity}, rule {rule:?}, idle rule {has_idle_rule}, tugs {tugs:?}"
+        );
+        println!("chargers {:?}, lanes {:?}\nat the end: {:?}", plan.chargers, plan.lanes, shift.tugs());
+    }
+    if !shift.excused.is_empty() && matches!(verdict, Err((Invariant::Finishes, _))) {
+        totals.undecided_missions += shift.team.missions().filter(|it| it.state != State::Done).count();
+        verdict = Ok(());
+    }
+    totals.sites += 1;
+    totals.lasting_faults += usize::from(site.fault != Fault::None);
+    totals.rules += usize::from(shift.floor.is_some());
+    totals.excused_robots += shift.excused.len();
+    totals.judged_missions += shift.team.missions().count();
+    totals.steps += shift.team.steps.len();
+    verdict
+        .map_err(|(invariant, how)| (invariant, format!("{how} ({:?}, bound {:?})", site.fault, shift.floor)))
+}
+
+fn charge(state: &WorldState, tug: &str) -> f64 {
+    state.values[&GroundAtom::new("charge", [tug])]
+}
+
+fn is_struck(site: &Site, fault: Fault, step: &Step) -> bool {
+    match fault {
+        Fault::None => false,
+        Fault::DeadCharger { place, .. } => step.has(&format!("recharge {}", name(place))),
+        Fault::AllChargersDead => step.has("recharge"),
+        Fault::FutileMove(cell) => {
+            step.action == "drive" && step.args == [cell, (cell + 1) % site.plan.ring].map(name)
+        }
+    }
+}
+
+/// What the executor reports with a step that it calls done.
+fn observations(site: &Site, fault: Fault, step: &Step, state: &WorldState) -> Vec<String> {
+    let tug = &step.robot;
+    let level = |used: f64| format!("(= (charge {tug}) {})", charge(state, tug) - used);
+    match &step.args[..] {
+        [_] if is_struck(site, fault, step) => vec![level(0.0)],
+        [from, to] if is_struck(site, fault, step) => {
+            let room = site.is_exclusive.then(|| format!("(and (free {to}) (not (free {from})))"));
+            [format!("(tug-at {tug} {from})"), level(0.0)].into_iter().chain(room).collect()
+        }
+        [from, to] if step.action == "drive" => {
+            vec![level(site.drain * state.values[&GroundAtom::new("energy", [from, to])])]
+        }
+        _ => Vec::new(),
+    }
+}
+
+impl Shift {
+    fn work(&mut self) -> Verdict {
+        let site = self.site.clone();
+        for (n, order) in site.orders.iter().enumerate() {
+            match order.after_ms {
+                Some(ms) => self.wait(ms)?,
+                None if self.fault == Fault::AllChargersDead => self.come_to_rest()?,
+                None => self.serve()?,
+            }
+            if n == site.fault_at {
+                self.set_fault(site.fault);
+            }
+            if let Some((bound, _)) = site.rule.filter(|(_, first)| n >= *first && self.floor.is_none()) {
+                self.add_rule(bound);
+            }
+            self.team.submit(&format!("cart{n}"), &order.goal(n));
+        }
+        if self.fault == Fault::AllChargersDead {
+            self.stay_calm()?;
+        } else {
+            self.serve()?;
+        }
+        self.set_fault(Fault::None);
+        self.serve()?;
+        // A tug that cannot leave, or is shut in, shows only when it is needed.
+        for tug in 0..site.tugs.len() {
+            let room = name(site.orders[tug].target);
+            self.team.submit(&format!("trip{tug}"), &format!("(tug-at tug{tug} {room})"));
+            self.serve()?;
+        }
+        Ok(())
+    }
+
+    fn set_fault(&mut self, fault: Fault) {
+        self.fault = fault;
+        let fails = matches!(fault, Fault::AllChargersDead | Fault::DeadCharger { is_silent: false, .. });
+        let site = self.site.clone();
+        self.team.set_conduct(move |step| {
+            if fails && is_struck(&site, fault, step) { Conduct::Fails } else { Conduct::Succeeds }
+        });
+        let site = self.site.clone();
+        self.team.set_observer(move |step, state| observations(&site, fault, step, state));
+    }
+
+    /// A careful operator waits with the rule while it would take a tug's allowances.
+    fn add_rule(&mut self, bound: f64) {
+        let (tugs, is_first) = (self.tugs(), self.team.missions().next().is_none());
+        let has_room =
+            |(_, place, charge): &(String, usize, f64)| charge - bound > self.site.allowances(*place);
+        if is_first || tugs.len() == self.site.tugs.len() && tugs.iter().all(has_room) {
+            let text = RuleText::Constraint(format!("(always (forall (?r - tug) (> (charge ?r) {bound})))"));
+            self.team.ask(Request::AddRule { id: "bound".into(), text }).expect("the rule holds so far");
+            self.floor = Some(bound);
+        }
+    }
+
+    /// The name, place and charge of each tug that is not between two places.
+    fn tugs(&self) -> Vec<(String, usize, f64)> {
+        let state = self.team.state();
+        let positions = state.facts.iter().filter(|fact| fact.predicate == "tug-at");
+        let tug = |fact: &GroundAtom| {
+            (fact.args[0].to_string(), number(fact.args[1].as_str()), charge(state, fact.args[0].as_str()))
+        };
+        positions.map(tug).collect()
+    }
+
+    fn wait(&mut self, ms: u64) -> Verdict {
+        for _ in 0..ms.div_ceil(20) {
+            self.team.wait(20);
+            self.judge_charges()?;
+        }
+        let futile = self
+            .team
+            .steps
+            .iter()
+            .filter(|step| step.action == "drive" && is_struck(&self.site, self.fault, step));
+        if self.fault != Fault::None && futile.skip(MOST_FUTILE_STEPS).count() > 0 {
+            return Err((Invariant::Finishes, "a move that has no effect is sent again and again".into()));
+        }
+        if self.team.steps.len() > MOST_STEPS {
+            return Err((Invariant::Finishes, format!("the team has taken over {MOST_STEPS} steps")));
+        }
+        Ok(())
+    }
+
+    fn judge_charges(&mut self) -> Verdict {
+        let site = &self.site;
+        let works =
+            |charger: &usize| !matches!(self.fault, Fault::DeadCharger { place, .. } if place == *charger);
+        for (tug, place, charge) in self.tugs() {
+            let way =
+                site.drain * site.plan.to_nearest(place, site.plan.chargers.iter().copied().filter(works));
+            if self.floor.map_or(charge >= way, |bound| charge - way > bound) {
+                continue;
+            }
+            if site.covers_allowances {
+                let how = format!(
+                    "{tug} is stranded at {} with {charge}, and needs {way} more than its bound",
+                    name(place)
+                );
+                return Err((Invariant::CanRecharge, how));
+            }
+            self.excused.insert(tug);
+        }
+        Ok(())
+    }
+
+    /// Waits until all missions are done.
+    fn serve(&mut self) -> Verdict {
+        let mut progress = (self.team.now(), self.tugs());
+        loop {
+            self.wait(100)?;
+            let Some(open) = self.team.missions().find(|it| it.state != State::Done) else { return Ok(()) };
+            let (id, how) = (&open.submission.id, format!("{}: {:?}", open.state, open.reason));
+            if open.state.is_final() || self.team.now() > progress.0.after_ms(REST_MS) {
+                return Err((Invariant::Finishes, format!("{id} is possible, but {how}")));
+            }
+            if self.tugs() != progress.1 {
+                progress = (self.team.now(), self.tugs());
+            }
+        }
+    }
+
+    /// Waits until no tug has moved for a while.
+    fn come_to_rest(&mut self) -> Verdict {
+        let moves = |team: &VirtualTeam| team.steps.iter().filter(|step| step.action == "drive").count();
+        loop {
+            let before = moves(&self.team);
+            self.wait(CALM_MS)?;
+            if moves(&self.team) == before {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Without a charger, the team must stop driving and searching, and say why.
+    fn stay_calm(&mut self) -> Verdict {
+        self.come_to_rest()?;
+        let before = self.team.effort;
+        self.wait(CALM_MS)?;
+        for open in self.team.missions().filter(|it| it.state != State::Done) {
+            if open.state.is_final() || open.reason.as_ref().is_none_or(|why| !why.contains("recharge")) {
+                let how = format!(
+                    "{} is {} and names no charger: {:?}",
+                    open.submission.id, open.state, open.reason
+                );
+                return Err((Invariant::Finishes, how));
+            }
+        }
+        match self.team.effort - before {
+            spent if spent > MOST_IDLE_EFFORT => {
+                Err((Invariant::Finishes, format!("an effort of {spent:?} without a charger")))
+            }
+            _ => Ok(()),
+        }
+    }
+}
