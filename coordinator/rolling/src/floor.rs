@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_dispatch::{
-    self as dispatch, Duty, Floor, JobId, Link, Progress, Purpose, Refusal, RobotId, Time, Visit,
+    self as dispatch, Duty, Floor, JobId, Link, Progress, Purpose, Refusal, Retry, RobotId, Time, Visit,
 };
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -22,8 +22,9 @@ use lamma_planning::team::equipment::Channels;
 use lamma_protocol::message::Act;
 use lamma_structure::{Edge, Place, personal, requirements};
 
+use super::charges::Charges;
 use super::obstacles::Obstacles;
-use super::outage::Outage;
+use super::outage::{FailingStep, Outage};
 use super::probe::Probe;
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
 use super::sequence::{Sequence, Uses};
@@ -107,6 +108,8 @@ pub(super) struct ProjectedFloor<'a> {
     /// By member.
     pub availability: &'a [Availability],
     pub obstacles: &'a mut Obstacles,
+    pub charges: &'a mut Charges,
+    pub failed_chargers: &'a BTreeMap<FailingStep, Option<Retry>>,
     pub stays: &'a mut Stays,
     pub sequence: &'a mut Sequence,
     pub work_log: &'a mut WorkLog<JobBefore>,
@@ -462,19 +465,30 @@ impl ProjectedFloor<'_> {
         }
         match errand {
             Errand::Act(act) | Errand::Joint(act) => self.apply_work(trial, robot, visit.job, &act, mode),
-            Errand::Recharge if mode == Mode::Real => self.recharge(trial, robot, visit.stop.place),
+            // Only the dispatcher's own visits try a charger again.
             Errand::Recharge
                 if visit.purpose != Purpose::Recharge && self.is_dead_charger(visit.stop.place) =>
             {
                 None
             }
+            Errand::Recharge if mode == Mode::Real => self.recharge(trial, robot, visit.stop.place),
             Errand::Pass | Errand::Stand | Errand::Wait | Errand::Recharge => Some(()),
         }
     }
 
-    /// Whether the charger at a place is out while another is not.
+    /// Whether the charger at a place has failed, or hangs while another does not.
     fn is_dead_charger(&self, place: Option<dispatch::Place>) -> bool {
-        let Some(place) = place.filter(|_| !self.obstacles.is_empty()) else { return false };
+        let Some(place) = place else { return false };
+        if self
+            .failed_chargers
+            .keys()
+            .any(|step| self.site.chargers_where(|act| step.is(act)).contains(&place))
+        {
+            return true;
+        }
+        if self.obstacles.is_empty() {
+            return false;
+        }
         let dead = self.site.chargers_where(|act| {
             self.obstacles.in_way_of_travel(self.semantics, self.projection, act).is_some()
         });
@@ -580,7 +594,7 @@ impl ProjectedFloor<'_> {
         kind: Kind,
         attempt: impl FnOnce(&mut Self, &mut Trial) -> Option<()>,
     ) -> Result<Time, Obstacle> {
-        let mut trial = Trial::default();
+        let (mut trial, level) = (Trial::default(), self.site.level(robot, &self.projection.state));
         if attempt(self, &mut trial).is_none() {
             let obstacle = if trial.has_breach { Obstacle::Rule } else { Obstacle::Other };
             self.projection.take_back(trial);
@@ -601,6 +615,7 @@ impl ProjectedFloor<'_> {
         let channels =
             if trial.steps.iter().any(is_equipment) { self.channels() } else { Channels::default() };
         let committed = self.projection.commit(self.semantics.team, &channels, trial, mission, |_| kind);
+        self.charges.note_since(self.site, self.projection, robot, level);
         // A real robot takes its time for an instantaneous action too.
         // It waits for the door or the lift of a move, but not for the equipment's work.
         let is_awaited =
@@ -694,10 +709,11 @@ impl Floor for ProjectedFloor<'_> {
     }
 
     fn charge(&self, robot: RobotId) -> f64 {
-        let Some(battery) = &self.site.graph(robot).battery else { return f64::INFINITY };
-        battery
-            .level(self.site.name(robot), &self.projection.state)
-            .map_or(0.0, |level| level - battery.floor)
+        self.charges.charge(self.site, robot, &self.projection.state)
+    }
+
+    fn range(&self, robot: RobotId) -> Option<f64> {
+        self.charges.range(self.site, robot)
     }
 
     fn pose(&self, robot: RobotId) -> dispatch::Pose {

@@ -8,6 +8,7 @@
 //! Internal to lamma, and no interface.
 #![doc(hidden)]
 
+mod charges;
 mod closures;
 mod floor;
 mod independence;
@@ -30,9 +31,9 @@ mod whole_plan;
 mod work_log;
 
 pub use floor::Availability;
-pub use lamma_dispatch::{Duty, Urgency};
+pub use lamma_dispatch::{Duty, Retry, Urgency};
 pub use outage::{FailingStep, Outage};
 pub use projection::{Committed, Kind, Semantics, Unended};
-pub use rolling::{Outlook, RollingPlan, Situation};
+pub use rolling::{Outlook, RollingPlan, Situation, Thrift};
 pub use rules::Restraints;
 pub use whole_plan::{Misfit, Ordering, WholePlan};

@@ -3,13 +3,11 @@
 //! An `Outage` here is something that cannot be used now, such as a step that hangs. A step's *footprint* is the facts and
 //! numbers that it reads and writes. A hung or long step blocks the steps whose footprints clash with its own.
 
-use std::collections::BTreeSet;
-
 use lamma_planner::GroundAct;
 use lamma_planner::internal::clash;
 use lamma_planner::timed::Footprint;
 
-use super::outage::{FailingStep, Outage};
+use super::outage::Outage;
 use super::projection::{Projection, Semantics};
 
 #[derive(Debug, Default)]
@@ -19,8 +17,6 @@ pub(super) struct Obstacles {
     entries: Vec<(Outage, Footprint)>,
     /// In logical time: a longer step of the equipment is an obstacle from its commitment on.
     pub long_step: Option<f64>,
-    /// The refills that have kept failing, and have not worked since. They outlast their outages.
-    pub doubtful_refills: BTreeSet<FailingStep>,
 }
 
 impl Obstacles {
@@ -75,7 +71,8 @@ impl Obstacles {
             Outage::Busy(_) => clashes(held) && !is_equipment(),
             Outage::Failing(step) => step.is(act),
             Outage::Equipment => is_equipment(),
-            Outage::Resting(_)
+            Outage::Charger(_)
+            | Outage::Resting(_)
             | Outage::Halted(_)
             | Outage::Robot(_)
             | Outage::Closed(_)

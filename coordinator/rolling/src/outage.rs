@@ -21,6 +21,8 @@ pub enum Outage {
     Busy(GroundAct),
     /// A step keeps failing.
     Failing(FailingStep),
+    /// Recharging at a place keeps failing. The dispatcher tries it again, for no mission.
+    Charger(FailingStep),
     /// The equipment takes no steps.
     Equipment,
     /// A robot rests after failed steps.
@@ -56,7 +58,7 @@ impl Outage {
     /// Whether something is broken or stopped that the world state does not show, so that searches have to be told.
     pub fn is_fault(&self) -> bool {
         self.stuck_step().is_some()
-            || matches!(self, Outage::Failing(_) | Outage::Equipment | Outage::Halted(_))
+            || matches!(self, Outage::Failing(_) | Outage::Charger(_) | Outage::Equipment | Outage::Halted(_))
     }
 }
 

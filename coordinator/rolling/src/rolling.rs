@@ -5,13 +5,14 @@
 //! *whole plan*: a planner's steps with their travel. The *survey* is the map as recognised from the PDDL. A robot's *agenda*
 //! is the work that it will do next. An `Outage` is something that cannot be used now, such as a step that hangs.
 
+mod energy;
 mod without_map;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lamma_dispatch::{
-    self as dispatch, Dispatcher, Duty, Floor, JobId, Obstruction, Prospect, Purpose, Reached, Urgency,
+    self as dispatch, Dispatcher, Duty, Floor, JobId, Obstruction, Prospect, Purpose, Reached, Retry, Urgency,
 };
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -24,7 +25,9 @@ use lamma_planning::team::Team;
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, StepIndex};
 use lamma_structure::Place;
+use lamma_structure::energy::EnergyPolicy;
 
+use super::charges::Charges;
 use super::closures::ClosedWays;
 use super::floor::{Availability, Begun, Job, JobBefore, Outcome, Partner, ProjectedFloor};
 use super::interludes;
@@ -38,6 +41,7 @@ use super::stays::Stays;
 use super::timed_plan::TimedPlan;
 use super::whole_plan::{Misfit, Ordering, WholePlan};
 use super::work_log::{Settlement, WorkLog};
+pub use energy::Thrift;
 
 /// Numbers that differ by less are the same.
 const TOLERANCE: f64 = 1e-6;
@@ -66,8 +70,10 @@ pub enum Outlook {
     CutOff(Outage),
     /// The way for a job leads through the place of a robot that does not move, or a reserved one.
     Closed,
-    /// No robot can get to the places of a job, or none has the charge for it.
+    /// No robot can get to the places of a job.
     Impossible,
+    /// None of those that can has the charge for it.
+    OutOfRange,
 }
 
 impl Outlook {
@@ -83,6 +89,7 @@ impl Outlook {
                 hung: hung.or(other_hung),
             },
             (Outlook::Impossible, _) | (_, Outlook::Impossible) => Outlook::Impossible,
+            (Outlook::OutOfRange, _) | (_, Outlook::OutOfRange) => Outlook::OutOfRange,
             (cut_off @ Outlook::CutOff(_), _) | (_, cut_off @ Outlook::CutOff(_)) => cut_off,
             (Outlook::Closed, _) | (_, Outlook::Closed) => Outlook::Closed,
             (hung @ Outlook::Hung(_), _) | (_, hung @ Outlook::Hung(_)) => hung,
@@ -96,6 +103,8 @@ pub struct Situation {
     /// By member.
     pub availability: Vec<Availability>,
     pub outages: Vec<Outage>,
+    /// The recharges that have failed and not worked since, each with who may try it again now.
+    pub failed_chargers: BTreeMap<FailingStep, Option<Retry>>,
     pub unended: Vec<Unended>,
     /// The steps of earlier epochs that still run and do not hang, each with its member.
     pub carried: Vec<(AgentId, GroundAct)>,
@@ -135,6 +144,10 @@ pub struct RollingPlan {
     /// The places that are kept for a whole plan which is being made.
     reserved_places: BTreeSet<dispatch::Place>,
     obstacles: Obstacles,
+    charges: Charges,
+    failed_chargers: BTreeMap<FailingStep, Option<Retry>>,
+    /// The missions whose loads have been set down for more urgent jobs, since that was last asked.
+    pub interrupted: Vec<MissionKey>,
     /// What the obstacles close; `None` if that has to be found again.
     closed: Option<ClosedWays>,
     /// By member: how many steps it had been given when the dispatcher last forgot them.
@@ -146,8 +159,8 @@ pub struct RollingPlan {
 /// Missions.
 impl RollingPlan {
     /// Without jobs, in the state that was surveyed. It takes no step before [`RollingPlan::restart`].
-    pub fn new(survey: Arc<Survey>, state: WorldState) -> RollingPlan {
-        let site = Site::new(survey);
+    pub fn new(survey: Arc<Survey>, state: WorldState, policy: EnergyPolicy) -> RollingPlan {
+        let site = Site::new(survey, policy);
         RollingPlan {
             dispatcher: site.dispatcher(),
             site,
@@ -163,6 +176,9 @@ impl RollingPlan {
             availability: Vec::new(),
             reserved_places: BTreeSet::new(),
             obstacles: Obstacles::default(),
+            charges: Charges::default(),
+            failed_chargers: BTreeMap::new(),
+            interrupted: Vec::new(),
             closed: None,
             forgotten: BTreeMap::new(),
             is_outdated: false,
@@ -184,7 +200,7 @@ impl RollingPlan {
 
     /// Goes on with another map. Missions whose places it lacks are withdrawn.
     pub fn resurvey(&mut self, survey: Arc<Survey>) {
-        self.site = Site::new(survey);
+        self.site = Site::new(survey, self.site.policy);
         self.dispatcher = self.site.dispatcher();
         self.work_log = WorkLog::default();
         self.reserved_places.clear();
@@ -405,6 +421,14 @@ impl RollingPlan {
         job: &Job,
         prospect: Prospect,
     ) -> Option<Outlook> {
+        let needs_charger = || {
+            let has_failed = |it: &Stage| matches!(it.errand, Errand::Recharge) && self.is_failed_charger(it);
+            prospect == Prospect::AwaitsCharger
+                || job.offer.recipes.iter().all(|stages| stages.iter().any(has_failed))
+        };
+        if let Some(outage) = self.failed_charger().filter(|_| needs_charger()) {
+            return Some(Outlook::CutOff(outage));
+        }
         if self.obstacles.is_empty() {
             return None;
         }
@@ -459,7 +483,8 @@ impl RollingPlan {
                 // Robots that wait for a hand-over are soon out of the way, unless they keep their own partners out.
                 Prospect::Closed if has_waiters && job.waiter().is_none() => Outlook::Waiting,
                 Prospect::Closed => Outlook::Closed,
-                Prospect::Unreachable | Prospect::OutOfRange => Outlook::Impossible,
+                Prospect::Unreachable => Outlook::Impossible,
+                Prospect::OutOfRange | Prospect::AwaitsCharger => Outlook::OutOfRange,
             };
             let own = match (self.hindrance_of(semantics, id, job, prospect), usual) {
                 (Some(Outlook::Hung(step)), Outlook::Assigned { time, behind, .. }) => {
@@ -585,12 +610,8 @@ impl RollingPlan {
     }
 
     pub fn follow(&mut self, now: f64, done: impl Fn(AgentId) -> StepIndex) {
-        if !self.obstacles.doubtful_refills.is_empty() {
-            for step in self.projection.pending.iter().filter(|step| step.index < done(step.agent)) {
-                self.obstacles.doubtful_refills.remove(&FailingStep::by_anyone(&ground_act(&step.step.act)));
-            }
-        }
         self.projection.follow(done);
+        self.charges.follow(|member| self.projection.progress(member).done);
         self.work_log.follow(|member| self.projection.progress(member).done);
         // A bound that has been missed asks for nothing any more.
         self.projection.rules.restraints.monitors.pass_time(now);
@@ -608,6 +629,8 @@ impl RollingPlan {
             jobs,
             availability,
             obstacles,
+            charges,
+            failed_chargers,
             stays,
             sequence,
             work_log,
@@ -625,6 +648,8 @@ impl RollingPlan {
                 busy,
                 availability,
                 obstacles,
+                charges,
+                failed_chargers,
                 stays,
                 sequence,
                 work_log,
@@ -656,7 +681,8 @@ impl RollingPlan {
             }
             committed.extend(steps);
             self.is_outdated |= changes_map;
-            interrupted.into_iter().for_each(|mission| self.withdraw(mission));
+            interrupted.iter().for_each(|&mission| self.withdraw(mission));
+            self.interrupted.extend(interrupted);
             let is_settled =
                 !self.release_jobs(semantics) && self.waiters() == waiters && self.stays.count() == arrivals;
             if is_settled || self.is_behind() {
@@ -678,12 +704,8 @@ impl RollingPlan {
     /// Tells the dispatcher which robots move, and closes the places of the others.
     fn apply_duties(&mut self, semantics: Semantics<'_>, waiters: &BTreeSet<usize>) {
         let mut closures = self.closed_ways(semantics).closures();
+        self.close_chargers(&mut closures);
         let site = &self.site;
-        let doubtful = &self.obstacles.doubtful_refills;
-        if !doubtful.is_empty() {
-            closures.doubtful_chargers =
-                site.chargers_where(|act| doubtful.contains(&FailingStep::by_anyone(act)));
-        }
         let mut closed = self.reserved_places.clone();
         for robot in site.robot_ids() {
             let Availability { mut duty, pace, .. } = self.availability[site.member(robot)];
@@ -773,8 +795,16 @@ impl RollingPlan {
     }
 
     pub fn set_situation(&mut self, semantics: Semantics<'_>, situation: Situation) {
-        let Situation { mut availability, mut outages, unended, carried, long_step, reserved, staying } =
-            situation;
+        let Situation {
+            mut availability,
+            mut outages,
+            failed_chargers,
+            unended,
+            carried,
+            long_step,
+            reserved,
+            staying,
+        } = situation;
         let is_forgotten =
             |step: &&Committed| self.forgotten.get(&step.agent.index()) > Some(&step.index.index());
         for step in self.projection.pending.iter().filter(is_forgotten) {
@@ -792,18 +822,13 @@ impl RollingPlan {
         self.projection.unended = unended;
         self.projection.set_carried_steps(semantics, &carried);
         self.stays.missions = staying;
-        // The duties close the place of a robot that stands.
-        outages.retain(|it| !matches!(it, Outage::Halted(_)));
+        self.charges.retain_carried(|member| availability.get(member).is_some_and(|it| it.has_carried_step));
+        self.failed_chargers = failed_chargers;
+        // The duties close the place of a robot that stands, and the chargers have a table of their own.
+        outages.retain(|it| !matches!(it, Outage::Halted(_) | Outage::Charger(_)));
         // A robot does wait for a slow door or lift: that is part of its travel.
         let roles = &self.site.map().roles;
         outages.retain(|it| it.is_fault() || matches!(it, Outage::Busy(act) if roles.is_work(&act.action)));
-        for outage in &outages {
-            if let Outage::Failing(step) = outage
-                && roles.refills.contains(&step.action)
-            {
-                self.obstacles.doubtful_refills.insert(FailingStep { actor: None, ..step.clone() });
-            }
-        }
         self.obstacles.long_step = long_step;
         if self.obstacles.set(semantics, &self.projection, outages) {
             self.closed = None;
@@ -888,6 +913,10 @@ impl RollingPlan {
         } else if members.iter().any(|it| waiters.contains(it) || !self.availability[*it].duty.moves()) {
             return Err(Misfit::Outdated);
         }
+        self.apply_duties(semantics, &waiters);
+        let drains = self.check_charges(semantics, plan).map_err(Misfit::Drains)?;
+        let counts =
+            Vec::from_iter((0..self.availability.len()).map(|it| self.projection.progress(it).committed));
         let (_, floor) = self.floor(semantics, busy);
         let bans =
             members.iter().filter_map(|&it| Some((it, floor.bans(floor.site.robot(it)?, None)))).collect();
@@ -906,6 +935,7 @@ impl RollingPlan {
                 timed.commit(semantics, projection, plan.mission, kind_of)
             }
         };
+        self.note_drains(&drains, plan, &counts);
         self.urgencies.insert(plan.mission, Urgency::default());
         let work = committed.iter().filter(|step| step.kind == Kind::Work && !plan.is_search);
         for member in work.map(|step| step.agent.index()).filter(|it| !semantics.team.is_channel(*it)) {
@@ -949,6 +979,7 @@ impl RollingPlan {
         for step in old.pending.iter().filter(|step| begun(step)) {
             known[step.agent.index()] = step.index.index() + 1;
         }
+        self.charges.restart(semantics, &self.site, &self.projection, &known);
         let settlement = std::mem::take(&mut self.work_log).settle(&self.projection.state, known);
         let (mut lost, mut explained) = (BTreeSet::new(), BTreeSet::new());
         for step in old.pending.iter().filter(|step| !begun(step)) {

@@ -12,12 +12,16 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_planning::operations::{Errand, Stage, Survey};
 use lamma_planning::plan::stages::PlanningStage;
+use lamma_structure::energy::EnergyPolicy;
 use lamma_structure::{Battery, Edge, Graph, Map, Place, Time};
 
 use super::restrictions::Restrictions;
 
 pub(super) struct Site {
     pub survey: Arc<Survey>,
+    pub policy: EnergyPolicy,
+    /// By graph of the map: the level of a full battery.
+    full_levels: Vec<f64>,
     /// For each place of the map: the dispatcher's.
     cells: Vec<dispatch::Place>,
     /// By member.
@@ -27,11 +31,17 @@ pub(super) struct Site {
 }
 
 impl Site {
-    pub fn new(survey: Arc<Survey>) -> Site {
+    pub fn new(survey: Arc<Survey>, policy: EnergyPolicy) -> Site {
         let robots = survey.robots.iter().enumerate().map(|(robot, (member, _))| (*member, RobotId(robot)));
         let map = &survey.structure.map;
         Site {
             cells: map.cells(),
+            policy,
+            full_levels: map
+                .graphs
+                .iter()
+                .map(|graph| graph.battery.as_ref().map_or(0.0, Battery::full))
+                .collect(),
             robots: robots.collect(),
             restrictions: Restrictions::of(&map.graphs),
             survey,
@@ -62,6 +72,15 @@ impl Site {
         &self.map().graphs[self.map().graph_of[robot.0]]
     }
 
+    /// The level of a robot's battery in a state.
+    pub fn level(&self, robot: RobotId, state: &WorldState) -> Option<f64> {
+        self.graph(robot).battery.as_ref()?.level(self.name(robot), state)
+    }
+
+    pub fn full_level(&self, robot: RobotId) -> f64 {
+        self.full_levels[self.map().graph_of[robot.0]]
+    }
+
     /// The dispatcher's place for an anonymous fact.
     pub fn cell(&self, fact: &GroundAtom) -> Option<dispatch::Place> {
         Some(self.cell_of(self.map().place(fact)?))
@@ -87,6 +106,7 @@ impl Site {
             );
         }
         let mut roadmap = Roadmap::new(capacity, graphs);
+        roadmap.set_policy(self.policy);
         for zone in zones {
             roadmap.add_zone(&zone);
         }
@@ -120,15 +140,12 @@ impl Site {
         let place =
             |fact: &Option<GroundAtom>| fact.as_ref().map_or(Some(None), |fact| self.cell(fact).map(Some));
         let refills = || battery.refills.iter().filter(|refill| place(&refill.place).is_some());
-        // A refill that adds to the level can be repeated up to the greatest level at which it starts.
-        let full = refills()
-            .map(|it| if it.level.1 == 0.0 { it.level.0 } else { it.level.0 + it.level.1 * it.most });
         dispatch::Battery {
             chargers: BTreeSet::from_iter(refills().filter_map(|refill| place(&refill.place)))
                 .into_iter()
                 .collect(),
             reserves,
-            range: full.fold(f64::NEG_INFINITY, f64::max) - battery.floor,
+            range: battery.full() - battery.floor,
             duration: self.recharge_time(battery),
         }
     }

@@ -14,6 +14,7 @@ use lamma_protocol::message::Act;
 use lamma_structure::Roles;
 
 use super::projection::{Kind, Projection, Semantics, Trial};
+use super::rolling::Thrift;
 use super::rules::Restraints;
 
 pub struct WholePlan {
@@ -26,6 +27,7 @@ pub struct WholePlan {
     pub is_search: bool,
     /// The members that its goal names.
     pub named: BTreeSet<usize>,
+    pub thrift: Thrift,
 }
 
 /// How the steps of a whole plan are ordered when it is committed.
@@ -46,6 +48,8 @@ pub enum Misfit {
     Breach,
     /// A step is impossible in the projection.
     Outdated,
+    /// It would leave this member too little charge.
+    Drains(usize),
 }
 
 fn members_in(team: &Team, act: &GroundAct) -> Vec<usize> {
@@ -176,8 +180,14 @@ mod tests {
         projection.set_carried_steps(semantics, carried.as_slice());
 
         let acts = vec![GroundAct::new("go", [robot, "hall", to])];
-        let plan =
-            WholePlan { mission: 0, acts, steps: Vec::new(), is_search: false, named: BTreeSet::new() };
+        let plan = WholePlan {
+            mission: 0,
+            acts,
+            steps: Vec::new(),
+            is_search: false,
+            named: BTreeSet::new(),
+            thrift: Thrift::Reserve,
+        };
         let misfit = plan.apply(semantics, &mut projection, &Bans::new()).err();
         assert_eq!(projection.state.facts == state.facts, misfit.is_some());
         misfit

@@ -13,7 +13,7 @@
 //! | `context` | the coordinator and the parts below but `missions`, as one view |
 //! | `unavailable` | the table of what cannot be used now |
 //! | `epochs` | the taking back of steps |
-//! | `progress`, `robots` | whose steps the robots have; who is leaving, resting or stranded |
+//! | `progress`, `robots` | whose steps the robots have; who is leaving, resting or stranded; which chargers have failed |
 //! | `missions` | each mission with its phase |
 //!
 //! A signature tells what a function may change. It takes the parts that it changes by `&mut`, and what it reads by `&`:
@@ -100,6 +100,8 @@ pub mod internal {
     pub struct Rules {
         /// The wall time of one unit of logical time.
         pub time_unit: Option<Duration>,
+        /// The most that a step really takes from a battery, as a multiple of what the domain says.
+        pub drain_factor: Option<f64>,
         /// What a robot without work does.
         pub idle: Option<IdleRule>,
         /// Whether the workers take [`run_turn_reading`]'s work, in the place of `StandingJob::Read`.
@@ -114,6 +116,7 @@ pub mod internal {
 
     /// Sets the rules, before the first input.
     pub fn with_rules(mut standing: Standing, rules: Rules) -> Standing {
+        standing.cx.core.set_drain_factor(rules.drain_factor);
         standing.cx.settings = rules;
         standing
     }
@@ -270,12 +273,12 @@ impl Standing {
     /// Brings the missions up to date with the newest frame.
     fn follow_steps(&mut self) {
         self.follow_grants();
-        let Standing { cx, missions, outbox, planning, .. } = self;
+        let Standing { cx, missions, outbox, planning, dispatching, .. } = self;
         let version = cx.core.view().frame().map(|frame| frame.version());
         if version == cx.progress.version {
             return;
         }
-        steps::follow(cx, missions, outbox);
+        steps::follow(cx, missions, outbox, dispatching.plan());
         let mut finished = Rounds::finished_missions(&cx.core, &cx.progress);
         // The step that closes a mission's door may be listed under another mission of the round.
         finished.retain(|key| !missions.is(*key, |it| has_restoring_steps_left(&cx.core, it)));
@@ -352,6 +355,7 @@ impl Standing {
             dispatching.begin(cx, missions, outbox);
         } else if missions.open().any(Mission::is_active) {
             dispatching.stop(&mut cx.progress, missions, outbox);
+            cx.robots.chargers.leave_to_rounds();
             planning.rounds.open(cx, missions);
             self.follow_steps();
         }

@@ -31,7 +31,7 @@ impl OpenMissions {
         let (_, task, reached) = Lineup::of(team.missions.submitted());
         let request =
             Request { goal_facts: Default::default(), ..team.cx.core.request_for(&task, &reached)? };
-        Some(OpenMissions(Box::new(Request { is_online: false, time: TIME_LIMIT, ..request })))
+        Some(OpenMissions(Box::new(Request { is_online: false, energy: None, time: TIME_LIMIT, ..request })))
     }
 
     /// One goal from another state, for which no step may name one of the `unusable` objects or actions. Like

@@ -1,49 +1,113 @@
-//! Recharging on the way, and the reserve that no move may touch.
+//! What a robot needs of its battery, by the levels of [`lamma_roadmap::energy`], and the reserve that no move may touch.
 
 use lamma_roadmap::Pose;
+use lamma_roadmap::energy::{self, covers};
 
 use crate::dispatcher::Dispatcher;
-use crate::ids::{JobId, Place, RobotId};
+use crate::ids::{Place, RobotId};
 use crate::job::{Purpose, Stop, Visit};
 use crate::reserves::Reserves;
 use crate::roadmap::{Battery, Link, Time};
-use crate::robot::{Duty, Robot};
+use crate::robot::Robot;
 use crate::route::Action;
 
-/// What traffic may add to the energy for a way: a share of it, and so many typical moves.
-const DETOURS: f64 = 0.2;
-const SPARE_MOVES: f64 = 6.0;
-/// The margin for getting out of a jam: the typical moves beyond those out of the longest dead end and back, and the
-/// greatest share of a battery.
-const MARGIN_MOVES: f64 = 8.0;
-const MOST_MARGIN: f64 = 0.15;
-/// With more than this share of a full battery, a robot does not recharge for the margin's sake.
-const AMPLE: f64 = 0.6;
-/// Absorbs rounding in sums of energies.
-const TOLERANCE: f64 = 1e-6;
-/// The share by which a reserve with turns may be too low, since it is found in single precision.
-const ROUNDING: f64 = f32::EPSILON as f64;
+/// The charge that a robot is to have at a place.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Levels {
+    /// For the way to the nearest charger that works.
+    pub reserve: f64,
+    /// The same with the fallback allowance.
+    pub with_fallback: f64,
+    /// What work leaves it beyond that, to get out of a jam.
+    pub margin: f64,
+}
 
 impl Dispatcher {
-    fn battery(&self, robot: &Robot) -> Option<&Battery> {
+    pub(crate) fn battery(&self, robot: &Robot) -> Option<&Battery> {
         self.roadmap.graphs[robot.graph].battery.as_ref()
     }
 
-    /// The reserves for the chargers that work, if some are out and the robot can reach another. One that cannot keeps what
-    /// it will need after the repair.
-    fn present_reserves(&self, robot: &Robot) -> Option<&Reserves> {
-        let (reserves, place) =
-            self.roadmap.graphs[robot.graph].present_reserves.as_ref().zip(robot.place)?;
-        (reserves.at(place, robot.pose) <= robot.charge + TOLERANCE).then_some(reserves)
+    /// A robot's charge with a full battery.
+    pub(crate) fn range(&self, robot: &Robot) -> f64 {
+        robot.range.or(self.battery(robot).map(|battery| battery.range)).unwrap_or(f64::INFINITY)
     }
 
+    /// The reserves for the chargers that work. A robot that reaches none keeps what it will need after the repair.
+    pub(crate) fn bare_reserves(&self, robot: &Robot) -> &Reserves {
+        let graph = &self.roadmap.graphs[robot.graph];
+        let present = graph.present_reserves.as_ref().filter(|reserves| self.may_reach(robot, reserves));
+        present.unwrap_or(&graph.usual_reserves)
+    }
+
+    fn may_reach(&self, robot: &Robot, reserves: &Reserves) -> bool {
+        robot
+            .place
+            .is_some_and(|place| self.roadmap.policy.may_reach(robot.charge, reserves.at(place, robot.pose)))
+    }
+
+    /// The reserves that work should leave a robot.
+    pub(crate) fn wanted_reserves(&self, robot: &Robot) -> &Reserves {
+        self.roadmap.graphs[robot.graph]
+            .fallback_reserves
+            .as_ref()
+            .unwrap_or_else(|| self.bare_reserves(robot))
+    }
+
+    /// The reserves that its moves have to keep.
     fn reserves(&self, robot: &Robot) -> &Reserves {
-        self.present_reserves(robot).unwrap_or(&self.roadmap.graphs[robot.graph].usual_reserves)
+        if robot.keeps_fallback { self.wanted_reserves(robot) } else { self.bare_reserves(robot) }
     }
 
-    /// What a robot with a battery should have when it arrives at a place.
-    fn reserve(&self, robot: &Robot, place: Option<Place>) -> f64 {
-        place.map_or(0.0, |place| self.reserves(robot).in_worst_pose(place))
+    /// What a robot with a battery is to have at a place, if it needs no turn there.
+    pub fn levels(&self, robot: RobotId, place: Place) -> Levels {
+        let robot = &self.robots[robot.0];
+        if self.battery(robot).is_none() {
+            return Levels::default();
+        }
+        let at = |reserves: &Reserves| reserves.at(place, lamma_roadmap::ANY_POSE);
+        let margin = self.margin(robot);
+        Levels {
+            reserve: at(self.bare_reserves(robot)),
+            with_fallback: at(self.wanted_reserves(robot)),
+            margin,
+        }
+    }
+
+    /// Whether a robot can get to a charger that works.
+    pub(crate) fn has_charger(&self, robot: &Robot) -> bool {
+        let graph = &self.roadmap.graphs[robot.graph];
+        let Some(battery) = &graph.battery else { return true };
+        let is_open = |&charger: &Option<Place>| {
+            charger.is_none_or(|place| self.roadmap.closed.is_reliable(place))
+                && self.roadmap.energy(robot.graph, robot.place, charger).is_finite()
+        };
+        let reserves = graph.present_reserves.as_ref().unwrap_or(&graph.usual_reserves);
+        (robot.place.is_none() || self.may_reach(robot, reserves)) && battery.chargers.iter().any(is_open)
+    }
+
+    /// Whether a robot cannot recharge before a charger is repaired.
+    pub(crate) fn awaits_repair(&self, robot: &Robot) -> bool {
+        let is_out = |&place: &Place| !self.roadmap.closed.is_reliable(place);
+        self.battery(robot).is_some_and(|it| it.chargers.iter().flatten().any(is_out))
+            && !self.has_charger(robot)
+    }
+
+    /// Whether the charge is enough for the fallback allowance all along a robot's goals. If not, the allowance is dropped.
+    pub(crate) fn can_keep_fallback(&self, robot: &Robot) -> bool {
+        let Some((reserves, mut place)) =
+            self.roadmap.graphs[robot.graph].fallback_reserves.as_ref().zip(robot.place)
+        else {
+            return false;
+        };
+        let mut charge = robot.charge;
+        let mut is_kept = !robot.waives_fallback && covers(charge, reserves.at(place, robot.pose));
+        for visit in &robot.goals {
+            charge -= self.roadmap.energy(robot.graph, Some(place), visit.stop.place);
+            place = visit.stop.place.unwrap_or(place);
+            is_kept &= covers(charge, reserves.in_worst_pose(place));
+            charge = self.charge_after(robot, charge, visit);
+        }
+        is_kept
     }
 
     /// Whether a robot with this charge and pose can still reach a charger after a move, or at least gets closer to one.
@@ -53,41 +117,28 @@ impl Dispatcher {
         }
         let Some(turn) = self.roadmap.turn(robot.graph, link, pose) else { return true };
         let reserves = self.reserves(robot);
-        let needed = turn.energy + link.energy + reserves.at(link.to, turn.arrival);
-        needed <= charge.max((1.0 + ROUNDING) * reserves.at(link.from, pose)) + TOLERANCE
+        let (before, after) = (reserves.at(link.from, pose), reserves.at(link.to, turn.arrival));
+        energy::keeps_reserve(charge, turn.energy + link.energy, before, after)
     }
 
-    /// What a robot keeps beyond its reserve when it makes way or a detour. Without it, it could only move towards a charger, and so
-    /// could never let out a robot that stands there in a dead end.
+    /// A robot's [jam margin](energy::jam_margin).
     pub(crate) fn margin(&self, robot: &Robot) -> f64 {
-        let moves = 2.0 * self.roadmap.longest_dead_end as f64 + MARGIN_MOVES;
-        let energy = moves * self.roadmap.graphs[robot.graph].typical_energy;
-        self.battery(robot).filter(|_| self.has_traffic).map_or(0.0, |it| energy.min(MOST_MARGIN * it.range))
+        if self.battery(robot).is_none() || !self.has_traffic {
+            return 0.0;
+        }
+        let typical = self.roadmap.graphs[robot.graph].typical_energy;
+        energy::jam_margin(typical, self.roadmap.longest_dead_end, self.range(robot))
     }
 
     /// Whether a robot with this charge at a place has used some of its margin.
     pub(crate) fn is_low(&self, robot: &Robot, place: Place, charge: f64) -> bool {
         self.battery(robot).is_some()
-            && charge + TOLERANCE < self.reserve(robot, Some(place)) + self.margin(robot)
+            && !covers(charge, self.reserves(robot).in_worst_pose(place) + self.margin(robot))
     }
 
-    /// Sends the robots to recharge that some moves after their routes would leave without their margin. Says whether
-    /// there are any that have not been sent before.
-    pub(crate) fn recharge_before(&mut self, moves: &[(RobotId, Link)]) -> bool {
-        let mut is_any_sent = false;
-        for id in self.all_robots() {
-            let robot = &self.robots[id.0];
-            let own = Vec::from_iter(moves.iter().filter(|(mover, _)| *mover == id).map(|(_, link)| link));
-            let Some((battery, last)) = self.battery(robot).zip(own.last()) else { continue };
-            let charge = self.charge_after_route(robot);
-            let left = charge - own.iter().map(|link| link.energy).sum::<f64>();
-            let is_short = self.is_low(robot, last.to, left);
-            if is_short && charge < AMPLE * battery.range && !robot.must_recharge && !robot.is_recharging() {
-                self.robots[id.0].must_recharge = true;
-                is_any_sent = true;
-            }
-        }
-        is_any_sent
+    pub(crate) fn is_below_working_level(&self, robot: &Robot) -> bool {
+        let level = |place| self.wanted_reserves(robot).in_worst_pose(place) + self.margin(robot);
+        self.battery(robot).and(robot.place).is_some_and(|place| !covers(robot.charge, level(place)))
     }
 
     pub(crate) fn charge_after_route(&self, robot: &Robot) -> f64 {
@@ -100,7 +151,7 @@ impl Dispatcher {
     /// What a robot has left after a visit's work.
     pub(crate) fn charge_after(&self, robot: &Robot, charge: f64, visit: &Visit) -> f64 {
         match self.battery(robot) {
-            Some(battery) if visit.purpose == Purpose::Recharge => battery.range.max(charge),
+            Some(_) if visit.purpose == Purpose::Recharge => self.range(robot).max(charge),
             _ => charge - visit.stop.energy,
         }
     }
@@ -117,42 +168,43 @@ impl Dispatcher {
         charge
     }
 
-    /// What some stops and the shortest ways through them take, and what it takes to reach a charger from the last.
-    fn energies<'a>(
+    /// What some stops and the shortest ways through them take, and where they end.
+    fn way<'a>(
         &self,
         robot: &Robot,
         from: Option<Place>,
         stops: impl Iterator<Item = &'a Stop>,
-    ) -> (f64, f64) {
-        if self.battery(robot).is_none() {
-            return (0.0, 0.0);
-        }
+    ) -> (f64, Option<Place>) {
         let mut energy = 0.0;
         let mut place = from;
         for stop in stops {
             energy += self.roadmap.energy(robot.graph, place, stop.place) + stop.energy;
             place = stop.place.or(place);
         }
-        (energy, self.reserve(robot, place))
+        (energy, place)
     }
 
-    /// What a robot should have for some stops in traffic, and to reach a charger afterwards.
+    /// What a robot should have for some stops in traffic, and for its working level afterwards.
     pub(crate) fn energy_for<'a>(
         &self,
         robot: &Robot,
         from: Option<Place>,
         stops: impl Iterator<Item = &'a Stop>,
     ) -> f64 {
-        let (way, reserve) = self.energies(robot, from, stops);
-        let spare = DETOURS * way + SPARE_MOVES * self.roadmap.graphs[robot.graph].typical_energy;
-        let needed = way + reserve + if self.has_traffic { spare } else { 0.0 };
-        let Some((battery, from)) = self.battery(robot).zip(from) else { return needed };
+        if self.battery(robot).is_none() {
+            return 0.0;
+        }
+        let reserves = self.wanted_reserves(robot);
+        let (way, last) = self.way(robot, from, stops);
+        let least = way + reserves.on_arrival(last);
+        let spare = energy::traffic_spare(way, self.roadmap.graphs[robot.graph].typical_energy);
+        let needed = least + if self.has_traffic { spare } else { 0.0 };
         // Work on the way to a charger leaves as much to spare as going there at once.
-        if way > 0.0 && way + reserve <= self.reserve(robot, Some(from)) + TOLERANCE {
+        if from.is_none() || way > 0.0 && covers(reserves.on_arrival(from), least) {
             return needed;
         }
         // With a battery that lasts for few jobs, the margin would send it to a charger before each.
-        (needed + self.margin(robot)).min(needed.max(AMPLE * battery.range))
+        (needed + self.margin(robot)).min(needed.max(energy::ample(self.range(robot))))
     }
 
     /// How long a robot has to recharge before a job, with its detour, if it sets out from a place with this charge.
@@ -173,115 +225,33 @@ impl Dispatcher {
         (battery.duration + least.unwrap_or(0.0)) * robot.pace
     }
 
-    /// Sends a robot to a charger first if it would otherwise run short before its first job is done. One that has made way
-    /// without a job goes too, while it can: it could not make way for much longer.
-    pub(crate) fn plan_recharging(&mut self) {
-        for id in self.all_robots() {
-            // A planner's steps or staff may have recharged it.
-            let robot = &self.robots[id.0];
-            self.robots[id.0].must_recharge &=
-                self.battery(robot).is_some_and(|it| robot.charge < AMPLE * it.range);
-            let robot = &self.robots[id.0];
-            // A fixed robot refills on the spot, as a doser does with its tips.
-            let can_refill =
-                |it: &&Battery| robot.duty.moves() && (robot.place.is_some() || it.chargers.contains(&None));
-            let Some(battery) = self.battery(robot).filter(can_refill) else {
-                continue;
-            };
-            let under_way = robot.route.visits().next().filter(|it| it.purpose == Purpose::Recharge).copied();
-            let job = match robot.agenda.first() {
-                Some(first) if first.purpose != Purpose::Recharge => first.job,
-                None if robot.duty != Duty::Working => continue,
-                None => JobId::NONE,
-                _ => continue,
-            };
-            let count = robot.agenda.iter().rposition(|visit| visit.job == job).map_or(0, |last| last + 1);
-            let needed = |from| self.energy_for(robot, from, robot.agenda[..count].iter().map(|it| &it.stop));
-            let shortfall = needed(robot.place) - robot.charge;
-            let is_needed = job != JobId::NONE || robot.makes_way_for.is_some() || under_way.is_some();
-            if !(shortfall > 0.0 && is_needed || robot.must_recharge) {
-                continue;
-            }
-            // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again.
-            let helps = |stop: &Stop| {
-                let level = robot.recharged_to.get(&stop.place).unwrap_or(&battery.range);
-                needed(stop.place.or(robot.place)) - level < shortfall - TOLERANCE
-            };
-            // It keeps to the charger that it has a route to. Halfway there, it may find none to another.
-            let under_way = under_way.filter(|visit| {
-                visit.stop.place.is_none_or(|it| !self.roadmap.closed.chargers.contains(&it))
-            });
-            let stop = under_way.map(|visit| visit.stop).or_else(|| self.charger_for(robot, battery));
-            if let Some(stop) = stop.filter(helps) {
-                let visit = Visit { job, purpose: Purpose::Recharge, stop };
-                let robot = &mut self.robots[id.0];
-                robot.agenda.insert(0, visit);
-                if under_way.is_some() {
-                    robot.route.replace_first_visit(visit);
-                }
-            }
-        }
-    }
-
-    /// Whether a robot can drive a job's length without recharging in between, at once or after recharging first.
+    /// Whether a robot can drive a job's length without recharging in between, at once or after recharging first. It may
+    /// have to do without its allowance and its margin for that.
     pub(crate) fn is_in_range(&self, robot: &Robot, stops: &[Stop]) -> bool {
-        let Some(battery) = self.battery(robot) else { return true };
-
+        if self.battery(robot).is_none() {
+            return true;
+        }
+        let reserves = self.bare_reserves(robot);
         let first = stops.iter().find_map(|stop| stop.place);
-        let (way, last_reserve) = self.energies(robot, first, stops.iter());
-        let energy_to = |place: Option<Place>| self.roadmap.energy(robot.graph, robot.place, place);
-        let has_charger = battery.chargers.iter().any(|&place| energy_to(place).is_finite());
-        let reserve = robot.place.map_or(0.0, |place| self.reserves(robot).at(place, robot.pose));
-        let can_recharge = has_charger && robot.charge + TOLERANCE >= reserve;
-        // A robot that is out of service bars the way to the charger, and will have to be let out.
-        let margin = if !has_charger && last_reserve > 0.0 { self.margin(robot) } else { 0.0 };
-        can_recharge && self.reserve(robot, first) + way + last_reserve <= battery.range + TOLERANCE
-            || energy_to(first) + way + last_reserve + margin <= robot.charge + TOLERANCE
+        let (way, last) = self.way(robot, first, stops.iter());
+        let needed = way + reserves.on_arrival(last);
+        let has_charger = self.has_charger(robot);
+        if has_charger && covers(self.range(robot), reserves.on_arrival(first) + needed) {
+            return true;
+        }
+        // Once a charger can be used again, another robot may have to be let out of it.
+        let margin = if !has_charger && reserves.on_arrival(last) > 0.0 { self.margin(robot) } else { 0.0 };
+        let (approach, _) = self.way(robot, robot.place, stops.iter());
+        covers(robot.charge, approach + reserves.on_arrival(last) + margin)
     }
 
-    /// The chargers that a robot may head for. If it reaches none that works, these are all: only a try shows a repair.
-    fn usable_chargers(&self, robot: &Robot, battery: &Battery) -> Vec<Option<Place>> {
-        let closed = &self.roadmap.closed;
-        let is_usable = |&charger: &Option<Place>| {
-            let Some(place) = charger else { return true };
-            let way = (1.0 + DETOURS) * self.roadmap.energy(robot.graph, robot.place, charger);
-            if closed.is_reliable(place) {
-                return way.is_finite();
-            }
-            !closed.chargers.contains(&place) && !self.is_low(robot, place, robot.charge - way)
-        };
-        let usable = self
-            .present_reserves(robot)
-            .map(|_| Vec::from_iter(battery.chargers.iter().copied().filter(is_usable)));
-        usable.filter(|it| !it.is_empty()).unwrap_or_else(|| battery.chargers.clone())
-    }
-
-    /// Of the chargers within a robot's range, the one that delays it least. Other robots on their way there count.
-    fn charger_for(&self, robot: &Robot, battery: &Battery) -> Option<Stop> {
-        let energy = |place: Option<Place>| self.roadmap.energy(robot.graph, robot.place, place);
-        let chargers = self.usable_chargers(robot, battery);
-        let least = chargers.iter().map(|&place| energy(place)).reduce(f64::min)?;
-        let is_in_range = |place: &Option<Place>| {
-            let energy = energy(*place);
-            energy.is_finite() && (energy <= least || energy * (1.0 + DETOURS) <= robot.charge)
-        };
-        let delay = |place: Option<Place>| {
-            let firsts = self.robots.iter().filter_map(|other| other.agenda.first());
-            let queue = firsts.filter(|it| it.purpose == Purpose::Recharge && it.stop.place == place).count();
-            let way = self.roadmap.distance(robot.graph, robot.place, place);
-            let taken_for = place.map_or(0.0, |place| self.taken_until(place) - robot.ready - way).max(0.0);
-            let onward = self.roadmap.distance(robot.graph, place.or(robot.place), robot.target());
-            way + taken_for + queue as Time * battery.duration + onward
-        };
-        let in_range = chargers.into_iter().filter(is_in_range);
-        let place = in_range.min_by(|a, b| delay(*a).total_cmp(&delay(*b)))?;
-        Some(Stop { place, duration: battery.duration, energy: 0.0 })
-    }
-
-    /// When the committed steps of the robot that fills a place end; 0 if there is room.
-    fn taken_until(&self, place: Place) -> Time {
-        let inside = self.robots.iter().filter(|robot| robot.place == Some(place));
-        let is_full = inside.clone().count() >= self.roadmap.capacity(place);
-        inside.filter(|_| is_full).map(|robot| robot.ready).reduce(Time::min).unwrap_or(0.0)
+    /// Whether a robot cannot finish its agenda before a charger is repaired.
+    pub(crate) fn is_stopped_by_chargers(&self, robot: &Robot) -> bool {
+        if !self.awaits_repair(robot) {
+            return false;
+        }
+        let work = robot.agenda.iter().filter(|visit| visit.purpose != Purpose::Recharge);
+        let (way, last) = self.way(robot, robot.place, work.map(|visit| &visit.stop));
+        !covers(robot.charge, way + self.bare_reserves(robot).on_arrival(last))
     }
 }

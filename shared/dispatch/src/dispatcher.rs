@@ -46,6 +46,8 @@ pub enum Prospect {
     Closed,
     /// None of those that can has the charge for it.
     OutOfRange,
+    /// A robot would have, if a charger that is out worked.
+    AwaitsCharger,
 }
 
 /// How often [`Dispatcher::advance`] has planned and committed, and how often of that all robots stood.
@@ -187,12 +189,14 @@ impl Dispatcher {
 
     /// Keeps robots out of these places and moves, and opens all others.
     pub fn close(&mut self, closures: Closures) {
-        for &charger in closures.chargers.difference(&self.roadmap.closed.chargers) {
-            for robot in &mut self.robots {
-                robot
-                    .agenda
-                    .retain(|visit| visit.purpose != Purpose::Recharge || visit.stop.place != Some(charger));
-            }
+        let known = &self.roadmap.closed;
+        if (&closures.chargers, &closures.doubtful_chargers) != (&known.chargers, &known.doubtful_chargers) {
+            // Who may try a charger that has failed is decided anew.
+            let is_void = |visit: &Visit| {
+                visit.purpose == Purpose::Recharge
+                    && visit.stop.place.is_some_and(|it| !closures.is_reliable(it))
+            };
+            self.robots.iter_mut().for_each(|robot| robot.agenda.retain(|visit| !is_void(visit)));
         }
         if self.roadmap.close(closures) {
             self.jobs.values_mut().for_each(|entry| entry.setbacks = 0);
@@ -431,6 +435,8 @@ impl Dispatcher {
             let stops = robot.agenda.iter().map(|visit| &visit.stop);
             return match robot.duty {
                 Duty::Out => Prospect::Unreachable,
+                _ if self.is_stopped_by_chargers(robot) => Prospect::AwaitsCharger,
+                _ if entry.setbacks >= MOST_SETBACKS && self.awaits_repair(robot) => Prospect::AwaitsCharger,
                 _ if time.is_finite() => Prospect::Assigned(id, time + self.delay(robot, last + 1)),
                 _ if self.has_way_when_open(robot, stops) => Prospect::Closed,
                 _ => Prospect::Unreachable,
@@ -451,7 +457,9 @@ impl Dispatcher {
                 if self.is_in_range(robot, stops) {
                     return Prospect::Waiting;
                 }
-                if prospect == Prospect::Unreachable {
+                if self.awaits_repair(robot) && prospect != Prospect::Closed {
+                    prospect = Prospect::AwaitsCharger;
+                } else if prospect == Prospect::Unreachable {
                     prospect = Prospect::OutOfRange;
                 }
             }
@@ -561,7 +569,7 @@ impl Dispatcher {
                 before.finished = self.take_out(visit.job).map(Box::new);
             }
             Purpose::Recharge => {
-                robot.must_recharge = false;
+                (robot.must_recharge, robot.waives_fallback) = (false, false);
                 robot.recharged_to.insert(visit.stop.place, floor.charge(id));
             }
         }

@@ -80,6 +80,11 @@ pub trait Floor {
     /// The energy that a robot has left for moves; infinite without a battery.
     fn charge(&self, robot: RobotId) -> f64;
 
+    /// The same with a full battery, if that is not what the roadmap says.
+    fn range(&self, _robot: RobotId) -> Option<f64> {
+        None
+    }
+
     /// Commits a move with the turn before it, and says how long its steps take.
     fn drive(&mut self, robot: RobotId, link: &Link, cause: Cause) -> Result<Time, Refusal>;
 

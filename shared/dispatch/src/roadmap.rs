@@ -2,10 +2,11 @@
 //!
 //! Robots that move alike share a *graph*. A move takes `Resource`s at its start and gives others back at its end.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
 pub use lamma_roadmap::Zone;
+use lamma_roadmap::energy::EnergyPolicy;
 use lamma_roadmap::{Place, Pose, PoseGraph, Turn, Turns, UNLIMITED, turn_from};
 
 use crate::distance_tables::{Distances, Entrance, Incoming};
@@ -45,15 +46,26 @@ pub struct Closures {
     pub places: BTreeSet<Place>,
     /// Single moves, such as those through a door that does not open.
     pub links: BTreeSet<LinkId>,
-    /// Chargers that fail or hang.
+    /// Chargers that hang, or have just failed.
     pub chargers: BTreeSet<Place>,
-    /// Chargers that have not worked since they failed. A robot tries one only if it could go on to another.
-    pub doubtful_chargers: BTreeSet<Place>,
+    /// Chargers that have not worked since they failed, and may be tried again.
+    pub doubtful_chargers: BTreeMap<Place, Retry>,
+}
+
+/// Who tries a charger again that has failed. A robot that reaches no other charger may always do so.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Retry {
+    /// A robot that stands there, and needs charge.
+    InPlace,
+    /// Also one that needs charge, and could go on to another charger.
+    OnOccasion,
+    /// Any robot without work that could go on, since a mission or the operator waits for the result.
+    Awaited,
 }
 
 impl Closures {
     pub(crate) fn is_reliable(&self, charger: Place) -> bool {
-        !self.chargers.contains(&charger) && !self.doubtful_chargers.contains(&charger)
+        !self.chargers.contains(&charger) && !self.doubtful_chargers.contains_key(&charger)
     }
 
     pub(crate) fn bars(&self, link: LinkId) -> bool {
@@ -86,6 +98,8 @@ pub struct Graph {
     pub(crate) usual_reserves: Reserves,
     /// While moves or chargers are out: those for the open ways to the reliable chargers.
     pub(crate) present_reserves: Option<Reserves>,
+    /// Those with the fallback allowance, if the policy asks for it and two chargers work.
+    pub(crate) fallback_reserves: Option<Reserves>,
 }
 
 impl Graph {
@@ -106,6 +120,7 @@ impl Graph {
             turns_use_energy: false,
             usual_reserves,
             present_reserves: None,
+            fallback_reserves: None,
         }
     }
 
@@ -122,12 +137,23 @@ impl Graph {
         self
     }
 
-    /// `None` if a robot needs no reserve. Closed places do not count, since most are soon open again.
-    fn reserves_under(&self, closed: &Closures) -> Option<Reserves> {
+    /// The reliable chargers and the open moves; `None` if a robot needs no reserve. Closed places do not count, since most are
+    /// soon open again.
+    fn ways_to_chargers(&self, closed: &Closures) -> Option<(Vec<Place>, lamma_roadmap::Graph<Time>)> {
         let mut chargers: Vec<Place> =
             self.battery.as_ref()?.chargers.iter().copied().collect::<Option<_>>()?;
         chargers.retain(|&charger| closed.is_reliable(charger));
-        Some(self.usual_reserves.towards(&chargers, &self.moves_without(|link| closed.links.contains(&link))))
+        Some((chargers, self.moves_without(|link| closed.links.contains(&link))))
+    }
+
+    fn reserves_under(&self, closed: &Closures) -> Option<Reserves> {
+        let (chargers, moves) = self.ways_to_chargers(closed)?;
+        Some(self.usual_reserves.towards(&chargers, &moves))
+    }
+
+    fn fallback_under(&self, policy: EnergyPolicy, closed: &Closures) -> Option<Reserves> {
+        let (chargers, moves) = policy.has_fallback.then(|| self.ways_to_chargers(closed))??;
+        self.usual_reserves.with_fallback(&chargers, &moves)
     }
 
     fn moves_without(&self, is_closed: impl Fn(LinkId) -> bool) -> lamma_roadmap::Graph<Time> {
@@ -201,6 +227,7 @@ pub struct Roadmap {
     pub(crate) poses: usize,
     pub(crate) longest_turn: Time,
     pub(crate) closed: Closures,
+    pub(crate) policy: EnergyPolicy,
     /// The mutex keeps a coordinator `Sync`.
     pub(crate) distances: Mutex<Distances>,
     /// All work on this map, of which its tables are a part.
@@ -242,8 +269,17 @@ impl Roadmap {
             graphs,
             step,
             closed: Closures::default(),
+            policy: EnergyPolicy::EXACT,
             distances: Mutex::default(),
             effort: Effort::default(),
+        }
+    }
+
+    /// Says how much charge the robots keep.
+    pub fn set_policy(&mut self, policy: EnergyPolicy) {
+        self.policy = policy;
+        for graph in &mut self.graphs {
+            graph.fallback_reserves = graph.fallback_under(policy, &self.closed);
         }
     }
 
@@ -313,6 +349,7 @@ impl Roadmap {
             for graph in &mut self.graphs {
                 graph.present_reserves =
                     if outages == Closures::default() { None } else { graph.reserves_under(&outages) };
+                graph.fallback_reserves = graph.fallback_under(self.policy, &outages);
             }
         }
         let before = std::mem::replace(&mut self.closed, closures);

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::ids::{JobId, Place, Pose};
-use crate::job::{Purpose, Visit};
+use crate::job::{Purpose, Stop, Visit};
 use crate::roadmap::{Link, Time};
 use crate::route::Route;
 
@@ -81,6 +81,12 @@ pub(crate) struct Robot {
     pub refusals: usize,
     /// The energy that it has left after its committed steps.
     pub charge: f64,
+    /// Its charge with a full battery, if that is not the one of its graph.
+    pub range: Option<f64>,
+    /// Its moves keep the fallback allowance.
+    pub keeps_fallback: bool,
+    /// It has had to make way with that allowance, and has not recharged since.
+    pub waives_fallback: bool,
     /// It has too little energy to make way for another robot.
     pub must_recharge: bool,
     /// The level that each charger has given it since its last job ended. That may be less than a full battery.
@@ -100,6 +106,11 @@ impl Robot {
     /// Whether its next visit is a recharge.
     pub fn is_recharging(&self) -> bool {
         self.agenda.first().is_some_and(|visit| visit.purpose == Purpose::Recharge)
+    }
+
+    /// The recharge that its route leads to first.
+    pub fn charger_ahead(&self) -> Option<Stop> {
+        self.route.visits().next().filter(|visit| visit.purpose == Purpose::Recharge).map(|visit| visit.stop)
     }
 
     pub fn lacks_route(&self) -> bool {

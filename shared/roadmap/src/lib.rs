@@ -3,6 +3,7 @@
 
 mod charge;
 mod dijkstra;
+pub mod energy;
 mod graph;
 mod random;
 mod turn;

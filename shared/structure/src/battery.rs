@@ -81,6 +81,13 @@ impl Battery {
         Some(battery)
     }
 
+    /// The level of a full battery. A refill that adds to the level can be repeated up to the greatest level at which it starts.
+    pub fn full(&self) -> f64 {
+        let after =
+            |it: &Refill| if it.level.1 == 0.0 { it.level.0 } else { it.level.0 + it.level.1 * it.most };
+        self.refills.iter().map(after).fold(f64::NEG_INFINITY, f64::max)
+    }
+
     /// The level of a robot's battery.
     pub fn level(&self, robot: &Name, state: &WorldState) -> Option<f64> {
         Some(self.sign * state.values.get(&personal(&self.function, robot))?)

@@ -10,11 +10,13 @@
 
 pub mod actions;
 mod battery;
+mod bounds;
 mod cabins;
 mod cells;
 mod clock;
 mod consumption;
 mod domain;
+mod drains;
 mod enablers;
 mod ids;
 mod invariants;
@@ -48,13 +50,16 @@ mod world;
 mod zones;
 
 pub use battery::{Battery, Refill};
+pub use bounds::least_levels;
 pub use clock::{Clock, TICKS, Time};
 pub use consumption::Consumables;
 pub use domain::DomainStructure;
+pub use drains::{Drain, Gauge};
 pub use enablers::Enablers;
 pub use ids::{JobId, Place, RobotId};
 pub use invariants::{Invariant, invariants};
 pub use join::{Binding, Join};
+pub use lamma_roadmap::energy;
 pub use layout::Layout;
 pub use linear::{Linear, compared, margins, shift, units};
 pub use map::{Edge, Graph, Map, Ride, Vehicle, Zone};

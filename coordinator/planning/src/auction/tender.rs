@@ -505,7 +505,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             analysis.map.clock.ticks(market.draft.free(*member).max(running))
         };
         Frame {
-            reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request.is_online),
+            reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request),
             ready: analysis.members.iter().map(ready).collect(),
             ends,
             deadlines: lots.iter().map(deadline).collect(),

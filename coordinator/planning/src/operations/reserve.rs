@@ -6,17 +6,19 @@
 //! checked by [`stranding`]. Charge counts from a battery's *floor*, its least usable level. A *lot* is one job's part
 //! of the goal.
 
+use std::collections::BTreeMap;
+
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
-use lamma_structure::{Battery, Paths, Refill, RobotId, margins, personal};
+use lamma_structure::energy::{EnergyPolicy, router_spare};
+use lamma_structure::{Battery, Gauge, Paths, Refill, RobotId, margins, personal};
 
 use super::analysis::Analysis;
+use crate::plan::Plan;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
 use crate::plan::request::Request;
 
-/// The scheduler does not see traffic, so it leaves each robot the charge for this many further moves. More allow
-/// longer detours, and make robots recharge sooner.
-const SPARE_MOVES: f64 = 4.0;
 /// How often one refill is repeated to reach a level, at most.
 const MOST_REPEATS: usize = 64;
 /// The scheduler's energies are single-precision sums.
@@ -41,8 +43,8 @@ pub(crate) struct Reserves {
 
 impl Reserves {
     /// For a plan after which the lots in `ending` hold.
-    pub fn new(analysis: &Analysis<'_>, paths: &mut Paths<'_>, ending: &[&Lot], is_online: bool) -> Self {
-        let of_robot = |robot| Self::of_robot(analysis, paths, ending, robot, is_online).unwrap_or_default();
+    pub fn new(analysis: &Analysis<'_>, paths: &mut Paths<'_>, ending: &[&Lot], request: &Request) -> Self {
+        let of_robot = |robot| Self::of_robot(analysis, paths, ending, robot, request).unwrap_or_default();
         Reserves { robots: analysis.all_robots().map(of_robot).collect() }
     }
 
@@ -51,21 +53,22 @@ impl Reserves {
         paths: &mut Paths<'_>,
         ending: &[&Lot],
         robot: RobotId,
-        is_online: bool,
+        request: &Request,
     ) -> Option<Reserve> {
         let map = &analysis.map;
         let state = analysis.world.state;
         let battery = map.graph(robot).battery.as_ref().filter(|battery| !battery.refills.is_empty())?;
         let charge = charge(analysis, robot, state)?;
         let slack = charge - map.reserve(map.graph_of[robot], map.starts[robot]);
-        let is_binding = is_online && map.is_mobile(robot) && slack >= -TOLERANCE;
+        let is_binding = request.is_online && map.is_mobile(robot) && slack >= -TOLERANCE;
         let mut reserve = Reserve { is_binding, ..Reserve::default() };
         let mut wanted = Vec::from_iter(ending.iter().filter_map(|lot| least_charge(analysis, lot, robot)));
+        let edges = &map.graph(robot).edges;
+        let mean_move = edges.iter().map(|edge| edge.energy).sum::<f64>() / edges.len() as f64;
         // Making way takes turns too, so a robot without spare charge could hardly ever do it.
-        if map.has_traffic() && (is_binding || map.turns_use_energy(map.graph_of[robot])) {
-            let edges = &map.graph(robot).edges;
-            reserve.spare =
-                SPARE_MOVES * edges.iter().map(|edge| edge.energy).sum::<f64>() / edges.len() as f64;
+        let makes_way = map.has_traffic() && (is_binding || map.turns_use_energy(map.graph_of[robot]));
+        if makes_way {
+            reserve.spare = router_spare(mean_move);
             if is_binding {
                 // The reserve of a place leaves out the turn with which the way to a charger may begin.
                 let turns = edges.iter().flat_map(|edge| edge.turns.iter().flatten());
@@ -75,6 +78,10 @@ impl Reserves {
             // make way.
             wanted
                 .extend((is_binding && slack < reserve.spare / 2.0).then_some(charge + reserve.spare / 2.0));
+        }
+        if let Some(policy) = request.energy.filter(|_| is_binding) {
+            let spare = policy.planners_spare(makes_way.then_some(mean_move), battery.full() - battery.floor);
+            reserve.spare = reserve.spare.max(spare);
         }
         // A level that is out of reach is left to the sequential auction, which reports why.
         wanted.retain(|&level| {
@@ -97,19 +104,59 @@ impl Reserves {
     }
 }
 
-/// Why a plan that ends in this state strands a robot, if it does.
-pub(crate) fn stranding(request: &Request, model: &Model, end: &WorldState) -> Option<String> {
-    if model.start.values.is_empty() {
+/// A robot that a plan leaves without the charge to reach a charger.
+pub(crate) struct Stranding {
+    pub why: String,
+    /// Its battery, and a value with which it has just its reserve at the start. A plan from there has to recharge first.
+    pub at_reserve: (GroundAtom, f64),
+}
+
+/// The first robot that a plan strands. A standing team's plan has to keep the reserve at every step, by this policy.
+pub(crate) fn stranding(
+    request: &Request,
+    model: &Model,
+    plan: &Plan,
+    policy: Option<EnergyPolicy>,
+) -> Option<Stranding> {
+    if !request.is_online || request.leaves_charge_to_dispatcher || model.start.values.is_empty() {
         return None;
     }
     let analysis = Analysis::new(request, model, &model.start, &[]).ok()?;
-    let mut paths = Paths::new(&analysis.map, &model.objective);
-    let robot = Reserves::new(&analysis, &mut paths, &[], true).stranded(&analysis, end)?;
-    let name = analysis.name(robot);
-    let function = personal(&analysis.map.graph(robot).battery.as_ref()?.function, name);
-    Some(format!(
-        "the only plan that was found strands {name}: {function} would not last to a place to refill"
-    ))
+    let map = &analysis.map;
+    let robot = match policy {
+        Some(policy) => first_below_reserve(&analysis, plan, policy)?,
+        None => Reserves::new(&analysis, &mut Paths::new(map, &model.objective), &[], request)
+            .stranded(&analysis, &plan.end)?,
+    };
+    let (name, battery) = (analysis.name(robot), map.graph(robot).battery.as_ref()?);
+    let function = personal(&battery.function, name);
+    let way = policy.unwrap_or_default().level(map.reserve(map.graph_of[robot], map.starts[robot]));
+    let level = battery.level(name, &model.start)?.min(battery.floor + way);
+    Some(Stranding {
+        why: format!(
+            "the only plan that was found strands {name}: {function} would not last to a place to refill"
+        ),
+        at_reserve: (function, battery.sign * level),
+    })
+}
+
+fn first_below_reserve(analysis: &Analysis<'_>, plan: &Plan, policy: EnergyPolicy) -> Option<RobotId> {
+    let (map, state) = (&analysis.map, analysis.world.state);
+    let names = Vec::from_iter(analysis.all_robots().map(|robot| analysis.name(robot)));
+    let mut gauges = BTreeMap::new();
+    for drain in map.drains(&names, &analysis.model.interpreter, &analysis.model.whole(state), &plan.acts()) {
+        let battery = map.graph(drain.robot).battery.as_ref()?;
+        let [charge, full] = [charge(analysis, drain.robot, state)?, battery.full() - battery.floor]
+            .map(|it| policy.charge(it, 0.0));
+        let gauge = gauges.entry(drain.robot).or_insert(Gauge { charge, full });
+        let reserve = |place| map.reserve(map.graph_of[drain.robot], place);
+        // A robot that is stranded already may still work where it is.
+        let is_binding = policy.may_reach(charge, reserve(map.starts[drain.robot]));
+        if !gauge.follow(policy, &drain, reserve) && is_binding {
+            return Some(drain.robot);
+        }
+    }
+    None
 }
 
 /// Whether the request's one robot has too little for the way to a charger, even if the others make way. `None` where robots

@@ -12,6 +12,7 @@ use lamma_planner::internal::Monitors;
 use lamma_planner::{GroundAct, MakespanLimits, WorldState};
 use lamma_protocol::message::Act;
 use lamma_protocol::record::Awarded;
+use lamma_structure::energy::EnergyPolicy;
 use serde::{Deserialize, Serialize};
 
 use crate::conduct::restore::{Restore, Unrestored};
@@ -78,6 +79,10 @@ pub struct Request {
     pub scope: Scope,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
+    /// How much charge a standing team's robots keep.
+    pub energy: Option<EnergyPolicy>,
+    /// The dispatcher checks the plan's charges and adds the recharges that it lacks, so no plan is rejected for them here.
+    pub leaves_charge_to_dispatcher: bool,
     /// Something is broken or closed that may cut places off. It is then worth trying the costlier proof that the goal
     /// is unreachable, which follows each robot on the map.
     pub has_closures: bool,
@@ -137,6 +142,8 @@ impl Request {
             may_resume: false,
             scope: Scope::Everything,
             is_online: false,
+            energy: None,
+            leaves_charge_to_dispatcher: false,
             has_closures: false,
             metric: None,
             rule: AllocationRule::Shortest,

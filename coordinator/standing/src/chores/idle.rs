@@ -62,9 +62,12 @@ impl IdleRobots {
         for (step, _) in cx.unavailable.failing_steps() {
             let mut schemas = cx.core.team().domain.actions.iter().filter(|it| it.name == step.action);
             if schemas.any(|action| cx.vocabulary.structure.consumables.is_refill(action)) {
-                cx.robots.ranges.note_dead_refill(step);
+                cx.robots.chargers.keeps_failing(step);
             }
         }
+        cx.robots
+            .ranges
+            .follow_limits(cx.robots.chargers.dead(), cx.core.rules().map(|rule| rule.id.clone()).collect());
         for agent in cx.core.agents().into_iter().filter(|_| has_batteries) {
             // A robot with work has no step while it waits for its turn in traffic.
             if cx.core.has_attempt(agent)

@@ -87,7 +87,7 @@ fn restrictions(cx: &Context, missions: &Missions) -> Vec<Restriction> {
         let (cause, robot, objects) = match &outage {
             Outage::Hung(act) => (Cause::Overdue, actor(cx, act), act.args.get(1..).unwrap_or_default()),
             Outage::InDoubt(act) => (Cause::InDoubt, actor(cx, act), act.args.get(1..).unwrap_or_default()),
-            Outage::Failing(step) => (Cause::Failing, None, &step.args[..]),
+            Outage::Failing(step) | Outage::Charger(step) => (Cause::Failing, None, &step.args[..]),
             Outage::Equipment => (Cause::Unavailable, None, &[][..]),
             Outage::Closed(literal) => (Cause::Closed, None, &literal.atom.args[..]),
             Outage::Resting(agent)

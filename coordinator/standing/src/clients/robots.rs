@@ -170,6 +170,7 @@ pub(super) fn find_robot(core: &ServiceView, robot: &str) -> Result<AgentId, Rej
 
 pub(super) fn join(core: &mut Service, robots: &mut Robots, missions: &mut Missions, agent: AgentId) {
     robots.pardon(agent);
+    robots.chargers.retry_all();
     missions.leftovers.setbacks.remove(&agent);
     core.set_off_duty(agent, false);
 }

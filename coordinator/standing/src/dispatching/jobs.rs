@@ -234,7 +234,7 @@ impl Dispatching {
             Some(plan) if Arc::ptr_eq(plan.survey(), &survey) => {}
             Some(plan) => plan.resurvey(survey),
             None => {
-                self.plan = Some(RollingPlan::new(survey, state));
+                self.plan = Some(RollingPlan::new(survey, state, cx.core.energy_policy()));
                 self.seen.disturbances = None;
             }
         }

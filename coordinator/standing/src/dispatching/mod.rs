@@ -31,6 +31,7 @@ use lamma_rolling::{Committed, Kind, Outage, RollingPlan};
 use super::chores::SetDowns;
 use super::context::Context;
 use super::epochs::{Cause, Epochs};
+use super::lifecycle::outages::culprits;
 use super::lifecycle::stays::arriving_robots;
 use super::lifecycle::tidying::book;
 use super::missions::admission::independent;
@@ -100,6 +101,8 @@ struct Seen {
     openings: u64,
     /// The open steps that hang or are in doubt.
     stuck: BTreeSet<GroundAct>,
+    /// Whether the robots had something to do for their batteries.
+    has_recharges: bool,
 }
 
 /// Queries for the other parts of the standing team.
@@ -119,7 +122,11 @@ impl Dispatching {
 
     /// Whether there is something to dispatch, and nothing that needs a round.
     pub fn is_wanted(&self, core: &ServiceView, missions: &Missions) -> bool {
-        let has_work = missions.open().any(Mission::is_active) || self.set_downs.is_due(core, missions);
+        let awaits_charger =
+            |it: &Mission| culprits(it).iter().any(|outage| matches!(outage, Outage::Charger(_)));
+        let has_work = missions.open().any(|it| it.is_active() || awaits_charger(it))
+            || self.set_downs.is_due(core, missions)
+            || self.plan.as_ref().is_some_and(RollingPlan::has_recharges);
         has_work && !core.roster().available().is_empty() && self.why_rounds(core, missions).is_none()
     }
 
@@ -173,6 +180,7 @@ impl Dispatching {
         // The state of a large world takes long to copy, and this is asked at each input until there is a plan.
         let Some(plan) = &mut self.plan else { return };
         let Some((state, semantics)) = core.expected_state().zip(core.semantics()) else { return };
+        plan.set_energy_policy(core.energy_policy());
         let restraints = self.invariants.restraints(core, &state);
         let epoch = std::mem::replace(&mut self.epoch, core.epoch());
         let changed = plan.restart(semantics, state, restraints, core.is_open_in(epoch));
@@ -245,6 +253,10 @@ impl Dispatching {
             self.enquire(&cx.core, missions, outbox);
         }
         let Some(plan) = &self.plan else { return };
+        if std::mem::replace(&mut self.seen.has_recharges, plan.has_recharges()) != self.seen.has_recharges {
+            // It may have been all that there was to do.
+            self.seen.missions = None;
+        }
         cx.progress.agendas = plan.agendas();
         if plan.most_steps() > if plan.has_whole_plan() { STEPS_BESIDE_WHOLE_PLAN } else { STEPS_PER_EPOCH } {
             cx.epochs.request(&mut cx.core, Cause::Full);

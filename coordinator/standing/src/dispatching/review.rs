@@ -78,6 +78,14 @@ impl Dispatching {
             let is_under_way = begun.contains(&key) || moving.contains(&key);
             let awaits_hung_robot = matches!(outlook, Outlook::Assigned { hung: Some(_), .. });
             match (outlook, stalled.remove(&key).filter(|_| !awaits_hung_robot)) {
+                // A charger is tried again at once before it counts as dead.
+                (Outlook::CutOff(Outage::Charger(_)), _) => {
+                    let dead = cx.unavailable.dead_chargers();
+                    if !dead.is_empty() {
+                        self.renew_bids(key);
+                        obstruct(cx, missions, key, dead);
+                    }
+                }
                 (Outlook::CutOff(outage @ Outage::Busy(_)), _) => {
                     self.renew_bids(key);
                     obstruct(cx, missions, key, vec![outage]);
@@ -111,6 +119,10 @@ impl Dispatching {
                     wait(missions, key, Reason::Unavailable(cx.unavailable.describe(&holding_up_all)));
                 }
                 (Outlook::Closed, _) if has_reservations => {}
+                (Outlook::OutOfRange, _) => {
+                    missions.note(key, |mission| mission.history.is_out_of_range = true);
+                    self.bid_again(cx, missions, key);
+                }
                 (Outlook::Impossible | Outlook::Closed, _) => self.bid_again(cx, missions, key),
                 // Its bid may name an oven that another job has taken since. That says nothing against its bids.
                 (_, Some(_)) if is_equipment_taken => self.renew_bids(key),

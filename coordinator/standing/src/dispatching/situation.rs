@@ -8,10 +8,11 @@ use lamma_planner::{GroundAct, Literal};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::Stage;
-use lamma_rolling::{Availability, Duty, RollingPlan, Situation, Unended};
+use lamma_rolling::{Availability, Duty, FailingStep, Outage, RollingPlan, Situation, Unended};
 use lamma_structure::requirements;
 
 use crate::context::Context;
+use crate::lifecycle::outages::culprits;
 use crate::missions::{Mission, Missions};
 use crate::unavailable::{Sources, Unavailable};
 
@@ -34,9 +35,13 @@ pub(super) fn horizon(core: &ServiceView) -> usize {
 
 pub(super) fn situation(cx: &Context, missions: &Missions, plan: &RollingPlan) -> Situation {
     let active = missions.submitted().filter(|mission| mission.is_active());
+    let is_awaited = |step: &FailingStep| {
+        missions.submitted().flat_map(culprits).any(|it| matches!(it, Outage::Charger(own) if own == step))
+    };
     Situation {
         availability: availability(cx, missions, plan),
         outages: cx.unavailable.in_force().cloned().collect(),
+        failed_chargers: cx.robots.chargers.retries(cx.now(), is_awaited),
         unended: unended(&cx.core, &cx.unavailable),
         carried: carried(&cx.core, &cx.unavailable),
         long_step: Sources::long_step(&cx.core),

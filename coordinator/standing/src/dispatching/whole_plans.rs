@@ -12,7 +12,7 @@ use lamma_planner::GroundCondition;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::operations::conjuncts;
 use lamma_planning::plan::team_plan::TimedStep;
-use lamma_rolling::{Committed, Misfit, Ordering, Outage, WholePlan};
+use lamma_rolling::{Committed, Misfit, Ordering, Outage, Thrift, WholePlan};
 
 use super::Dispatching;
 use super::deferral::{defer_early_missions, has_company};
@@ -23,7 +23,22 @@ use crate::lifecycle::verdicts::{block, obstruct, verdict};
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions};
 
-fn whole_plan(core: &ServiceView, mission: &Mission) -> Option<WholePlan> {
+/// After so many plans in a row that leave a robot too little charge, the reserve alone has to do. After the second number,
+/// the mission is blocked.
+const DRAINING_PLANS: (u32, u32) = (2, 5);
+
+/// What a mission's next whole plan has to leave its robots. A charger that is dead is waited for, and no reason to count on
+/// the model's drain.
+fn thrift(cx: &Context, mission: &Mission) -> Thrift {
+    match (mission.history.is_out_of_range, mission.history.draining_plans) {
+        (true, 1..) if cx.robots.chargers.is_empty() => Thrift::ModelsReserve,
+        (false, count) if count < DRAINING_PLANS.0 => Thrift::WorkingLevel,
+        _ => Thrift::Reserve,
+    }
+}
+
+fn whole_plan(cx: &Context, mission: &Mission) -> Option<WholePlan> {
+    let core = &cx.core;
     let acts = mission.planned_acts()?;
     let prepared = mission.prepared()?;
     let (plan, is_search) = (&prepared.plan, prepared.is_search());
@@ -42,7 +57,7 @@ fn whole_plan(core: &ServiceView, mission: &Mission) -> Option<WholePlan> {
         let ground = core.interpreter().ground_condition(&subgoal.goal).ok();
         named.extend(ground.iter().flat_map(conjuncts).filter_map(only_member));
     }
-    Some(WholePlan { mission: mission.key, acts, steps, is_search, named })
+    Some(WholePlan { mission: mission.key, acts, steps, is_search, named, thrift: thrift(cx, mission) })
 }
 
 fn needs_clock(core: &ServiceView, missions: &Missions, whole: &WholePlan) -> bool {
@@ -63,10 +78,27 @@ fn meet_obstacle(cx: &Context, missions: &mut Missions, key: Key, outage: Outage
     }
 }
 
+/// Tells the user if a plan that has been committed does without the drain factor.
+fn note_thrift(core: &ServiceView, missions: &mut Missions, whole: &WholePlan) {
+    missions.note(whole.mission, |mission| {
+        (mission.history.draining_plans, mission.history.is_out_of_range) = (0, false)
+    });
+    let factor = core.energy_policy().drain_factor;
+    let note = format!(
+        "no battery lasts for it at a drain_factor of {factor}, so its plan counts on the domain's own energies"
+    );
+    if whole.thrift == Thrift::ModelsReserve
+        && factor > 1.0
+        && !missions.is(whole.mission, |it| it.status.assumptions.contains(&note))
+    {
+        missions.edit(whole.mission, |mission| mission.status.assumptions.push(note));
+    }
+}
+
 impl Dispatching {
     pub(super) fn commit_whole_plans(&mut self, cx: &mut Context, missions: &mut Missions) {
         let ready = self.without_jobs(missions).filter(|it| it.escalation.approach.is_whole());
-        for whole in Vec::from_iter(ready.filter_map(|mission| whole_plan(&cx.core, mission))) {
+        for whole in Vec::from_iter(ready.filter_map(|mission| whole_plan(cx, mission))) {
             // A new epoch is due, and waits for the enclosing steps to end. A further plan could add more of them.
             if [Cause::Full, Cause::TimedLiteral].into_iter().any(|cause| cx.epochs.owes(&cx.core, cause)) {
                 return;
@@ -87,11 +119,13 @@ impl Dispatching {
             };
             match appended {
                 Ok(committed) => {
+                    note_thrift(&cx.core, missions, &whole);
                     self.hand_out_steps(cx, missions, &committed);
                     // Only the ways that open from now on are new to it.
                     self.seen.openings = cx.closures.openings();
                 }
                 Err(Misfit::NotYet) => {}
+                Err(Misfit::Drains(member)) => self.recharge_for(cx, missions, key, member),
                 Err(misfit) => self.plan_again(cx, missions, &whole, misfit),
             }
         }
@@ -147,6 +181,37 @@ impl Dispatching {
             return Err(Misfit::NotYet);
         }
         self.append(core, missions, whole, Ordering::ByTime)
+    }
+
+    /// A whole plan would leave a robot too little charge. The robot recharges, and the dispatcher gets the plan's work, into which
+    /// it fits further recharges.
+    fn recharge_for(&mut self, cx: &Context, missions: &mut Missions, key: Key, member: usize) {
+        if let Some(plan) = &mut self.plan {
+            plan.order_recharge(member);
+        }
+        self.has_news = true;
+        missions.note(key, |mission| {
+            mission.history.draining_plans += 1;
+            mission.history.has_had_jobs = true;
+        });
+        let Some(mission) = missions.get(key) else { return };
+        let dead = cx.unavailable.dead_chargers();
+        if mission.history.draining_plans >= DRAINING_PLANS.1 {
+            missions.note(key, |mission| mission.history.draining_plans = 0);
+            if !dead.is_empty() {
+                return obstruct(cx, missions, key, dead);
+            }
+            let why = format!(
+                "its plans would leave {} too little charge to reach a charger",
+                cx.core.team().members[member].name
+            );
+            block(cx, missions, self.plan(), key, verdict(cx, OutcomeKind::GaveUp, why));
+        } else if mission.is_chore() {
+            missions.drop_plan(key);
+            missions.set_approach(key, Approach::Bids);
+        } else {
+            missions.set_approach(key, Approach::PlannedWork);
+        }
     }
 
     fn plan_again(&mut self, cx: &Context, missions: &mut Missions, whole: &WholePlan, misfit: Misfit) {

@@ -20,7 +20,7 @@ const AVOIDED_MS: u64 = 60_000;
 /// The failures after which a step is first avoided.
 const FIRST_TRIES: u32 = 3;
 
-fn culprits(mission: &Mission) -> &[Outage] {
+pub(crate) fn culprits(mission: &Mission) -> &[Outage] {
     match mission.phase() {
         Phase::Obstructed { culprits, .. } => culprits,
         _ => &[],
@@ -32,6 +32,10 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
     cx.core.set_resting(resting);
     cx.core.set_halted(cx.robots.halted(cx.core.roster(), missions));
     forget_old_failures(&mut cx.core, &cx.unavailable, missions);
+    let chargers = &cx.robots.chargers;
+    if !chargers.is_empty() {
+        cx.core.forget_failures(|act| chargers.is_dispatched(&FailingStep::by_anyone(&ground_act(act))));
+    }
     cx.list_outages(missions);
     for key in missions.keys(|it| !culprits(it).iter().all(|outage| cx.unavailable.lists(outage))) {
         missions.apply(key, Event::Released);

@@ -16,7 +16,7 @@ use lamma_protocol::internal::{Cause as RefusalCause, Refusal};
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Epoch};
-use lamma_rolling::{FailingStep, Outage};
+use lamma_rolling::{FailingStep, Outage, RollingPlan};
 
 use super::endings::fail;
 use super::stays::note_worker;
@@ -37,16 +37,21 @@ use crate::vocabulary::Vocabulary;
 const MAX_FAILURES: u32 = 24;
 
 /// Takes note of what a new frame shows.
-pub(crate) fn follow(cx: &mut Context, missions: &mut Missions, outbox: &mut Outbox) {
+pub(crate) fn follow(
+    cx: &mut Context,
+    missions: &mut Missions,
+    outbox: &mut Outbox,
+    plan: Option<&RollingPlan>,
+) {
     for (agent, act) in follow_ended_steps(&cx.core, &mut cx.progress, missions, outbox) {
         cx.progress.steps_ended += 1;
         cx.robots.failures.succeeded(agent, &act);
-        if !cx.robots.ranges.dead_refills().is_empty() {
-            cx.robots.ranges.note_success(&ground_act(&act));
+        if !cx.robots.chargers.is_empty() {
+            cx.robots.chargers.succeeded(&ground_act(&act));
         }
         note_success(&mut cx.core, &cx.unavailable, &mut cx.streaks, &act);
     }
-    follow_failures(cx, missions);
+    follow_failures(cx, missions, plan);
     follow_attempts(&cx.core, &mut cx.progress, missions);
     adopt_attempts(cx, missions);
     drop_revoked_grants(&cx.core, &cx.progress, missions);
@@ -215,16 +220,24 @@ pub(super) fn may_serve(core: &ServiceView, attempt: &Attempt, mission: &Mission
 }
 
 /// Counts the executors' failures that the newest frame shows for the first time.
-fn follow_failures(cx: &mut Context, missions: &mut Missions) {
+fn follow_failures(cx: &mut Context, missions: &mut Missions, plan: Option<&RollingPlan>) {
     for (attempt, reason) in cx.core.view().status().failed.clone() {
         if !cx.robots.failures.is_new(attempt.agent, &attempt.id) {
+            continue;
+        }
+        let act = ground_act(&attempt.act);
+        if !attempt.stop && cx.progress.is_dispatched() && plan.is_some_and(|plan| plan.is_charging(&act)) {
+            cx.robots.chargers.failed(&act, cx.core.now());
+            cx.core.forget_replans();
+            cx.epochs.request(&mut cx.core, Cause::Outcome);
+            cx.list_outages(missions);
             continue;
         }
         let mut owners = cx.progress.owners(attempt.epoch, attempt.agent, attempt.step);
         owners.extend(missions.keys(|mission| mission.attempts.contains(&attempt.id)));
         // Any robot may take a failing step that one mission is trying again, so the failure counts for that mission.
-        // Otherwise a robot that takes the step to recharge would fail at it without end.
-        owners.extend(cx.unavailable.mission_trying(&ground_act(&attempt.act)));
+        // Otherwise a robot that takes the step to refill would fail at it without end.
+        owners.extend(cx.unavailable.mission_trying(&act));
         owners.retain(|key| missions.get(*key).is_some());
         if owners.is_empty() {
             continue;

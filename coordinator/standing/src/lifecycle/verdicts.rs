@@ -86,13 +86,18 @@ pub(crate) fn return_to_bids(
     key: Key,
 ) -> bool {
     let may_return = |it: &Mission| {
-        let was_dispatched = it.history.has_had_jobs && it.escalation.approach != Approach::Round;
+        let approach = it.escalation.approach;
+        let was_dispatched =
+            approach == Approach::Scheduled || it.history.has_had_jobs && approach != Approach::Round;
         was_dispatched && !it.is_chore() && it.history.retry.may_return_to_bids(cx.generation)
     };
     if plan.is_none_or(RollingPlan::has_obligations) || !missions.is(key, may_return) {
         return false;
     }
-    missions.note(key, |mission| mission.history.retry.note_return_to_bids(cx.generation));
+    missions.note(key, |mission| {
+        mission.history.retry.note_return_to_bids(cx.generation);
+        mission.history.has_had_jobs = true;
+    });
     forget_escalation(missions, key);
     missions.apply(key, Event::Released);
     true

@@ -190,7 +190,7 @@ fn check_range(core: &ServiceView, robots: &mut Robots, outbox: &mut Outbox) -> 
     let agent = robots.ranges.unchecked.pop_first().filter(|agent| !core.roster().is_vacant(*agent))?;
     let request = core.request_for(&MissionSpec::of_goal(&Condition::TRUE), &BTreeSet::new())?;
     let request = Request { available: vec![agent.index()], time: time_limit(core), ..request };
-    let dead_refills = robots.ranges.dead_refills().clone();
+    let dead_refills = robots.chargers.dead();
     let check = Check(Box::new(RangeCheck { member: agent.index(), request, dead_refills }));
     outbox.outputs.push_back(Output::Spawn(CHECK, StandingJob::Check(check)));
     Some(Subject::Robot(agent))

@@ -35,7 +35,8 @@ pub(super) fn hindrance(
             bans.push(FailingStep::by_anyone(act).ban());
             Hindrance { lacking: awaited_effects(&cx.core, act, state), ..Hindrance::banning(bans) }
         }
-        // No other robot is sent to try a charger: it might not get away again.
+        Outage::Charger(step) => Hindrance::banning([step.ban()]),
+        // No other robot is sent to try a refill: it might not get away again.
         Outage::Failing(step) if dispatching.plan().is_some_and(|plan| plan.is_refill(&step.action)) => {
             Hindrance::banning([FailingStep { actor: None, ..step.clone() }.ban()])
         }

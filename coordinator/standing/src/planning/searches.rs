@@ -180,6 +180,7 @@ fn request_for(
     let mut request = cx.core.request_from(state, mission.understanding.as_ref()?, &mission.reached);
     request.restore = restore_for(&cx.core, missions, &[key]);
     request.time = Duration::from_millis(cx.core.durations().planning_ms);
+    request.leaves_charge_to_dispatcher = plan.as_ref().is_some_and(|plan| plan.has_map());
     let plan = plan.filter(|_| is_whole).map(|plan| &*plan);
     if let Some(plan) = plan {
         request.constraints.monitors = plan.monitors();

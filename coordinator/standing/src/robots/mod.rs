@@ -1,5 +1,6 @@
 //! What a standing team knows of its robots beyond the roster: who is leaving, paused, resting or stranded.
 
+mod chargers;
 mod failures;
 pub(super) mod range;
 mod ranges;
@@ -10,6 +11,7 @@ use lamma_machine::machine::service::Members;
 use lamma_protocol::AgentId;
 
 use crate::missions::{Mission, Missions};
+use chargers::Chargers;
 use failures::Failures;
 pub(super) use failures::backoff_ms;
 use ranges::Ranges;
@@ -24,6 +26,7 @@ pub(super) struct Robots {
     pub held: BTreeSet<AgentId>,
     pub failures: Failures,
     pub ranges: Ranges,
+    pub chargers: Chargers,
 }
 
 impl Robots {

@@ -12,7 +12,7 @@ use lamma_planning::operations::lacks_reserve_in_traffic;
 use lamma_planning::team::problem::joint_problem;
 use lamma_protocol::message::Act;
 use lamma_rolling::FailingStep;
-use lamma_structure::Consumables;
+use lamma_structure::{Consumables, least_levels};
 
 const REFILLED: &str = "lamma-refilled";
 const EXPANSIONS: u64 = 20_000;
@@ -32,28 +32,47 @@ pub(crate) struct RangeCheck {
 impl RangeCheck {
     /// Why the robot is stranded: there is no way with what it has, and there would be one with more.
     pub fn run(&self, cancel: &AtomicBool) -> Option<String> {
-        let Request { team, state, .. } = &self.request;
+        let Request { team, state, constraints, .. } = &self.request;
         let robot = &team.members[self.member].name;
         let consumables = Consumables::of(&team.domain);
+        // The checks below know no rules, so they are given only what lies above the rules' bounds.
+        let bounds = team
+            .interpreter()
+            .map(|it| least_levels(&constraints.monitors, &it, state, |name| consumables.sign(name)))
+            .unwrap_or_default();
         let mut full = state.clone();
+        let mut usable = state.clone();
         let mut levels = Vec::new();
         for (term, value) in &mut full.values {
             if let Some(sign) = consumables.sign(&term.predicate)
                 && term.args.contains(robot)
             {
                 levels.push(format!("{term} is {value}"));
+                usable.values.insert(
+                    term.clone(),
+                    *value - sign * bounds.get(term).map_or(0.0, |bound| sign.max(0.0) * bound.max(0.0)),
+                );
                 *value = sign * PLENTY;
             }
         }
         let is_stranded = |bans: &[Ban]| {
-            let request = Request { bans: [&self.request.bans, bans].concat(), ..self.request.clone() };
+            let request = Request {
+                bans: [&self.request.bans, bans].concat(),
+                state: usable.clone(),
+                ..self.request.clone()
+            };
             // A search would take the other robots for walls.
             lacks_reserve_in_traffic(&request).unwrap_or_else(|| {
-                matches!(self.search(state, bans, &consumables, cancel), Some(Outcome::Unsolvable(_)))
+                matches!(self.search(&usable, bans, &consumables, cancel), Some(Outcome::Unsolvable(_)))
                     && matches!(self.search(&full, bans, &consumables, cancel), Some(Outcome::Found(_)))
             })
         };
         let why = format!("{}: too little to reach a place to refill", levels.join(", "));
+        let why = if bounds.keys().any(|term| term.args.contains(robot)) {
+            format!("{why} within the rules")
+        } else {
+            why
+        };
         if is_stranded(&[]) {
             return Some(why);
         }

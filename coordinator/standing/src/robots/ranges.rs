@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::{GroundAct, WorldState};
+use lamma_planner::WorldState;
 use lamma_protocol::AgentId;
 use lamma_rolling::FailingStep;
 
@@ -26,8 +26,8 @@ pub(crate) struct Ranges {
     /// Robots that have stayed in a new situation.
     pub unchecked: BTreeSet<AgentId>,
     pub stranded: BTreeMap<AgentId, String>,
-    /// The refills that have kept failing, and have not worked since. They outlast their outages.
-    dead_refills: BTreeSet<FailingStep>,
+    /// What all ranges were last checked with: the refills that do not work, and the ids of the rules.
+    limits: (BTreeSet<FailingStep>, Vec<String>),
 }
 
 impl Ranges {
@@ -38,19 +38,11 @@ impl Ranges {
         self.stranded.remove(&agent);
     }
 
-    pub fn dead_refills(&self) -> &BTreeSet<FailingStep> {
-        &self.dead_refills
-    }
-
-    /// Takes note of a refill that keeps failing. As for the dispatcher, it then counts as failing for all robots.
-    pub fn note_dead_refill(&mut self, step: &FailingStep) {
-        if self.dead_refills.insert(FailingStep { actor: None, ..step.clone() }) {
-            self.situations.clear();
-        }
-    }
-
-    pub fn note_success(&mut self, act: &GroundAct) {
-        if self.dead_refills.remove(&FailingStep::by_anyone(act)) {
+    /// Has all ranges checked again if the dead refills or the rules have changed.
+    pub fn follow_limits(&mut self, dead_refills: BTreeSet<FailingStep>, rules: Vec<String>) {
+        let limits = (dead_refills, rules);
+        if self.limits != limits {
+            self.limits = limits;
             self.situations.clear();
         }
     }

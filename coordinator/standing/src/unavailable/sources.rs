@@ -51,7 +51,11 @@ impl Sources<'_> {
         let held = core.running_attempts().filter(|it| core.view().status().is_holding(it.agent));
         let held = held.filter(|attempt| core.roster().halted.contains(&attempt.agent));
         outages.extend(held.map(|attempt| Outage::Held(ground_act(&attempt.act))));
-        outages.extend(self.failing_steps().map(Outage::Failing));
+        let chargers = &self.robots.chargers;
+        let is_charger =
+            |step: &FailingStep| chargers.is_dispatched(&FailingStep { actor: None, ..step.clone() });
+        outages.extend(self.failing_steps().filter(|step| !is_charger(step)).map(Outage::Failing));
+        outages.extend(chargers.dead().into_iter().filter(is_charger).map(Outage::Charger));
         outages.extend(self.closures.closed().cloned().map(Outage::Closed));
 
         let channels = Vec::from_iter(core.team().channels().map(|channel| AgentId(channel as u16)));
@@ -115,7 +119,7 @@ impl Sources<'_> {
             Outage::InDoubt(act) => format!("{} is in doubt", step(act)),
             Outage::Held(act) => format!("{} is held", step(act)),
             Outage::Busy(act) => format!("{} has not ended", step(act)),
-            Outage::Failing(failing) => {
+            Outage::Failing(failing) | Outage::Charger(failing) => {
                 format!(
                     "{} keeps failing",
                     Act::new(&failing.action, failing.actor.iter().chain(&failing.args))

@@ -121,6 +121,11 @@ impl Unavailable {
         })
     }
 
+    /// The chargers that keep failing.
+    pub fn dead_chargers(&self) -> Vec<Outage> {
+        self.entries.keys().filter(|outage| matches!(outage, Outage::Charger(_))).cloned().collect()
+    }
+
     pub fn since(&self, outage: &Outage) -> Option<Tick> {
         Some(self.entries.get(outage)?.since)
     }

@@ -106,7 +106,8 @@ pub fn coordinate(
 fn rules(world: &lamma_world::World) -> Rules {
     let idle = idle(&world.settings)
         .map(|idle| IdleRule { when: idle.when(IDLE_ROBOT), goal: idle.goal(IDLE_ROBOT) });
-    Rules { time_unit: time_unit(&world.settings), idle, ..Rules::default() }
+    let drain_factor = lamma_world::internal::drain_factor(&world.settings);
+    Rules { time_unit: time_unit(&world.settings), drain_factor, idle, ..Rules::default() }
 }
 
 /// The team's models, which share the event log and the account of tokens.

@@ -13,7 +13,7 @@ use crate::dispatcher::Dispatcher;
 use crate::floor::Floor;
 use crate::ids::{Place, RobotId};
 use crate::job::{Obstruction, Purpose, Visit};
-use crate::roadmap::{Resource, Time};
+use crate::roadmap::{Link, Resource, Time};
 use crate::robot::Robot;
 use crate::route::{Action, Route, Step};
 
@@ -58,6 +58,7 @@ impl Dispatcher {
         let mut order = Vec::from_iter(self.all_robots());
         for &id in &order {
             self.set_goals(id, floor.restricted_graph(id));
+            self.robots[id.0].keeps_fallback = self.can_keep_fallback(&self.robots[id.0]);
         }
         order.sort_by_cached_key(|id| {
             let robot = &self.robots[id.0];
@@ -192,7 +193,7 @@ impl Dispatcher {
             self.note_change();
             return false;
         }
-        let Some(moves) = moves else {
+        let Some(moves) = moves.or_else(|| self.pebble_motion_without_fallback(id, target)) else {
             let obstruction = Obstruction { robot: id, target, blockers: self.blockers(id, target) };
             self.jobs.entry(goal.job).and_modify(|entry| entry.obstruction = Some(obstruction));
             self.note_setback(goal.job);
@@ -213,6 +214,20 @@ impl Dispatcher {
         }
         self.retime(floor);
         true
+    }
+
+    /// The moves for a way on which robots use up their fallback allowance. Those that take part give it up.
+    fn pebble_motion_without_fallback(&mut self, id: RobotId, target: Place) -> Option<Vec<(RobotId, Link)>> {
+        let keeping = Vec::from_iter(self.all_robots().filter(|it| self.robots[it.0].keeps_fallback));
+        keeping.first()?;
+        keeping.iter().for_each(|it| self.robots[it.0].keeps_fallback = false);
+        let moves = self.pebble_motion(id, target);
+        for other in keeping {
+            let takes_part = moves.iter().flatten().any(|(mover, _)| *mover == other);
+            let robot = &mut self.robots[other.0];
+            (robot.keeps_fallback, robot.waives_fallback) = (!takes_part, takes_part);
+        }
+        moves
     }
 
     /// By how much traffic delays the last of so many visits on a robot's agenda, as far as its route tells.

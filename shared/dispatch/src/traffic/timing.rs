@@ -89,8 +89,8 @@ impl Dispatcher {
             !has_ended
         });
         for id in self.all_robots() {
-            self.robots[id.0].charge = floor.charge(id);
-            self.robots[id.0].pose = floor.pose(id);
+            let robot = &mut self.robots[id.0];
+            (robot.charge, robot.range, robot.pose) = (floor.charge(id), floor.range(id), floor.pose(id));
         }
     }
 

@@ -24,7 +24,7 @@ use lamma_protocol::{AgentId, Tick};
 use lamma_simulator::internal::{Site, with_constraints, with_hidden, with_site};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 use lamma_world::World;
-use lamma_world::internal::{idle, time_unit};
+use lamma_world::internal::{drain_factor, idle, time_unit};
 
 use crate::sites::load_world;
 
@@ -167,6 +167,7 @@ impl Setup {
             core = core.with_hidden(world.hidden.clone()).with_timing(world.timing.clone());
             core = core.with_constraints(world.constraints.clone());
             rules.time_unit = time_unit(&world.settings);
+            rules.drain_factor = drain_factor(&world.settings);
             rules.idle = idle(&world.settings)
                 .map(|idle| IdleRule { when: idle.when(IDLE_ROBOT), goal: idle.goal(IDLE_ROBOT) });
         }

@@ -67,6 +67,8 @@ pub struct ServiceView {
     /// The steps of `[on_request]` that no open mission asks for.
     on_request: Vec<Ban>,
     goal_facts: GoalFacts,
+    /// What `world.toml` sets.
+    drain_factor: Option<f64>,
 }
 
 /// What to plan in the open epoch.
@@ -112,6 +114,7 @@ impl Service {
                 passing_bans: Vec::new(),
                 on_request: Vec::new(),
                 goal_facts: GoalFacts::default(),
+                drain_factor: None,
             },
         }
     }
@@ -244,6 +247,10 @@ impl Service {
         } else {
             off_duty.remove(&agent);
         }
+    }
+
+    pub fn set_drain_factor(&mut self, factor: Option<f64>) {
+        self.state.drain_factor = factor;
     }
 
     pub fn set_resting(&mut self, resting: BTreeSet<AgentId>) {

@@ -21,6 +21,7 @@ use lamma_protocol::internal::{OperatorInput, Step, encloses_steps, is_channel};
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
+use lamma_structure::energy::EnergyPolicy;
 
 use super::ServiceView;
 use crate::fleet::members::Members;
@@ -325,6 +326,11 @@ impl ServiceView {
         (kind, why.unwrap_or_default())
     }
 
+    /// How much charge the robots keep.
+    pub fn energy_policy(&self) -> EnergyPolicy {
+        EnergyPolicy::of_team(self.view().status().has_executors, self.drain_factor)
+    }
+
     /// The planning request for a task from the state after all running steps, with all available robots.
     pub fn request_for(&self, task: &MissionSpec, reached: &BTreeSet<usize>) -> Option<Request> {
         // Beside a running plan: what a durative step has taken at its start is not gone for good.
@@ -353,6 +359,7 @@ impl ServiceView {
             on_request: self.unrequested().to_vec(),
             goal_facts: self.goal_facts.clone(),
             is_online: true,
+            energy: Some(self.energy_policy()),
             rule: core.config.rule,
             cut: if core.config.method.divide { Cut::Parts } else { Cut::Whole },
             ma_pddl: !matches!(core.config.mission, Mission::Divide(_)),

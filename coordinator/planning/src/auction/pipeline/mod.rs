@@ -3,6 +3,7 @@
 mod constrained;
 mod delays;
 mod on_request;
+mod recharging;
 mod repair;
 mod resume;
 mod search;
@@ -117,12 +118,11 @@ async fn allocate_and_improve(
         }
     };
     // Only steps from the scheduler are sure to leave each robot the charge to reach a charger.
-    if request.is_online
-        && market.scheduled_steps != plan.steps.len()
-        && let Some(why) = stranding(request, model, &plan.end)
-    {
-        return Err(NoAllocation::GaveUp(why));
-    }
+    let plan = if market.scheduled_steps == plan.steps.len() {
+        plan
+    } else {
+        recharging::with_reserves(&market, plan, cancel, countdown).await?
+    };
     exchange.enter(Stage::Combining).await;
     let (plan, unrestored) = polish_and_tidy(&mut market, plan, countdown).await;
     declined.retain(|other| other.allocator != market.allocator);
@@ -200,7 +200,7 @@ async fn polish(market: &mut Market<'_>, mut plan: Plan, countdown: Countdown) -
     }
     if may_change(request)
         && let Some(replaced) = without_side_effects(&market.task, &plan)
-        && !(request.is_online && stranding(request, model, &replaced.end).is_some())
+        && stranding(request, model, &replaced, request.energy).is_none()
     {
         plan = replaced;
     }

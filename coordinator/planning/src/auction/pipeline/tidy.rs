@@ -210,7 +210,7 @@ impl<'a> Tidier<'a> {
             ordered => after_the_end(task.clone(), plan, tail).or(ordered).ok_or(NO_WAY)?,
         };
         let request = self.task.request;
-        let strands = |plan: &Plan| request.is_online && stranding(request, model, &plan.end).is_some();
+        let strands = |plan: &Plan| stranding(request, model, plan, request.energy).is_some();
         if missed_deadlines(&task, &longer) > missed_deadlines(&task, plan)
             || strands(&longer) && !strands(plan)
         {

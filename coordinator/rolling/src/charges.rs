@@ -1,0 +1,115 @@
+//! The robots' charges as the energy policy counts them: above the floor that moves and rules set, and less what steps that
+//! have not ended may still use beyond the model.
+
+use std::collections::BTreeMap;
+
+use lamma_dispatch::RobotId;
+use lamma_pddl::ast::GroundAtom;
+use lamma_planner::WorldState;
+use lamma_structure::energy::{EnergyPolicy, covers};
+use lamma_structure::{Battery, least_levels, personal};
+
+use super::projection::{Projection, Semantics};
+use super::site::Site;
+
+#[derive(Debug, Default)]
+pub(super) struct Charges {
+    /// By battery: the least level that the rules allow.
+    bounds: BTreeMap<GroundAtom, f64>,
+    /// By member: what its steps of this epoch use, each with the count of its steps that have ended once that has.
+    pending: BTreeMap<usize, Vec<(usize, f64)>>,
+    /// By member: what its steps of earlier epochs use that still run.
+    carried: BTreeMap<usize, f64>,
+}
+
+impl Charges {
+    /// Begins an epoch. `begun` has, by member, how many steps of the last one have begun.
+    pub fn restart(
+        &mut self,
+        semantics: Semantics<'_>,
+        site: &Site,
+        projection: &Projection,
+        begun: &[usize],
+    ) {
+        let (monitors, batteries) = (&projection.rules.restraints.monitors, &site.map().roles.batteries);
+        self.bounds =
+            least_levels(monitors, semantics.interpreter, &projection.state, |it| batteries.get(it).copied());
+        for (member, steps) in std::mem::take(&mut self.pending) {
+            let running =
+                steps.iter().filter(|(count, _)| begun.get(member).is_some_and(|begun| count <= begun));
+            *self.carried.entry(member).or_default() += running.map(|(_, used)| used).sum::<f64>();
+        }
+    }
+
+    /// Forgets the steps that have ended.
+    pub fn follow(&mut self, done: impl Fn(usize) -> usize) {
+        self.pending.retain(|&member, steps| {
+            steps.retain(|(count, _)| *count > done(member));
+            !steps.is_empty()
+        });
+    }
+
+    pub fn retain_carried(&mut self, still_runs: impl Fn(usize) -> bool) {
+        self.carried.retain(|&member, _| still_runs(member));
+    }
+
+    /// Takes note of steps that have just been committed for a member, and have taken so much off its level.
+    pub fn note(&mut self, member: usize, count: usize, used: f64, is_full: bool) {
+        if is_full {
+            self.pending.remove(&member);
+            self.carried.remove(&member);
+        } else if used > 0.0 {
+            self.pending.entry(member).or_default().push((count, used));
+        }
+    }
+
+    /// The same for a robot's steps before which it had this level.
+    pub fn note_since(&mut self, site: &Site, projection: &Projection, robot: RobotId, before: Option<f64>) {
+        let Some((before, after)) = before.zip(site.level(robot, &projection.state)) else { return };
+        let is_full =
+            after > before && site.graph(robot).battery.as_ref().is_some_and(|it| covers(after, it.full()));
+        let member = site.member(robot);
+        self.note(member, projection.progress(member).committed, before - after, is_full);
+    }
+
+    /// The least level that a robot may have.
+    pub fn floor(&self, site: &Site, robot: RobotId, battery: &Battery) -> f64 {
+        if self.bounds.is_empty() {
+            return battery.floor;
+        }
+        self.bounds
+            .get(&personal(&battery.function, site.name(robot)))
+            .map_or(battery.floor, |it| it.max(battery.floor))
+    }
+
+    /// A robot's charge in the state after all committed steps; infinite without a battery.
+    pub fn charge(&self, site: &Site, robot: RobotId, state: &WorldState) -> f64 {
+        let Some(battery) = &site.graph(robot).battery else { return f64::INFINITY };
+        let Some(level) = battery.level(site.name(robot), state) else { return 0.0 };
+        let member = site.member(robot);
+        let pending = self.pending.get(&member).into_iter().flatten().map(|(_, used)| used);
+        let pending = pending.chain(self.carried.get(&member)).sum();
+        policy_of(site, robot).charge(level - self.floor(site, robot, battery), pending)
+    }
+
+    /// A robot's charge with a full battery.
+    pub fn range(&self, site: &Site, robot: RobotId) -> Option<f64> {
+        let battery = site.graph(robot).battery.as_ref()?;
+        Some(policy_of(site, robot).charge(site.full_level(robot) - self.floor(site, robot, battery), 0.0))
+    }
+}
+
+/// What a fixed robot uses up, such as a doser's tips, is counted exactly.
+pub(super) fn policy_of(site: &Site, robot: RobotId) -> EnergyPolicy {
+    if site.graph(robot).edges.is_empty() { EnergyPolicy::EXACT } else { site.policy }
+}
+
+#[test]
+fn a_step_counts_until_it_has_ended_or_the_battery_is_full() {
+    let mut charges = Charges::default();
+    [(0, 1), (0, 2), (1, 1)].into_iter().for_each(|(member, count)| charges.note(member, count, 3.0, false));
+    charges.follow(|member| 1 - member);
+    assert_eq!(charges.pending, [(0, vec![(2, 3.0)]), (1, vec![(1, 3.0)])].into());
+    charges.note(1, 2, -50.0, true);
+    assert!(!charges.pending.contains_key(&1));
+}

@@ -1,0 +1,246 @@
+//! Who recharges when, and at which charger.
+//!
+//! A charger that has failed is *doubtful* until a recharge there succeeds. One robot at a time tries it again: one that stands
+//! there, one that could go on to a charger that works, or one that reaches no such charger anyway.
+
+use lamma_roadmap::energy::{self, covers};
+
+use crate::dispatcher::Dispatcher;
+use crate::ids::{JobId, Place, RobotId};
+use crate::job::{Purpose, Stop, Visit};
+use crate::reserves::Reserves;
+use crate::roadmap::{Battery, Link, Retry, Time};
+use crate::robot::{Duty, Robot};
+
+impl Dispatcher {
+    /// Has a robot recharge before its next job, unless it has ample charge.
+    pub fn order_recharge(&mut self, robot: RobotId) {
+        self.robots[robot.0].must_recharge = true;
+        self.note_change();
+    }
+
+    /// Whether a robot is on its way to a charger, or waits for the repair of one.
+    pub fn has_recharges(&self) -> bool {
+        let mut on_duty = self.robots.iter().filter(|robot| robot.duty.moves());
+        on_duty.any(|robot| robot.is_recharging() || self.awaits_repair(robot))
+    }
+
+    /// Whether a robot cannot recharge before a charger is repaired.
+    pub fn lacks_charger(&self, robot: RobotId) -> bool {
+        self.awaits_repair(&self.robots[robot.0])
+    }
+
+    /// Sends the robots to recharge that some moves after their routes would leave without their margin. Says whether
+    /// there are any that have not been sent before.
+    pub(crate) fn recharge_before(&mut self, moves: &[(RobotId, Link)]) -> bool {
+        let mut is_any_sent = false;
+        for id in self.all_robots() {
+            let robot = &self.robots[id.0];
+            let own = Vec::from_iter(moves.iter().filter(|(mover, _)| *mover == id).map(|(_, link)| link));
+            let Some(last) = own.last() else { continue };
+            let charge = self.charge_after_route(robot);
+            let left = charge - own.iter().map(|link| link.energy).sum::<f64>();
+            let is_short = self.is_low(robot, last.to, left) && charge < energy::ample(self.range(robot));
+            if is_short && !robot.must_recharge && !robot.is_recharging() && !self.awaits_repair(robot) {
+                self.robots[id.0].must_recharge = true;
+                is_any_sent = true;
+            }
+        }
+        is_any_sent
+    }
+
+    /// Puts the recharges that are needed at the head of the agendas.
+    pub(crate) fn plan_recharging(&mut self) {
+        for id in self.all_robots() {
+            // A planner's steps or staff may have recharged it.
+            let robot = &self.robots[id.0];
+            self.robots[id.0].must_recharge &= robot.charge < energy::ample(self.range(robot));
+            if let Some(visit) = self.recharge_for(id) {
+                self.recharge_first(id, visit);
+            }
+        }
+        for (charger, retry) in self.roadmap.closed.doubtful_chargers.clone() {
+            if let Some((id, visit)) = self.trial_of(charger, retry) {
+                self.recharge_first(id, visit);
+            }
+        }
+    }
+
+    fn recharge_first(&mut self, id: RobotId, visit: Visit) {
+        let robot = &mut self.robots[id.0];
+        robot.agenda.insert(0, visit);
+        if robot.charger_ahead().is_some_and(|stop| stop.place == visit.stop.place) {
+            robot.route.replace_first_visit(visit);
+        }
+    }
+
+    /// The battery of a robot that may be sent to recharge, and the job that this would be for.
+    fn may_recharge(&self, robot: &Robot) -> Option<(&Battery, JobId)> {
+        // A fixed robot refills on the spot, as a doser does with its tips.
+        let can_refill =
+            |it: &&Battery| robot.duty.moves() && (robot.place.is_some() || it.chargers.contains(&None));
+        let job = match robot.agenda.first() {
+            Some(first) if first.purpose != Purpose::Recharge => first.job,
+            None if robot.duty == Duty::Working => JobId::NONE,
+            _ => return None,
+        };
+        Some((self.battery(robot).filter(can_refill)?, job))
+    }
+
+    /// The recharge of a robot that would otherwise fall below its working level before its first job is done. One that has made
+    /// way without a job goes too, while it can: it could not make way for much longer.
+    fn recharge_for(&self, id: RobotId) -> Option<Visit> {
+        let robot = &self.robots[id.0];
+        let (battery, job) = self.may_recharge(robot)?;
+        let count = robot.agenda.iter().rposition(|visit| visit.job == job).map_or(0, |last| last + 1);
+        let needed = |from| self.energy_for(robot, from, robot.agenda[..count].iter().map(|it| &it.stop));
+        let shortfall = needed(robot.place) - robot.charge;
+        let under_way = robot.charger_ahead();
+        let is_needed = job != JobId::NONE
+            || robot.makes_way_for.is_some()
+            || under_way.is_some()
+            || self.is_below_working_level(robot);
+        if !(shortfall > 0.0 && is_needed || robot.must_recharge) {
+            return None;
+        }
+        // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again.
+        let helps = |charger: &Option<Place>| {
+            let level = robot.recharged_to.get(charger).copied().unwrap_or(self.range(robot));
+            !covers(needed(charger.or(robot.place)) - level, shortfall)
+        };
+        let is_usable = |charger: &&Option<Place>| charger.is_none_or(|place| self.is_usable(id, place));
+        let usable = Vec::from_iter(battery.chargers.iter().filter(is_usable).copied());
+        // It keeps to the charger that it has a route to. Halfway there, it may find none to another.
+        let place = match under_way.map(|stop| stop.place).filter(|place| usable.contains(place)) {
+            Some(place) => Some(place).filter(helps)?,
+            None => {
+                self.quickest(robot, battery, self.within_reach(robot, &usable).into_iter().filter(helps))?
+            }
+        };
+        Some(Visit {
+            job,
+            purpose: Purpose::Recharge,
+            stop: Stop { place, duration: battery.duration, energy: 0.0 },
+        })
+    }
+
+    /// Whether a robot that needs charge may go to a charger.
+    fn is_usable(&self, id: RobotId, charger: Place) -> bool {
+        let (robot, closed) = (&self.robots[id.0], &self.roadmap.closed);
+        match closed.doubtful_chargers.get(&charger) {
+            _ if closed.chargers.contains(&charger) => false,
+            None => true,
+            Some(_) if robot.place == Some(charger) => true,
+            Some(Retry::InPlace) => false,
+            Some(_) => self.can_go_on_from(robot, charger) && !self.is_claimed(charger),
+        }
+    }
+
+    /// Whether a robot could drive to a doubtful charger, and from there to one that works.
+    fn can_go_on_from(&self, robot: &Robot, charger: Place) -> bool {
+        let way = energy::with_detours(self.roadmap.energy(robot.graph, robot.place, Some(charger)));
+        self.has_charger(robot) && !self.is_low(robot, charger, robot.charge - way)
+    }
+
+    fn is_claimed(&self, charger: Place) -> bool {
+        self.robots.iter().any(|robot| robot.is_recharging() && robot.target() == Some(charger))
+    }
+
+    /// The robot that is to find out whether a doubtful charger works again, if missions or robots wait for that. The others
+    /// stay where they are, and keep their reserve.
+    fn trial_of(&self, charger: Place, retry: Retry) -> Option<(RobotId, Visit)> {
+        if self.is_claimed(charger) || self.roadmap.closed.chargers.contains(&charger) {
+            return None;
+        }
+        let trial = |id: RobotId| {
+            let robot = &self.robots[id.0];
+            let (battery, job) =
+                self.may_recharge(robot).filter(|(it, _)| it.chargers.contains(&Some(charger)))?;
+            let way = self.roadmap.energy(robot.graph, robot.place, Some(charger));
+            let is_free = job == JobId::NONE || self.is_stopped_by_chargers(robot);
+            let may_go = if self.has_charger(robot) {
+                retry == Retry::Awaited
+                    && (robot.place == Some(charger) || self.can_go_on_from(robot, charger))
+            } else {
+                // Driving from one dead charger to another would use up its battery.
+                let is_at_another =
+                    robot.place.is_some_and(|at| at != charger && battery.chargers.contains(&Some(at)));
+                !is_at_another && self.roadmap.policy.may_reach(robot.charge, way)
+            };
+            let stop = Stop { place: Some(charger), duration: battery.duration, energy: 0.0 };
+            // A full battery shows nothing.
+            let has_room = !covers(robot.charge - way, self.range(robot));
+            (is_free && may_go && has_room).then_some((
+                way,
+                id,
+                Visit { job, purpose: Purpose::Recharge, stop },
+            ))
+        };
+        let (_, id, visit) = self.all_robots().filter_map(trial).min_by(|a, b| a.0.total_cmp(&b.0))?;
+        Some((id, visit))
+    }
+
+    /// Those of some chargers that a robot is sure to reach, with its fallback allowance if it has that for any. If there are
+    /// none, the one that it reaches with the least charge.
+    fn within_reach(&self, robot: &Robot, chargers: &[Option<Place>]) -> Vec<Option<Place>> {
+        let way = |charger: Option<Place>| self.roadmap.energy(robot.graph, robot.place, charger);
+        for reserves in [self.wanted_reserves(robot), self.bare_reserves(robot)] {
+            let is_reliable = |place: &Place| self.roadmap.closed.is_reliable(*place);
+            let onward = |charger: Option<Place>| reserves.on_arrival(charger.filter(is_reliable));
+            let least = chargers.iter().map(|&it| way(it) + onward(it)).fold(f64::INFINITY, f64::min);
+            let is_within_reach = |&charger: &Option<Place>| {
+                let with_spare = energy::with_detours(way(charger)) + onward(charger) + self.margin(robot);
+                way(charger) + onward(charger) <= least || with_spare <= robot.charge
+            };
+            if covers(robot.charge, least) {
+                return chargers.iter().copied().filter(is_within_reach).collect();
+            }
+            // The quickest way may take more than the thriftiest.
+            let has_enough =
+                robot.place.is_some_and(|place| covers(robot.charge, reserves.at(place, robot.pose)));
+            if let Some(nearest) = self.charger_by(robot, reserves, chargers).filter(|_| has_enough) {
+                return vec![Some(nearest)];
+            }
+        }
+        let nearest = self.charger_by(robot, self.bare_reserves(robot), chargers).map(Some);
+        let nearest = nearest.or_else(|| chargers.iter().copied().min_by(|a, b| way(*a).total_cmp(&way(*b))));
+        nearest.filter(|&charger| way(charger).is_finite() && self.has_charger(robot)).into_iter().collect()
+    }
+
+    /// The one of some chargers that these reserves are for.
+    fn charger_by(&self, robot: &Robot, reserves: &Reserves, chargers: &[Option<Place>]) -> Option<Place> {
+        let next = |&place: &Place| {
+            let left = |place: Place| reserves.at(place, lamma_roadmap::ANY_POSE);
+            let closer = self.roadmap.moves(robot.graph, place).filter(|link| left(link.to) < left(place));
+            closer
+                .min_by(|a, b| (a.energy + left(a.to)).total_cmp(&(b.energy + left(b.to))))
+                .map(|link| link.to)
+        };
+        std::iter::successors(robot.place, next).find(|&place| chargers.contains(&Some(place)))
+    }
+
+    /// The charger that delays a robot least. Other robots on their way there count.
+    fn quickest(
+        &self,
+        robot: &Robot,
+        battery: &Battery,
+        chargers: impl Iterator<Item = Option<Place>>,
+    ) -> Option<Option<Place>> {
+        let delay = |place: Option<Place>| {
+            let firsts = self.robots.iter().filter_map(|other| other.agenda.first());
+            let queue = firsts.filter(|it| it.purpose == Purpose::Recharge && it.stop.place == place).count();
+            let way = self.roadmap.distance(robot.graph, robot.place, place);
+            let taken_for = place.map_or(0.0, |place| self.taken_until(place) - robot.ready - way).max(0.0);
+            let onward = self.roadmap.distance(robot.graph, place.or(robot.place), robot.target());
+            way + taken_for + queue as Time * battery.duration + onward
+        };
+        chargers.min_by(|a, b| delay(*a).total_cmp(&delay(*b)))
+    }
+
+    /// When the committed steps of the robot that fills a place end; 0 if there is room.
+    fn taken_until(&self, place: Place) -> Time {
+        let inside = self.robots.iter().filter(|robot| robot.place == Some(place));
+        let is_full = inside.clone().count() >= self.roadmap.capacity(place);
+        inside.filter(|_| is_full).map(|robot| robot.ready).reduce(Time::min).unwrap_or(0.0)
+    }
+}
