@@ -11,6 +11,7 @@
 mod continuity;
 pub(crate) mod edits;
 mod epochs;
+mod futile;
 mod held;
 mod hidden;
 mod injection;

@@ -69,6 +69,13 @@ impl Arbiter {
             AttemptState::InDoubt(reason) => attempt.doubt.as_ref() != Some(reason),
             AttemptState::Ended(_) => true,
         };
+        // The journal gets the verdict, so a replay does not depend on how it is reached.
+        let state = match (state, self.open.with_attempt(&id)) {
+            (AttemptState::Ended(ending), Some(key)) => {
+                AttemptState::Ended(self.judged(&self.open[key], ending))
+            }
+            (state, _) => state,
+        };
         if is_new {
             self.accept(Outside::Attempt { id, state });
         }
