@@ -35,7 +35,7 @@ pub enum Request {
         /// PDDL literals and assignments; all are applied, or none.
         observations: Vec<String>,
     },
-    /// Settles a step that is in doubt.
+    /// Settles a step that is in doubt or overdue.
     Resolve {
         /// The attempt's id.
         attempt: String,
@@ -416,6 +416,21 @@ pub struct RobotStatus {
     /// While its running steps are to hold.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hold: Option<HoldState>,
+    /// Where it is, unless it is between two places.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub place: Option<String>,
+    /// The value of its battery's function.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub charge: Option<f64>,
+    /// The value that takes it from its place to a charger that works, once the team has dispatched a mission.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reserve: Option<f64>,
+    /// For how long its step has been overdue.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overdue_ms: Option<u64>,
+    /// Its last failed step with the executor's words, until that action works for it again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_error: Option<String>,
 }
 
 /// The answer to a request: the missions that it concerns, and for `status` the robots.
@@ -443,7 +458,7 @@ pub struct Answer {
     pub rounds: Option<String>,
 }
 
-/// A change of a mission's state, or of the team's.
+/// A change of a mission's state or of the team's, or a step that is overdue.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Event {
@@ -483,6 +498,16 @@ pub enum EventKind {
     Team {
         /// Whether it is paused now.
         paused: bool,
+    },
+    /// An executor's step has become overdue.
+    #[non_exhaustive]
+    Overdue {
+        /// The robot, or the channel of the equipment.
+        robot: String,
+        /// The step.
+        step: String,
+        /// The id by which `resolve` settles it.
+        attempt: String,
     },
     /// A kind that a later version has added.
     #[serde(other)]

@@ -68,7 +68,7 @@ const TABLE: [Row; 21] = [
     ("observe", Method::POST, "/v1/observations", "observe", View::Nothing,
         "Correct the world state"),
     ("resolve", Method::POST, "/v1/attempts/{attempt}/resolve", "resolve", View::Nothing,
-        "Settle a step that is in doubt"),
+        "Settle a step that is in doubt or overdue"),
     ("leave", Method::POST, "/v1/robots/{robot}/leave", "leave", View::Robot,
         "Take a robot off duty once it has done the steps it was given"),
     ("join", Method::POST, "/v1/robots/{robot}/join", "join", View::Robot,

@@ -112,7 +112,13 @@ fn overview(status: &Answer) -> Value {
     });
     let robots = robots.into_iter().map(|it| {
         let reason = it.reason.as_deref().map(beginning);
-        json!({"name": it.name, "state": it.state, "step": it.step, "load": it.load, "hold": it.hold, "reason": reason})
+        let mut robot = json!({"name": it.name, "state": it.state, "step": it.step, "load": it.load, "hold": it.hold, "reason": reason});
+let last_error = it.last_error.as_deref().map(beginning);
+let gauges = [("place", json!(it.place)), ("charge", json!(it.charge)), ("reserve", json!(it.reserve)), ("overdue_ms", json!(it.overdue_ms)), ("last_error", json!(last_error))];
+for (key, value) in gauges.into_iter().filter(|(_, value)| !value.is_null()) {
+robot[key] = value;
+}
+robot
     });
     let rules = status.rules.iter().map(|rule| {
         json!({"id": rule.id, "text": rule.instruction.as_deref().or(rule.constraint.as_deref()).map(beginning)})

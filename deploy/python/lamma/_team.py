@@ -85,6 +85,11 @@ class Robot:
     attempt: str | None
     load: list[str] = field(default_factory=list, hash=False)
     hold: str | None = None
+    place: str | None = None
+    charge: float | None = None
+    reserve: float | None = None
+    overdue_ms: int | None = None
+    last_error: str | None = None
 
 
 @dataclass(frozen=True)
@@ -147,7 +152,7 @@ class Status:
 
 @dataclass(frozen=True)
 class Event:
-    """A change. The `type` "mission" has `id`, `state` and `reason`; the `type` "team" has `paused`."""
+    """A change. The `type` "mission" has `id`, `state` and `reason`; "team" has `paused`; "overdue" has `robot`, `step` and `attempt`."""
 
     cursor: int
     type: str
@@ -158,6 +163,9 @@ class Event:
     paused: bool | None = None
     steps: int | None = None
     turns: int | None = None
+    robot: str | None = None
+    step: str | None = None
+    attempt: str | None = None
 
 
 class Team:
@@ -275,7 +283,7 @@ class Team:
         self._call("observe", observations=observations)
 
     def resolve(self, attempt: str, done: bool, *observations: str) -> None:
-        """Settle a step that is in doubt."""
+        """Settle a step that is in doubt or overdue."""
         self._call("resolve", attempt=attempt, done=done, observations=observations)
 
     def leave(self, robot: str) -> None:

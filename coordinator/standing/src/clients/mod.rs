@@ -4,6 +4,7 @@
 
 pub(super) mod conversation;
 mod dialogue;
+mod gauges;
 mod interventions;
 mod meter;
 mod objects;

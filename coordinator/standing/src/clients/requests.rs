@@ -11,6 +11,7 @@ use lamma_protocol::internal::{Object, OperatorInput};
 use lamma_protocol::{AgentId, JobId, Tick};
 
 use super::Clients;
+use super::gauges::add_gauges;
 use super::interventions::{Asker, list_rules};
 use super::objects::{forget_removed_robots, ground_goals_again, may_remove};
 use super::pauses::{ask_executors, pause, resume};
@@ -171,7 +172,9 @@ impl Clients {
             Some(id) => look_up(missions, id)?.missions,
             None => missions.all().cloned().collect(),
         };
-        let robots = robot_statuses(cx, missions, &listed_agents(&cx.core));
+        let agents = listed_agents(&cx.core);
+        let mut robots = robot_statuses(cx, missions, &agents);
+        add_gauges(cx, dispatching.plan(), &agents, &mut robots);
         let metrics = id.is_none().then(|| self.meter.metrics(&cx.core, missions));
         let rounds = dispatching.why_rounds(&cx.core, missions).filter(|_| id.is_none());
         Ok(Answer { missions: listed, robots, metrics, rounds, ..list_rules(&cx.core, missions) })

@@ -3,8 +3,10 @@
 use lamma_machine::machine::service::{Service, ServiceView};
 use lamma_pddl::ast::{Comparison, Condition, NumericExpr};
 use lamma_pddl::{Name, suggest};
+use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::Hold;
+use lamma_rolling::Outage;
 
 use crate::api::{HoldState, Rejection, RobotState, RobotStatus};
 use crate::context::Context;
@@ -17,9 +19,14 @@ use crate::vocabulary::{Load, Vocabulary};
 pub(super) fn listed_agents(core: &ServiceView) -> Vec<AgentId> {
     let roster = core.roster();
     let available = roster.available_channels();
-    let out = core.team().channels().filter(|channel| !available.contains(channel));
-    let is_news = |agent: &AgentId| roster.in_doubt.contains(agent) || !roster.is_further_channel(*agent);
-    core.agents().into_iter().chain(out.map(|channel| AgentId(channel as u16)).filter(is_news)).collect()
+    let overdue = Vec::from_iter(core.tempo().overdue(core.now()).map(|attempt| attempt.agent));
+    let is_news = |agent: &AgentId| {
+        let is_out = !available.contains(&agent.index());
+        overdue.contains(agent)
+            || is_out && (roster.in_doubt.contains(agent) || !roster.is_further_channel(*agent))
+    };
+    let channels = core.team().channels().map(|channel| AgentId(channel as u16));
+    core.agents().into_iter().chain(channels.filter(is_news)).collect()
 }
 
 pub(super) fn robot_statuses(cx: &Context, missions: &Missions, agents: &[AgentId]) -> Vec<RobotStatus> {
@@ -128,6 +135,8 @@ fn robot_status(
             .map(|setback| format!("its idle job has no plan: {}", setback.why));
         (RobotState::Idle, chore_of(missions, agent).or(setback))
     };
+    let overdue_since =
+        attempt.and_then(|attempt| cx.unavailable.since(&Outage::Hung(ground_act(&attempt.act))));
     let (hold, of_hold) = hold_status(&cx.core, &cx.robots, agent).unzip();
     RobotStatus {
         name,
@@ -138,6 +147,14 @@ fn robot_status(
         step: step.map(|act| cx.core.team().describe(act)),
         attempt: attempt.map(|attempt| attempt.id.clone()),
         load: load.iter().map(ToString::to_string).collect(),
+        place: None,
+        charge: None,
+        reserve: None,
+        overdue_ms: overdue_since.map(|since| cx.now().since_us(since) / 1_000),
+        last_error: robots
+            .errors
+            .of_robot(agent)
+            .map(|(act, error)| format!("{}: {error}", cx.core.team().describe(act))),
     }
 }
 

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use lamma_machine::machine::service::{Activity, Service, ServiceView};
 use lamma_planning::mission::result::OutcomeKind;
+use lamma_protocol::AgentId;
 
 use super::goals::{has_open_work, note_goal_facts};
 use super::loads::return_loads;
@@ -226,7 +227,9 @@ pub(crate) fn enforce_time_limits(
         let awaits_rest = mission.history.failures > 0 && !roster.resting.is_empty();
         is_awaited && !awaits_rest && mission.since().after_ms(timeout) <= now
     };
-    if roster.in_doubt.is_empty() {
+    // An executor that cannot be started will settle no doubt.
+    let is_broken = |agent: &AgentId| roster.report(*agent).is_some_and(|report| report.broken.is_some());
+    if roster.in_doubt.iter().all(is_broken) {
         for key in missions.keys(has_waited) {
             missions.apply(key, Event::WaitedOut);
         }

@@ -9,10 +9,11 @@ use lamma_machine::machine::service::{Service, ServiceView};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_rolling::{FailingStep, Outage};
 
+use crate::api::EventKind;
 use crate::context::Context;
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Mission, Missions, Phase};
-use crate::robots::backoff_ms;
+use crate::robots::{Robots, backoff_ms};
 use crate::unavailable::Unavailable;
 
 /// A failing step that has a way round it is avoided for at least this long. Each try may cost a robot a detour.
@@ -37,6 +38,7 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
         cx.core.forget_failures(|act| chargers.is_dispatched(&FailingStep::by_anyone(&ground_act(act))));
     }
     cx.list_outages(missions);
+    tell_of_overdue_steps(&cx.core, &mut cx.robots, missions);
     for key in missions.keys(|it| !culprits(it).iter().all(|outage| cx.unavailable.lists(outage))) {
         missions.apply(key, Event::Released);
     }
@@ -57,6 +59,16 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
         Some(key) if missions.is(key, Mission::is_active) => {}
         Some(_) => cx.unavailable.end_trial(cx.core.now()),
         None => begin_trial(&cx.core, &mut cx.unavailable, missions),
+    }
+}
+
+fn tell_of_overdue_steps(core: &ServiceView, robots: &mut Robots, missions: &mut Missions) {
+    robots.overdue.retain(|id| core.view().status().attempts.iter().any(|attempt| attempt.id == *id));
+    for attempt in
+        core.tempo().overdue(core.now()).filter(|attempt| robots.overdue.insert(attempt.id.clone()))
+    {
+        let (robot, step) = (core.name_of(attempt.agent), core.team().describe(&attempt.act));
+        missions.events.push(EventKind::Overdue { robot, step, attempt: attempt.id.clone() });
     }
 }
 

@@ -46,6 +46,7 @@ pub(crate) fn follow(
     for (agent, act) in follow_ended_steps(&cx.core, &mut cx.progress, missions, outbox) {
         cx.progress.steps_ended += 1;
         cx.robots.failures.succeeded(agent, &act);
+        cx.robots.errors.succeeded(agent, &act);
         if !cx.robots.chargers.is_empty() {
             cx.robots.chargers.succeeded(&ground_act(&act));
         }
@@ -224,6 +225,9 @@ fn follow_failures(cx: &mut Context, missions: &mut Missions, plan: Option<&Roll
     for (attempt, reason) in cx.core.view().status().failed.clone() {
         if !cx.robots.failures.is_new(attempt.agent, &attempt.id) {
             continue;
+        }
+        if !attempt.stop {
+            cx.robots.errors.failed(attempt.agent, &attempt.act, &reason);
         }
         let act = ground_act(&attempt.act);
         if !attempt.stop && cx.progress.is_dispatched() && plan.is_some_and(|plan| plan.is_charging(&act)) {

@@ -1,6 +1,7 @@
 //! What a standing team knows of its robots beyond the roster: who is leaving, paused, resting or stranded.
 
 mod chargers;
+mod errors;
 mod failures;
 pub(super) mod range;
 mod ranges;
@@ -12,6 +13,7 @@ use lamma_protocol::AgentId;
 
 use crate::missions::{Mission, Missions};
 use chargers::Chargers;
+use errors::Errors;
 use failures::Failures;
 pub(super) use failures::backoff_ms;
 use ranges::Ranges;
@@ -25,6 +27,9 @@ pub(super) struct Robots {
     /// Those whose running steps are to hold, by name or with the whole team.
     pub held: BTreeSet<AgentId>,
     pub failures: Failures,
+    pub errors: Errors,
+    /// The overdue attempts that an event has told of.
+    pub overdue: BTreeSet<String>,
     pub ranges: Ranges,
     pub chargers: Chargers,
 }

@@ -120,10 +120,11 @@ impl Sources<'_> {
             Outage::Held(act) => format!("{} is held", step(act)),
             Outage::Busy(act) => format!("{} has not ended", step(act)),
             Outage::Failing(failing) | Outage::Charger(failing) => {
-                format!(
-                    "{} keeps failing",
-                    Act::new(&failing.action, failing.actor.iter().chain(&failing.args))
-                )
+                let step = Act::new(&failing.action, failing.actor.iter().chain(&failing.args));
+                match self.robots.errors.of_step(failing) {
+                    Some(error) => format!("{step} keeps failing (\"{error}\")"),
+                    None => format!("{step} keeps failing"),
+                }
             }
             Outage::Equipment => {
                 let first = AgentId(core.team().channels().next().unwrap_or_default() as u16);

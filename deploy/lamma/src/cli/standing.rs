@@ -245,7 +245,7 @@ pub enum ClientCommand {
         #[command(flatten)]
         client: ClientArgs,
     },
-    /// Record the outcome of a step that is in doubt.
+    /// Record the outcome of a step that is in doubt or overdue.
     Resolve {
         /// The attempt, as `lamma status` names it.
         attempt: String,

@@ -9,7 +9,7 @@ use lamma_team::exit;
 use lamma_team::standing::internal::fresh_rule_id;
 use lamma_team::standing::{
     Answer, Client, ClientError, HoldState, Metrics, MissionStatus, Objective, Pause, Request, Resume,
-    RuleStatus, RuleText, State, Submission, TeamDir, Times, fresh_id,
+    RobotState, RobotStatus, RuleStatus, RuleText, State, Submission, TeamDir, Times, fresh_id,
 };
 use lamma_team::text::plain;
 use serde_json::json;
@@ -93,8 +93,13 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
         (Format::Text, Request::Down) => say("the team is down"),
         (Format::Text, Request::Pause) if answer.paused => say("the team is paused; running steps will end"),
         (Format::Text, Request::Pause | Request::Resume) => say("the team goes on"),
-        (Format::Text, Request::Observe { .. } | Request::Resolve { .. }) => {
-            say("the world state is updated")
+        (Format::Text, Request::Resolve { .. }) => say("the world state is updated"),
+        (Format::Text, Request::Observe { .. }) => {
+            say("the world state is updated");
+            // An observation does not end a step that hangs, which may be what the operator has meant.
+            let robots =
+                client.call(&Request::Status { id: None }).map(|status| status.robots).unwrap_or_default();
+            robots.iter().filter_map(advice_if_overdue).for_each(say);
         }
         (Format::Text, Request::Add { name, .. }) => say(format_args!("{} is added", plain(&name))),
         (Format::Text, Request::Remove { name }) => say(format_args!("{} is removed", plain(&name))),
@@ -264,6 +269,32 @@ fn unconfirmed_holds(answer: &Answer) -> Option<String> {
         .then(|| format!("{} {verb} not confirmed the hold, and may still move", names.join(", ")))
 }
 
+/// What there is to say of a robot beside its step.
+pub(super) fn details_of(robot: &RobotStatus) -> Vec<String> {
+    let rounded = |value: f64| (value * 10.0).round() / 10.0;
+    let reserve = robot.reserve.map(|it| format!(" (reserve {})", rounded(it))).unwrap_or_default();
+    let details = [
+        robot.overdue_ms.map(|ms| format!("overdue for {} s", ms / 1_000)),
+        robot.place.as_ref().map(|place| format!("at {place}")),
+        robot.charge.map(|charge| format!("charge {}{reserve}", rounded(charge))),
+        (!robot.load.is_empty()).then(|| format!("carries {}", robot.load.join(", "))),
+        robot.reason.clone(),
+        robot
+            .last_error
+            .as_ref()
+            .filter(|_| robot.state != RobotState::Resting)
+            .map(|error| format!("last error: {error}")),
+    ];
+    details.into_iter().flatten().map(|detail| plain(&detail)).collect()
+}
+
+fn advice_if_overdue(robot: &RobotStatus) -> Option<String> {
+    let (_, (step, attempt)) = robot.overdue_ms.zip(robot.step.as_ref().zip(robot.attempt.as_ref()))?;
+    Some(plain(&format!(
+        "{step} is overdue. If it has stopped for good, settle it with `lamma resolve {attempt} done` or `failed`."
+    )))
+}
+
 fn print(answer: &Answer) {
     if answer.paused {
         say("the team is paused");
@@ -286,11 +317,11 @@ fn print(answer: &Answer) {
     }
     for robot in &answer.robots {
         let attempt = robot.attempt.as_ref().map(|id| format!("attempt {id}"));
-        let load = (!robot.load.is_empty()).then(|| format!("carries {}", robot.load.join(", ")));
-        let details: Vec<String> =
-            [&robot.step, &attempt, &load, &robot.reason].into_iter().flatten().map(|d| plain(d)).collect();
+        let step = [&robot.step, &attempt].into_iter().flatten().map(|detail| plain(detail));
+        let details = Vec::from_iter(step.chain(details_of(robot)));
         say(format!("{:width$}  {:10}  {}", robot.name, robot.state, details.join("; ")).trim_end());
     }
+    answer.robots.iter().filter_map(advice_if_overdue).for_each(say);
     if let Some(metrics) = answer.metrics.as_ref().filter(|_| !answer.missions.is_empty()) {
         say(format_args!("\n{}", describe_metrics(metrics)));
     }

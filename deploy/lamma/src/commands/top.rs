@@ -1,5 +1,6 @@
 //! `lamma top`: a run while it goes on, as a table that is written anew in its place.
 
+use std::collections::BTreeMap;
 use std::io::{IsTerminal, Write};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -11,9 +12,11 @@ use lamma_report::look::reader::Reader;
 use lamma_report::look::team::{Member, State, Team};
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::standing::{Client, Request, RobotStatus, TeamDir};
 use lamma_team::text::plain;
 use rustix::termios::tcgetwinsize;
 
+use super::client::details_of;
 use crate::cli::{Format, TopArgs};
 
 const HEAD: Style = Style::new().bold();
@@ -21,12 +24,22 @@ const BUSY: Style = AnsiColor::Green.on_default();
 const BAD: Style = AnsiColor::Red.on_default().bold();
 const DIM: Style = Style::new().dimmed();
 
+/// What the event log tells of a run, and what a standing team says of its robots.
+#[derive(serde::Serialize)]
+struct Shown<'a> {
+    #[serde(flatten)]
+    team: &'a Team,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    robots: &'a [RobotStatus],
+}
+
 /// Looks at the run until it is over, or once.
 pub fn top(args: &TopArgs) -> Result<u8, Failure> {
     let folder = find::going_on(args.run.run.as_deref())?;
     let mut reader = Reader::open(&folder)?;
     let mut team = Team::new(&reader.begin.run);
     let mut started = Vec::new();
+    let mut client = TeamDir::at(&folder).map(Client::new);
     let (mut before, mut height): (Option<Instant>, usize) = (None, 0);
     loop {
         let events = reader.events();
@@ -40,7 +53,12 @@ pub fn top(args: &TopArgs) -> Result<u8, Failure> {
         let now = Instant::now();
         team.measure(before.map(|before| now - before));
         before = Some(now);
-        if !show(&team, args.format, &mut height) || over || args.once {
+        let status = client
+            .as_mut()
+            .filter(|_| !over)
+            .and_then(|client| client.call(&Request::Status { id: None }).ok());
+        let robots = status.map(|status| status.robots).unwrap_or_default();
+        if !show(&team, &robots, args.format, &mut height) || over || args.once {
             return Ok(exit::SUCCESS);
         }
         std::thread::sleep(Duration::from_secs_f64(args.every));
@@ -54,14 +72,14 @@ fn since(unix_us: u64) -> f64 {
 }
 
 /// Prints the run as it is, on a terminal over what was there; false if nobody reads.
-fn show(team: &Team, format: Format, height: &mut usize) -> bool {
+fn show(team: &Team, robots: &[RobotStatus], format: Format, height: &mut usize) -> bool {
     let mut out = anstream::stdout();
     if format == Format::Json {
-        let json = serde_json::to_string(team).unwrap_or_default();
+        let json = serde_json::to_string(&Shown { team, robots }).unwrap_or_default();
         return writeln!(out, "{json}").is_ok();
     }
     let size = std::io::stdout().is_terminal().then(|| tcgetwinsize(rustix::stdio::stdout()).ok()).flatten();
-    let mut lines = table(team, size.map_or(usize::MAX, |size| usize::from(size.ws_col).max(40)));
+    let mut lines = table(team, robots, size.map_or(usize::MAX, |size| usize::from(size.ws_col).max(40)));
     let Some(size) = size else {
         lines.push(String::new());
         return writeln!(out, "{}", lines.join("\n")).is_ok();
@@ -79,7 +97,7 @@ fn show(team: &Team, format: Format, height: &mut usize) -> bool {
 }
 
 /// The table, its lines cut to the width.
-fn table(team: &Team, width: usize) -> Vec<String> {
+fn table(team: &Team, robots: &[RobotStatus], width: usize) -> Vec<String> {
     let cut = |text: &str, width: usize| -> String {
         if text.chars().count() <= width {
             text.into()
@@ -101,11 +119,13 @@ fn table(team: &Team, width: usize) -> Vec<String> {
         format!("{DIM}{}{DIM:#}", cut(&columns, width)),
     ];
     let mut seen = Vec::new();
+    let statuses = BTreeMap::from_iter(robots.iter().map(|robot| (&robot.name, robot)));
     for member in &team.members {
         // Robots that share a process share what it uses.
         let shared = member.pid.is_some() && seen.contains(&member.pid);
         seen.push(member.pid);
-        let text = cut(&row(member, names, shared), width);
+        let details = statuses.get(&member.name).map(|robot| details_of(robot)).unwrap_or_default();
+        let text = cut(&row(member, details, names, shared), width);
         let style = match member.state {
             State::Acting | State::Planning => BUSY,
             State::Lost => BAD,
@@ -117,7 +137,8 @@ fn table(team: &Team, width: usize) -> Vec<String> {
     lines
 }
 
-fn row(member: &Member, names: usize, shared: bool) -> String {
+fn row(member: &Member, mut details: Vec<String>, names: usize, shared: bool) -> String {
+    details.splice(..0, (!member.what.is_empty()).then(|| plain(&member.what)));
     let step = if member.steps > 0 { format!("{}/{}", member.step, member.steps) } else { "-".into() };
     let used =
         |value: Option<String>| if shared { "\"".to_string() } else { value.unwrap_or_else(|| "-".into()) };
@@ -129,6 +150,6 @@ fn row(member: &Member, names: usize, shared: bool) -> String {
         member.state.name(),
         member.messages,
         member.restarts,
-        plain(&member.what)
+        details.join("; ")
     )
 }

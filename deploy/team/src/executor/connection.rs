@@ -20,6 +20,7 @@ use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
 use super::endpoint::Endpoint;
+use super::error_output::ErrorOutput;
 use super::group::Group;
 use super::vehicles::{Site, VehicleLink};
 
@@ -175,7 +176,9 @@ impl Connection {
             command.current_dir(directory);
         }
         let group = Group::new()?;
-        let mut child = group.spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()))?;
+        let mut child =
+            group.spawn(command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()))?;
+        let errors = ErrorOutput::follow(child.stderr.take().ok_or(io::ErrorKind::BrokenPipe)?)?;
         let (output, input) = child.stdout.take().zip(child.stdin.take()).ok_or(io::ErrorKind::BrokenPipe)?;
         let output = pipe::Receiver::from_owned_fd(output.into())?;
         let input = pipe::Sender::from_owned_fd(input.into())?;
@@ -193,10 +196,14 @@ impl Connection {
         // Dropping the group has killed the child, unless it had left the group.
         let _ = child.kill();
         let status = child.wait()?;
-        Ok(match status.code() {
-            Some(127) => (life, "ended with status 127 (command not found)".into()),
-            Some(code) => (life, format!("ended with status {code}")),
-            None => (life, format!("was killed by signal {}", status.signal().unwrap_or_default())),
+        let how = match status.code() {
+            Some(127) => "ended with status 127 (command not found)".into(),
+            Some(code) => format!("ended with status {code}"),
+            None => format!("was killed by signal {}", status.signal().unwrap_or_default()),
+        };
+        Ok(match errors.last_line(GRACE).await {
+            Some(line) => (life, format!("{how} after \"{line}\"")),
+            None => (life, how),
         })
     }
 

@@ -3,6 +3,7 @@
 mod connection;
 mod endpoint;
 mod equipment;
+mod error_output;
 mod group;
 mod ledger;
 mod port;
