@@ -164,6 +164,15 @@ pub enum OperatorInput {
     Withdraw(Vec<String>),
     /// Makes withdrawn facts true again, but for those that have been observed since.
     Restore(Vec<String>),
+    /// Settles an attempt that still runs, since the operator has seen it come to a stop.
+    Overrule {
+        /// Its id.
+        attempt: String,
+        /// Whether the action had its effects.
+        done: bool,
+        /// Corrections, applied afterwards.
+        observed: Vec<String>,
+    },
 }
 
 /// An object that the world's files do not declare.

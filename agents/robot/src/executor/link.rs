@@ -260,6 +260,13 @@ impl Link {
             };
             self.open.push(open);
         }
+        // The operator has settled these while they ran, so they must not go on.
+        let can_stop = self.connection.as_ref().is_some_and(|connection| connection.hello.stop);
+        for open in
+            known.into_iter().filter(|it| can_stop && it.state == AttemptState::Running && !it.told.stop)
+        {
+            self.commands.push_front(ToExecutor::Stop { id: open.attempt.id });
+        }
         self.instruct();
     }
 

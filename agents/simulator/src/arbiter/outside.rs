@@ -34,7 +34,7 @@ enum Rejection {
     Rule(#[from] RuleError),
     #[error("no attempt `{0}` is open; `lamma status` lists those that are")]
     NoAttempt(String),
-    #[error("the attempt `{0}` is running; only one that is in doubt can be resolved")]
+    #[error("the attempt `{0}` is running; only one that is in doubt or overdue can be resolved")]
     Running(String),
     #[error("the attempt `{0}` follows `{1}`: resolve that one first")]
     Behind(String, String),
@@ -169,17 +169,12 @@ impl Arbiter {
         match what {
             OperatorInput::Observe(texts) => self.observe(None, &texts)?,
             OperatorInput::Resolve { attempt, done, observed } => {
-                let key = self.find_attempt(&attempt)?;
-                if !self.open[key].is_in_doubt() {
+                if !self.open[self.find_attempt(&attempt)?].is_in_doubt() {
                     return Err(Rejection::Running(attempt));
                 }
-                if let Some(first) = self.steps_before(key).find_map(|open| open.begun.attempt.as_ref()) {
-                    return Err(Rejection::Behind(attempt, first.id.clone()));
-                }
-                self.observable.parse(&self.interpreter, &observed)?;
-                let failure = (!done).then(|| "the operator says so".into());
-                self.conclude(key, Ending { failure, observed });
+                self.resolve(attempt, done, observed)?;
             }
+            OperatorInput::Overrule { attempt, done, observed } => self.resolve(attempt, done, observed)?,
             OperatorInput::Stop { attempt } => {
                 let key = self.find_attempt(&attempt)?;
                 self.open[key].ask_to_stop();
@@ -201,6 +196,18 @@ impl Arbiter {
             OperatorInput::Reveal => self.reveal(),
             _ => return Err(Rejection::Unsupported),
         }
+        Ok(())
+    }
+
+    /// Ends an attempt as the operator says.
+    fn resolve(&mut self, attempt: String, done: bool, observed: Vec<String>) -> Result<(), Rejection> {
+        let key = self.find_attempt(&attempt)?;
+        if let Some(first) = self.steps_before(key).find_map(|open| open.begun.attempt.as_ref()) {
+            return Err(Rejection::Behind(attempt, first.id.clone()));
+        }
+        self.observable.parse(&self.interpreter, &observed)?;
+        let failure = (!done).then(|| "the operator says so".into());
+        self.conclude(key, Ending { failure, observed });
         Ok(())
     }
 

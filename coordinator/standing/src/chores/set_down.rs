@@ -76,6 +76,9 @@ impl SetDowns {
                 continue;
             };
             let goal = all(facts.into_iter().map(|atom| condition_of(&Literal { atom, holds: true })));
+            for key in missions.keys(|mission| !mission.is_chore() && mission.names(&object)) {
+                missions.edit(key, |mission| mission.has_set_down = true);
+            }
             let robot = core.name_of(carrier);
             let mut task = MissionSpec::of_goal(&goal);
             task.subgoals[0].text = goal.to_string();

@@ -115,6 +115,11 @@ impl Clients {
             }
             Request::RemoveRule { id } => OperatorInput::RemoveRule { id },
             Request::Observe { observations } => OperatorInput::Observe(observations),
+            Request::Resolve { attempt, done, observations: observed }
+                if cx.core.tempo().overdue(cx.now()).any(|it| it.id == attempt) =>
+            {
+                OperatorInput::Overrule { attempt, done, observed }
+            }
             Request::Resolve { attempt, done, observations: observed } => {
                 OperatorInput::Resolve { attempt, done, observed }
             }

@@ -246,6 +246,9 @@ impl Dispatching {
         ) {
             let committed = self.commit_steps(cx, missions);
             self.hand_out_steps(cx, missions, &committed);
+            for key in self.plan.iter_mut().flat_map(|plan| std::mem::take(&mut plan.interrupted)) {
+                missions.edit(key, |mission| mission.has_set_down = true);
+            }
         }
         self.end_spent_missions(cx, missions);
         self.review(cx, missions);

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term, TypedName};
 use lamma_pddl::internal::{all, not};
-use lamma_pddl::{parse_condition, parse_ground_atom};
+use lamma_pddl::{Name, parse_condition, parse_ground_atom};
 use lamma_planner::Literal;
 use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::constraints::MissionConstraint;
@@ -66,8 +66,10 @@ pub(crate) fn return_loads(
         ended.status.robots.contains(&core.name_of(load.carrier))
             && !missions.submitted().any(|other| other.names(&load.object))
     });
+    let strays = stray_loads(core, vocabulary, missions, ended, facts);
     let is_of_load = |origin: &&String| {
-        parse_ground_atom(origin).is_ok_and(|fact| loads.iter().any(|load| fact.args.contains(&load.object)))
+        let mut objects = loads.iter().map(|load| &load.object).chain(&strays);
+        parse_ground_atom(origin).is_ok_and(|fact| objects.any(|object| fact.args.contains(object)))
     };
     let origins = ended.origins.iter().flatten().filter(is_of_load);
     let mut parts: Vec<Condition> = origins.filter_map(|origin| parse_condition(origin).ok()).collect();
@@ -101,6 +103,30 @@ pub(crate) fn return_loads(
         mission.status.robots.clone_from(&ended.status.robots);
         mission.revoked = revoked;
     });
+}
+
+/// The loads of an ended mission that were set down on the way, and lie neither at their origins nor where its goal wants them.
+fn stray_loads(
+    core: &ServiceView,
+    vocabulary: &Vocabulary,
+    missions: &Missions,
+    ended: &Mission,
+    facts: &BTreeSet<GroundAtom>,
+) -> Vec<Name> {
+    if !ended.has_set_down || !ended.revoked.is_empty() {
+        return Vec::new();
+    }
+    let goals = ground_goals(core, ended).unwrap_or_default();
+    let wanted = BTreeSet::from_iter(goals.iter().flat_map(|goal| goal.literals()).map(|it| &it.atom));
+    let origins = ended.origins.iter().flatten().filter_map(|origin| parse_ground_atom(origin).ok());
+    let lying = |fact: &GroundAtom| {
+        Some(vocabulary.roles.lying(fact, |name| core.team().member(name).is_some())?.object().clone())
+    };
+    let delivered =
+        BTreeSet::from_iter(wanted.into_iter().filter(|fact| facts.contains(fact)).filter_map(lying));
+    let moved = origins.filter(|origin| !facts.contains(origin)).filter_map(|origin| lying(&origin));
+    let strays = moved.filter(|load| !delivered.contains(load));
+    strays.filter(|load| !missions.submitted().any(|other| other.names(load))).collect()
 }
 
 /// Sends a load that cannot go back to any other place that takes it. Says whether the mission is such a return.

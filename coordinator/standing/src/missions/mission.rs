@@ -119,6 +119,8 @@ pub(crate) struct Mission {
     pub revoked: Vec<String>,
     /// The load cannot go back, so its goal is any other place.
     pub is_diverted: bool,
+    /// A robot has had to set one of its loads down on the way.
+    pub has_set_down: bool,
     /// The logical time that its last plan takes after the present stage.
     pub later_time: f64,
     /// The logical time from which its plan no longer has to stand still for a timed literal.
@@ -226,6 +228,7 @@ impl Mission {
             origins: None,
             revoked: Vec::new(),
             is_diverted: false,
+            has_set_down: false,
             later_time: 0.0,
             not_before: None,
             ledger: Ledger::default(),

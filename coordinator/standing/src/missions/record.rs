@@ -59,6 +59,8 @@ pub(crate) struct MissionRecord {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_diverted: bool,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    has_set_down: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pressed: bool,
     #[serde(default)]
     overruns: u32,
@@ -141,6 +143,7 @@ impl From<&Mission> for MissionRecord {
             origins: mission.origins.clone(),
             revoked: mission.revoked.clone(),
             is_diverted: mission.is_diverted,
+            has_set_down: mission.has_set_down,
             pressed: mission.ageing.is_pressed,
             overruns: mission.history.overruns,
             is_unproved: matches!(mission.phase, Phase::Blocked { is_proved: false, .. }),
@@ -176,6 +179,7 @@ impl From<MissionRecord> for Mission {
             origins: record.origins,
             revoked: record.revoked,
             is_diverted: record.is_diverted,
+            has_set_down: record.has_set_down,
             ledger: record.ledger,
             ageing: Ageing { overtaken: record.overtaken, passed: 0, is_pressed: record.pressed },
             history: History {
