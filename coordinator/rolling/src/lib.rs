@@ -34,6 +34,6 @@ pub use floor::Availability;
 pub use lamma_dispatch::{Duty, Retry, Urgency};
 pub use outage::{FailingStep, Outage};
 pub use projection::{Committed, Kind, Semantics, Unended};
-pub use rolling::{Outlook, RollingPlan, Situation, Thrift};
+pub use rolling::{Outlook, RollingPlan, Situation};
 pub use rules::Restraints;
-pub use whole_plan::{Misfit, Ordering, WholePlan};
+pub use whole_plan::{Misfit, Ordering, Thrift, WholePlan};

@@ -41,7 +41,6 @@ use super::stays::Stays;
 use super::timed_plan::TimedPlan;
 use super::whole_plan::{Misfit, Ordering, WholePlan};
 use super::work_log::{Settlement, WorkLog};
-pub use energy::Thrift;
 
 /// Numbers that differ by less are the same.
 const TOLERANCE: f64 = 1e-6;

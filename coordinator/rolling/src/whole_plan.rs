@@ -14,7 +14,7 @@ use lamma_protocol::message::Act;
 use lamma_structure::Roles;
 
 use super::projection::{Kind, Projection, Semantics, Trial};
-use super::rolling::Thrift;
+
 use super::rules::Restraints;
 
 pub struct WholePlan {
@@ -28,6 +28,16 @@ pub struct WholePlan {
     /// The members that its goal names.
     pub named: BTreeSet<usize>,
     pub thrift: Thrift,
+}
+
+/// What a whole plan has to leave its robots.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Thrift {
+    /// The fallback allowance at every step, and the jam margin too at the end.
+    WorkingLevel,
+    Reserve,
+    /// The reserve, if the steps use no more than the model says.
+    ModelsReserve,
 }
 
 /// How the steps of a whole plan are ordered when it is committed.

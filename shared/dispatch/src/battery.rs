@@ -39,10 +39,13 @@ impl Dispatcher {
         present.unwrap_or(&graph.usual_reserves)
     }
 
+    /// Whether a robot has these reserves. One that is not sure to reach any charger may try with less.
     fn may_reach(&self, robot: &Robot, reserves: &Reserves) -> bool {
-        robot
-            .place
-            .is_some_and(|place| self.roadmap.policy.may_reach(robot.charge, reserves.at(place, robot.pose)))
+        let Some(place) = robot.place else { return false };
+        let [way, nearest] =
+            [reserves, &self.roadmap.graphs[robot.graph].usual_reserves].map(|it| it.at(place, robot.pose));
+        covers(robot.charge, way)
+            || !covers(robot.charge, nearest) && self.roadmap.policy.may_reach(robot.charge, way)
     }
 
     /// The reserves that work should leave a robot.

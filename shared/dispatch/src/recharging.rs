@@ -165,7 +165,7 @@ impl Dispatcher {
                 // Driving from one dead charger to another would use up its battery.
                 let is_at_another =
                     robot.place.is_some_and(|at| at != charger && battery.chargers.contains(&Some(at)));
-                !is_at_another && self.roadmap.policy.may_reach(robot.charge, way)
+                !is_at_another && (robot.place == Some(charger) || covers(robot.charge, way))
             };
             let stop = Stop { place: Some(charger), duration: battery.duration, energy: 0.0 };
             // A full battery shows nothing.

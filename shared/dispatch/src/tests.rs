@@ -230,7 +230,7 @@ fn a_robot_without_a_way_to_a_charger_gets_no_job_beyond_its_charge() {
 }
 
 #[test]
-fn a_charger_that_gives_less_than_is_wanted_is_used_once() {
+fn a_charger_that_gives_less_than_is_wanted_is_used_once_for_a_job() {
     let reserves = (0..24).map(|place| f64::from(place % 12 + place / 12)).collect();
     let battery = Battery { chargers: vec![Some(0)], reserves, range: 80.0, duration: 3.0 };
     let mut simulation = Simulation::new(grid_with(&["............"; 2], Some(battery)), &[1, 23]);
@@ -240,7 +240,8 @@ fn a_charger_that_gives_less_than_is_wanted_is_used_once() {
     simulation.dispatcher.set_duty(RobotId(1), Duty::Out, 1.0);
     simulation.order(0, 2, 11, ORDINARY);
     assert!((0..100).any(|_| !simulation.tick()), "the robot never comes to rest");
-    assert_eq!(count(&simulation, |deed| *deed == Deed::Recharge), 1);
+    // Once for the job, and once since the job has left it below its working level.
+    assert_eq!(count(&simulation, |deed| *deed == Deed::Recharge), 2);
     assert_eq!(count(&simulation, |deed| matches!(deed, Deed::Unload(_))), 1);
 }
 

@@ -13,17 +13,7 @@ use super::RollingPlan;
 use crate::charges::policy_of;
 use crate::outage::{FailingStep, Outage};
 use crate::projection::Semantics;
-use crate::whole_plan::WholePlan;
-
-/// What a whole plan has to leave its robots.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Thrift {
-    /// The fallback allowance at every step, and the jam margin too at the end.
-    WorkingLevel,
-    Reserve,
-    /// The reserve, if the steps use no more than the model says.
-    ModelsReserve,
-}
+use crate::whole_plan::{Thrift, WholePlan};
 
 impl RollingPlan {
     /// Says how much charge the robots keep from now on.
