@@ -17,17 +17,10 @@ use crate::lifecycle::goals::parts_of;
 use crate::lifecycle::tidying::tidies;
 use crate::lifecycle::verdicts::{give_up, no_plan, request_plan, verdict};
 use crate::missions::escalation::Approach;
+use crate::missions::retry::Company;
 use crate::missions::{Event, Key, Mission, Missions, Phase};
 use crate::progress::Progress;
 use crate::vocabulary::Vocabulary;
-
-/// A mission whose jobs have come to nothing so often goes to the next stronger planner. Bidding again is cheap and outlasts a
-/// passing hindrance, but delays a mission that needs a planner.
-const MOST_FAILURES: u32 = 2;
-/// The strongest planner begins anew at most so often. More restarts save more missions, and report a hopeless one later.
-const MOST_RESTARTS: u32 = 3;
-/// A mission goes to the next stronger planner once so many of its plans have been outdated.
-const MOST_OUTDATED: u32 = 5;
 
 impl Dispatching {
     /// Withdraws a mission's jobs, so that it is bid for from the present state.
@@ -41,15 +34,15 @@ impl Dispatching {
     /// Has a mission bid for again whose jobs have come to nothing.
     pub(super) fn bid_again(&mut self, cx: &Context, missions: &mut Missions, key: Key) {
         self.renew_bids(key);
-        missions.note(key, |mission| mission.escalation.failures += 1);
-        if missions.is(key, |mission| mission.escalation.failures >= MOST_FAILURES) {
+        missions.note(key, |mission| mission.escalation.tries.note_failure());
+        if missions.is(key, |mission| mission.escalation.tries.has_failed_too_often()) {
             self.escalate(cx, missions, key);
         }
     }
 
     pub fn count_outdated_plan(&mut self, cx: &Context, missions: &mut Missions, key: Key) {
-        missions.note(key, |mission| mission.escalation.outdated += 1);
-        if missions.is(key, |mission| mission.escalation.outdated >= MOST_OUTDATED) {
+        missions.note(key, |mission| mission.escalation.tries.note_outdated_plan());
+        if missions.is(key, |mission| mission.escalation.tries.is_outdated_too_often()) {
             self.escalate(cx, missions, key);
         }
         self.seen.missions = None;
@@ -57,8 +50,8 @@ impl Dispatching {
 
     /// Gives a mission to the next stronger planner.
     ///
-    /// A whole plan is at once the best while no other robots drive. While they do, a short search first checks that the
-    /// mission is possible at all, since an impossible one would keep the planner from the others.
+    /// While other robots drive, a short search first checks that the mission is possible at all, since an impossible one would
+    /// keep the planner from the others.
     pub(super) fn escalate(&mut self, cx: &Context, missions: &mut Missions, key: Key) {
         let has_others = self.has_others_than(key);
         let Some(mission) = missions.get(key).filter(|mission| mission.phase().is_admissible()) else {
@@ -75,7 +68,7 @@ impl Dispatching {
             );
         }
         let has_plan = mission.prepared().is_some();
-        // Without a map, jobs also overlap with those of the missions that are still being planned.
+
         let shares_machines = self.plan.as_ref().is_some_and(|plan| !plan.has_map())
             && missions.submitted().any(|other| other.key != key && other.is_active());
         let (approach, is_chore) = (mission.escalation.approach, mission.is_chore());
@@ -86,23 +79,19 @@ impl Dispatching {
         if approach == Approach::Bids {
             missions.note(key, |mission| mission.history.retry.note_failed_bids(cx.generation));
         }
-        match approach {
-            Approach::Bids if (has_others || shares_machines) && !is_chore => {
-                missions.set_approach(key, Approach::PlannedWork);
-                if !has_plan {
+        match approach.stronger(Company { has_others, shares_machines }, is_chore) {
+            Some(next) => {
+                // Its plan has not allowed for the other robots' work, and would be outdated.
+                if approach == Approach::PlannedWork && has_others {
+                    missions.drop_plan(key);
+                }
+                missions.set_approach(key, next);
+                if next == Approach::PlannedWork && !has_plan {
                     missions.apply(key, Event::Suspected(None));
                 }
             }
-            // Its plan has not allowed for the other robots' work, and would be outdated.
-            Approach::PlannedWork if has_others => {
-                missions.drop_plan(key);
-                missions.set_approach(key, Approach::WholePlan);
-            }
-            Approach::Bids | Approach::Scheduled | Approach::PlannedWork => {
-                missions.set_approach(key, Approach::WholePlan);
-            }
-            Approach::WholePlan | Approach::Round if self.plan_after_others(missions, key) => {}
-            Approach::WholePlan | Approach::Round => {
+            None if self.plan_after_others(missions, key) => {}
+            None => {
                 let why = "its plans keep coming to nothing".to_owned();
                 if cx.unavailable.suspects_of(key).next().is_some() {
                     let verdict = verdict(cx, OutcomeKind::GaveUp, why);
@@ -119,8 +108,9 @@ impl Dispatching {
     /// Has a mission whose whole plans have come to nothing planned anew, once the missions that are under way have ended.
     /// False if that has been tried often enough.
     pub fn plan_after_others(&self, missions: &mut Missions, key: Key) -> bool {
-        let restarts = missions.get(key).filter(|it| !it.is_chore()).map(|it| it.escalation.restarts);
-        let Some(restarts) = restarts.filter(|restarts| *restarts < MOST_RESTARTS) else { return false };
+        let tries =
+            missions.get(key).filter(|it| !it.is_chore()).and_then(|it| it.escalation.tries.restarted());
+        let Some(tries) = tries else { return false };
         let others = self.eligible.iter().filter_map(|other| missions.get(*other));
         // Waiting only for missions that wait for none rules out a circle, also after a repair.
         let waits = |it: &Mission| it.behind.iter().any(|other| missions.is(*other, Mission::competes));
@@ -128,7 +118,7 @@ impl Dispatching {
             others.filter(|it| it.key != key && !it.is_chore() && !waits(it)).map(|it| it.key).collect();
         missions.set_approach(key, Approach::WholePlan);
         missions.edit(key, |mission| {
-            mission.escalation.restarts = restarts + 1;
+            mission.escalation.tries = tries;
             mission.behind = others;
         });
         true

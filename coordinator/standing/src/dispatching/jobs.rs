@@ -299,11 +299,8 @@ impl Dispatching {
         }
         missions.note(key, |mission| {
             mission.later_time = mission.time_after_stage().unwrap_or(0.0);
-            // A search for what is hidden is not expected to reach the goal.
-            if mission.prepared().is_some_and(|prepared| prepared.is_search()) {
-                mission.escalation.failures = 0;
-            }
-            mission.escalation.outdated = 0;
+            let is_search = mission.prepared().is_some_and(|prepared| prepared.is_search());
+            mission.escalation.tries.note_placed(is_search);
             mission.escalation.reserved.clear();
         });
         missions.drop_plan(key);

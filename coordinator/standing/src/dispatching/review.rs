@@ -120,7 +120,7 @@ impl Dispatching {
                 }
                 (Outlook::Closed, _) if has_reservations => {}
                 (Outlook::OutOfRange, _) => {
-                    missions.note(key, |mission| mission.history.is_out_of_range = true);
+                    missions.note(key, |mission| mission.history.retry.note_out_of_range());
                     self.bid_again(cx, missions, key);
                 }
                 (Outlook::Impossible | Outlook::Closed, _) => self.bid_again(cx, missions, key),

@@ -23,20 +23,6 @@ use crate::lifecycle::verdicts::{block, obstruct, verdict};
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions};
 
-/// After so many plans in a row that leave a robot too little charge, the reserve alone has to do. After the second number,
-/// the mission is blocked.
-const DRAINING_PLANS: (u32, u32) = (2, 5);
-
-/// What a mission's next whole plan has to leave its robots. A charger that is dead is waited for, and no reason to count on
-/// the model's drain.
-fn thrift(cx: &Context, mission: &Mission) -> Thrift {
-    match (mission.history.is_out_of_range, mission.history.draining_plans) {
-        (true, 1..) if cx.robots.chargers.is_empty() => Thrift::ModelsReserve,
-        (false, count) if count < DRAINING_PLANS.0 => Thrift::WorkingLevel,
-        _ => Thrift::Reserve,
-    }
-}
-
 fn whole_plan(cx: &Context, mission: &Mission) -> Option<WholePlan> {
     let core = &cx.core;
     let acts = mission.planned_acts()?;
@@ -57,7 +43,14 @@ fn whole_plan(cx: &Context, mission: &Mission) -> Option<WholePlan> {
         let ground = core.interpreter().ground_condition(&subgoal.goal).ok();
         named.extend(ground.iter().flat_map(conjuncts).filter_map(only_member));
     }
-    Some(WholePlan { mission: mission.key, acts, steps, is_search, named, thrift: thrift(cx, mission) })
+    Some(WholePlan {
+        mission: mission.key,
+        acts,
+        steps,
+        is_search,
+        named,
+        thrift: mission.history.retry.thrift(cx.robots.chargers.is_empty()),
+    })
 }
 
 fn needs_clock(core: &ServiceView, missions: &Missions, whole: &WholePlan) -> bool {
@@ -80,9 +73,7 @@ fn meet_obstacle(cx: &Context, missions: &mut Missions, key: Key, outage: Outage
 
 /// Tells the user if a plan that has been committed does without the drain factor.
 fn note_thrift(core: &ServiceView, missions: &mut Missions, whole: &WholePlan) {
-    missions.note(whole.mission, |mission| {
-        (mission.history.draining_plans, mission.history.is_out_of_range) = (0, false)
-    });
+    missions.note(whole.mission, |mission| mission.history.retry.forget_charge());
     let factor = core.energy_policy().drain_factor;
     let note = format!(
         "no battery lasts for it at a drain_factor of {factor}, so its plan counts on the domain's own energies"
@@ -191,13 +182,13 @@ impl Dispatching {
         }
         self.has_news = true;
         missions.note(key, |mission| {
-            mission.history.draining_plans += 1;
+            mission.history.retry.note_draining_plan();
             mission.history.has_had_jobs = true;
         });
         let Some(mission) = missions.get(key) else { return };
         let dead = cx.unavailable.dead_chargers();
-        if mission.history.draining_plans >= DRAINING_PLANS.1 {
-            missions.note(key, |mission| mission.history.draining_plans = 0);
+        if mission.history.retry.drains_too_often() {
+            missions.note(key, |mission| mission.history.retry.forget_charge());
             if !dead.is_empty() {
                 return obstruct(cx, missions, key, dead);
             }

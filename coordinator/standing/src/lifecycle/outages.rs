@@ -18,8 +18,6 @@ use crate::unavailable::Unavailable;
 
 /// A failing step that has a way round it is avoided for at least this long. Each try may cost a robot a detour.
 const AVOIDED_MS: u64 = 60_000;
-/// The failures after which a step is first avoided.
-const FIRST_TRIES: u32 = 3;
 
 pub(crate) fn culprits(mission: &Mission) -> &[Outage] {
     match mission.phase() {
@@ -92,7 +90,7 @@ fn forget_old_failures(core: &mut Service, unavailable: &Unavailable, missions: 
     let old = unavailable.failing_steps().filter(|(_, tried_at)| tried_at.after_ms(AVOIDED_MS) <= now);
     let old: Vec<FailingStep> = old.map(|(step, _)| step.clone()).collect();
     // A mission that has met a failure may still be on its way round it.
-    if !old.is_empty() && !missions.open().any(|it| it.is_active() && it.history.failures > 0) {
+    if !old.is_empty() && !missions.open().any(|it| it.is_active() && it.history.retry.failed_steps > 0) {
         core.forget_failures(|act| old.iter().any(|step| step.is(&ground_act(act))));
     }
 }
@@ -110,12 +108,13 @@ fn begin_trial(core: &ServiceView, unavailable: &mut Unavailable, missions: &mut
     let is_due = |mission: &&Mission| {
         culprits(mission).iter().all(|outage| {
             // A mission that waits alone may have been submitted because of the repair, so only its own failures count.
-            let own_pauses = mission.history.failures.saturating_sub(FIRST_TRIES);
+            let own_pauses = mission.history.retry.pauses();
             let pauses = if waiting.len() == 1 { own_pauses } else { unavailable.trials(outage) };
             unavailable.since(outage).is_some_and(|at| at.after_ms(backoff_ms(pauses)) <= core.now())
         })
     };
-    let chosen = waiting.iter().copied().rev().filter(is_due).max_by_key(|mission| mission.history.failures);
+    let chosen =
+        waiting.iter().copied().rev().filter(is_due).max_by_key(|mission| mission.history.retry.failed_steps);
     let Some((key, steps)) = chosen.map(|mission| (mission.key, culprits(mission).to_vec())) else { return };
     unavailable.begin_trial(key, steps);
     missions.apply(key, Event::Released);

@@ -32,10 +32,6 @@ use crate::progress::{PlannedStep, Progress};
 use crate::unavailable::{Streaks, Unavailable};
 use crate::vocabulary::Vocabulary;
 
-/// Failed or refused steps after which a mission is given up. A higher limit survives longer faults, but keeps robots
-/// on a hopeless mission for longer.
-const MAX_FAILURES: u32 = 24;
-
 /// Takes note of what a new frame shows.
 pub(crate) fn follow(
     cx: &mut Context,
@@ -324,10 +320,14 @@ fn charge(
 ) {
     unavailable.note_failure(&ground_act(act), core.now());
     for &key in owners {
-        missions.edit(key, |mission| mission.history.failures += 1);
-        if missions.is(key, |mission| mission.history.failures >= MAX_FAILURES) {
-            let why =
-                format!("{MAX_FAILURES} steps have failed; last: {}: {reason}", core.team().describe(act));
+        missions.edit(key, |mission| mission.history.retry.failed_steps += 1);
+        let retry = missions.get(key).map(|mission| &mission.history.retry);
+        if let Some(retry) = retry.filter(|retry| retry.has_too_many_failed_steps()) {
+            let why = format!(
+                "{} steps have failed; last: {}: {reason}",
+                retry.failed_steps,
+                core.team().describe(act)
+            );
             fail(core, vocabulary, missions, key, OutcomeKind::GaveUp, why);
         }
     }

@@ -78,7 +78,10 @@ pub(crate) fn restore_for(core: &ServiceView, missions: &Missions, keys: &[Key])
 /// Whether a mission stays in this round, or joins the next, for its restoring steps, even if its goal holds. After a
 /// failed step it does not, since further failures would count against it.
 pub(crate) fn has_restoring_steps_left(core: &ServiceView, mission: &Mission) -> bool {
-    if mission.ledger.is_empty() || mission.history.failures > 0 || core.roster().available().is_empty() {
+    if mission.ledger.is_empty()
+        || mission.history.retry.failed_steps > 0
+        || core.roster().available().is_empty()
+    {
         return false;
     }
     let Some(state) = core.world_state() else { return false };

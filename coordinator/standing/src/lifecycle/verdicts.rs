@@ -28,8 +28,6 @@ use crate::missions::escalation::{Approach, Escalation};
 use crate::missions::{Chore, Event, Key, Mission, Missions, Reason, Verdict};
 use crate::unavailable::Unavailable;
 
-/// A mission that has no way round a failing step fails once this many of its own steps have failed.
-const MOST_TRIES: u32 = 8;
 /// So many rules are named in a reason.
 const MOST_RULES: usize = 5;
 
@@ -123,7 +121,7 @@ pub(crate) fn give_up(
     why: String,
 ) {
     // A mission that robots stood in the way of is only blocked: they may be moved, or go off duty.
-    if missions.is(key, |it| it.history.obstruction.is_some() && it.history.failures == 0) {
+    if missions.is(key, |it| it.history.obstruction.is_some() && it.history.retry.failed_steps == 0) {
         block(cx, missions, plan, key, verdict(cx, kind, why));
     } else {
         fail(&cx.core, &cx.vocabulary, missions, key, kind, why);
@@ -160,7 +158,7 @@ pub(crate) fn hindered(
         // Absent equipment blocks the mission, as an absent robot does. Equipment that only hangs may go on at any
         // moment.
         block(cx, missions, plan, key, Verdict { generation, ..verdict(cx, OutcomeKind::GaveUp, words) });
-    } else if is_failing && missions.is(key, |mission| mission.history.failures >= MOST_TRIES) {
+    } else if is_failing && missions.is(key, |mission| mission.history.retry.has_tried_enough()) {
         let why = match evidence {
             Evidence::Certain => format!("{words}, and there is no way without it"),
             Evidence::SearchGaveUp(_) => format!("{words}, and no way without it was found"),
@@ -242,7 +240,7 @@ pub(crate) fn block(
     let why = Reason::NoPlan(in_full(&cx.core, &cx.unavailable, plan, mission, why));
     let outcome = is_settled.then_some(kind);
     missions.note(key, |mission| {
-        mission.history.failed_rounds = 1;
+        mission.history.retry.failed_rounds = 1;
         mission.escalation = Escalation::default();
     });
     missions.apply(key, Event::NoPlan { why, is_proved, outcome, is_stale });

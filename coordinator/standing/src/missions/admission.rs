@@ -178,7 +178,7 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
         let outranks = !rejoins && least_running.is_some_and(|least| rank(mission) > least);
         let needs_robot =
             !(outranks || mission.has_begun() || mission.status.submission.deadline_ms.is_some());
-        let failed_rounds = mission.history.failed_rounds;
+        let failed_rounds = mission.history.retry.failed_rounds;
         let why = if let Some(why) = rival {
             why
         } else if mission.awaits_own_step() {

@@ -5,41 +5,13 @@ use std::collections::BTreeSet;
 use lamma_pddl::Name;
 use lamma_rolling::Outage;
 
-/// Where a mission's steps come from.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Approach {
-    /// The robots' bids become jobs.
-    #[default]
-    Bids,
-    /// It has several parts and the team to itself, so the scheduler's whole plan is shorter. This ends with the next mission.
-    Scheduled,
-    /// The work steps of a plan become jobs, and its travel is left to the dispatcher.
-    PlannedWork,
-    /// A plan is committed as it is.
-    WholePlan,
-    /// It has an order and has begun in a round, so it ends in one, even if the team could be dispatched by now.
-    Round,
-}
-
-impl Approach {
-    pub fn makes_jobs(self) -> bool {
-        matches!(self, Approach::Bids | Approach::PlannedWork)
-    }
-
-    pub fn is_whole(self) -> bool {
-        matches!(self, Approach::Scheduled | Approach::WholePlan)
-    }
-}
+pub(crate) use super::retry::Approach;
+use super::retry::Tries;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Escalation {
     pub approach: Approach,
-    /// How often this approach has come to nothing.
-    pub failures: u32,
-    /// How many whole plans in a row were outdated when they were ready.
-    pub outdated: u32,
-    /// How often the strongest planner has begun anew.
-    pub restarts: u32,
+    pub tries: Tries,
     /// Its bids came to nothing while something was broken, and may serve it after the repair.
     pub is_due_to_fault: bool,
     /// The robots that are free soonest have no plan for it.

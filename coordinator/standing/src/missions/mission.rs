@@ -161,18 +161,6 @@ pub(crate) struct Ageing {
 /// What has been tried for a mission.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
-    /// Its steps that failed or were refused.
-    pub failures: u32,
-    /// How often in a row a plan that included it was not found.
-    pub failed_rounds: u32,
-    /// How often planning for it has overrun the budget.
-    pub overruns: u32,
-    /// How often it was taken back from a robot that was still busy.
-    pub releases: u32,
-    /// How many of its whole plans in a row would have left a robot too little charge.
-    pub draining_plans: u32,
-    /// The dispatcher has found no robot whose battery lasts for one of its jobs.
-    pub is_out_of_range: bool,
     /// What the language model has been told of its allocations that had no plan.
     pub failed_allocations: Vec<String>,
     pub has_had_plan: bool,

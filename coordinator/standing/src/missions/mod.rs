@@ -10,7 +10,7 @@ mod phase;
 pub(super) mod prepared;
 mod reason;
 mod record;
-mod retry;
+pub(super) mod retry;
 mod store;
 mod turns;
 mod unread;

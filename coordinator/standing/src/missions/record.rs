@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::mission::{Ageing, Granted, History, Key, Mission};
 use super::phase::{Phase, Staying};
 use super::reason::Reason;
+use super::retry::Retry;
 use super::turns::Turns;
 use crate::api::{MissionStatus, State};
 
@@ -113,8 +114,8 @@ impl From<&Mission> for MissionRecord {
     fn from(mission: &Mission) -> MissionRecord {
         let misfits = match mission.phase {
             Phase::Unsettled { .. } => 0,
-            Phase::Blocked { .. } => mission.history.failed_rounds.max(1),
-            _ => mission.history.failed_rounds,
+            Phase::Blocked { .. } => mission.history.retry.failed_rounds.max(1),
+            _ => mission.history.retry.failed_rounds,
         };
         MissionRecord {
             key: mission.key,
@@ -135,7 +136,7 @@ impl From<&Mission> for MissionRecord {
             subjects: mission.subjects.clone(),
             reached: mission.reached.clone(),
             attempts: mission.attempts.clone(),
-            failures: mission.history.failures,
+            failures: mission.history.retry.failed_steps,
             overtaken: mission.ageing.overtaken,
             misfits,
             behind: mission.behind.clone(),
@@ -145,7 +146,7 @@ impl From<&Mission> for MissionRecord {
             is_diverted: mission.is_diverted,
             has_set_down: mission.has_set_down,
             pressed: mission.ageing.is_pressed,
-            overruns: mission.history.overruns,
+            overruns: mission.history.retry.overruns,
             is_unproved: matches!(mission.phase, Phase::Blocked { is_proved: false, .. }),
             tidy: mission.status.submission.tidy,
             ledger: mission.ledger.clone(),
@@ -183,9 +184,7 @@ impl From<MissionRecord> for Mission {
             ledger: record.ledger,
             ageing: Ageing { overtaken: record.overtaken, passed: 0, is_pressed: record.pressed },
             history: History {
-                failures: record.failures,
-                failed_rounds: record.misfits,
-                overruns: record.overruns,
+                retry: Retry::restored(record.failures, record.misfits, record.overruns),
                 ..History::default()
             },
             ..new

@@ -1,17 +1,152 @@
-//! When a mission is tried again whose search has given up. That proves nothing: other robots may only have been in the
-//! way, and the dispatcher gets through crowds in which a planner gives up.
+//! What a mission tries next, after something has come to nothing. All counters and limits for that are here, and nothing
+//! here reads the team.
+//!
+//! A dispatched mission climbs a ladder of *approaches*: bids, a planner's work, a whole plan ([`Approach::stronger`]).
+//!
+//! | What has happened | What follows |
+//! |---|---|
+//! | its jobs have come to nothing | the same approach; after [`MOST_FAILURES`], the next stronger |
+//! | its whole plan was outdated when it was ready | a new plan; after [`MOST_OUTDATED`], the next stronger approach |
+//! | there is no stronger approach | a whole plan once the other missions have ended, [`MOST_RESTARTS`] times; then it is given up |
+//! | its whole plan would drain a robot | a recharge and the planner's work, with ever less [thrift](Retry::thrift); after [`MOST_DRAINING_PLANS`] it is blocked |
+//! | a search has given up | bids again if the circumstances have changed, [`MOST_RETURNS`] times |
+//! | a search has given up during a fault | it waits, and is [tried again](Retry::is_due) |
+//! | a search has used up its budget while others wait | it goes last, with twice the [budget](Retry::budget_us) |
+//! | a round with it has found no plan | it is checked, and planned with fewer others |
+//! | its robot is still busy in a round | it is taken back, [`MOST_RELEASES`] times |
+//! | a step of it has failed | a new plan; it fails after [`MOST_FAILED_STEPS`], or after [`MOST_TRIES`] if it has no way round the step |
 
 use lamma_protocol::Tick;
+use lamma_rolling::Thrift;
 
+/// Bidding again is cheap and outlasts a passing hindrance, but delays a mission that needs a planner.
+const MOST_FAILURES: u32 = 2;
+const MOST_OUTDATED: u32 = 5;
+/// More restarts save more missions, and report a hopeless one later.
+const MOST_RESTARTS: u32 = 3;
+/// After so many plans in a row that would drain a robot, the reserve alone has to do.
+const PLANS_AT_WORKING_LEVEL: u32 = 2;
+const MOST_DRAINING_PLANS: u32 = 5;
+/// In a world that keeps changing, a hopeless mission would go back to bids for ever.
+const MOST_RETURNS: u32 = 3;
 /// So often it is tried as soon as the team has nothing else to do. Two such missions could keep each other going.
 const PROMPT_TRIES: u32 = 3;
 /// Otherwise it waits this long for each search that has given up.
 const PAUSE_MS: u64 = 60_000;
-/// So often it goes back to bids. In a world that keeps changing, a hopeless mission would otherwise never end.
-const MOST_RETURNS: u32 = 3;
+/// How long planning may hold up other missions at first. A smaller budget serves them sooner, but restarts hard
+/// searches more often.
+const BUDGET_US: u64 = 2_000_000;
+const MOST_DOUBLINGS: u32 = 16;
+/// It may be that no other robot can do it.
+const MOST_RELEASES: u32 = 2;
+/// A higher limit survives longer faults, but keeps robots on a hopeless mission for longer.
+const MOST_FAILED_STEPS: u32 = 24;
+const MOST_TRIES: u32 = 8;
+/// The failures after which a step is first avoided.
+const FIRST_TRIES: u32 = 3;
 
+/// What else the team is doing, as far as that decides a mission's next approach.
+#[derive(Clone, Copy)]
+pub(crate) struct Company {
+    /// Other missions may have robots.
+    pub has_others: bool,
+    /// Without a map, jobs also overlap with those of the missions that are still being planned.
+    pub shares_machines: bool,
+}
+
+/// Where a mission's steps come from.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Approach {
+    /// The robots' bids become jobs.
+    #[default]
+    Bids,
+    /// It has several parts and the team to itself, so the scheduler's whole plan is shorter. This ends with the next mission.
+    Scheduled,
+    /// The work steps of a plan become jobs, and its travel is left to the dispatcher.
+    PlannedWork,
+    /// A plan is committed as it is.
+    WholePlan,
+    /// It has an order and has begun in a round, so it ends in one, even if the team could be dispatched by now.
+    Round,
+}
+
+impl Approach {
+    pub fn makes_jobs(self) -> bool {
+        matches!(self, Approach::Bids | Approach::PlannedWork)
+    }
+
+    pub fn is_whole(self) -> bool {
+        matches!(self, Approach::Scheduled | Approach::WholePlan)
+    }
+
+    /// The approach after this one has come to nothing. A whole plan is at once the best while no other robots drive.
+    pub fn stronger(self, company: Company, is_chore: bool) -> Option<Approach> {
+        match self {
+            Approach::Bids if (company.has_others || company.shares_machines) && !is_chore => {
+                Some(Approach::PlannedWork)
+            }
+            Approach::Bids | Approach::Scheduled | Approach::PlannedWork => Some(Approach::WholePlan),
+            Approach::WholePlan | Approach::Round => None,
+        }
+    }
+}
+
+/// The counts of one approach. They begin anew with the next.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Tries {
+    failures: u32,
+    outdated: u32,
+    restarts: u32,
+}
+
+impl Tries {
+    pub fn note_failure(&mut self) {
+        self.failures += 1;
+    }
+
+    pub fn has_failed_too_often(&self) -> bool {
+        self.failures >= MOST_FAILURES
+    }
+
+    pub fn note_outdated_plan(&mut self) {
+        self.outdated += 1;
+    }
+
+    pub fn has_outdated_plan(&self) -> bool {
+        self.outdated > 0
+    }
+
+    pub fn is_outdated_too_often(&self) -> bool {
+        self.outdated >= MOST_OUTDATED
+    }
+
+    /// Its jobs or its plan have been handed out. A search for what is hidden is not expected to reach the goal.
+    pub fn note_placed(&mut self, is_search: bool) {
+        self.outdated = 0;
+        if is_search {
+            self.failures = 0;
+        }
+    }
+
+    /// The counts with which the strongest approach begins anew, unless it has done so often enough.
+    pub fn restarted(self) -> Option<Tries> {
+        (self.restarts < MOST_RESTARTS).then(|| Tries { restarts: self.restarts + 1, ..Tries::default() })
+    }
+}
+
+/// The counts of a mission's whole life. The public ones are journalled.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Retry {
+    /// Its steps that failed or were refused.
+    pub failed_steps: u32,
+    /// How often in a row a plan that included it was not found.
+    pub failed_rounds: u32,
+    /// How often planning for it has overrun the budget.
+    pub overruns: u32,
+    releases: u32,
+    draining_plans: u32,
+    /// The dispatcher has found no robot whose battery lasts for one of its jobs.
+    is_out_of_range: bool,
     searches: u32,
     /// When the last search gave up during a fault, and the team's count of ended steps when it began.
     pending: Option<(Tick, u64)>,
@@ -20,6 +155,76 @@ pub(crate) struct Retry {
     returns: u32,
 }
 
+/// Failed steps.
+impl Retry {
+    /// The counts of a mission from the journal.
+    pub fn restored(failed_steps: u32, failed_rounds: u32, overruns: u32) -> Retry {
+        Retry { failed_steps, failed_rounds, overruns, ..Retry::default() }
+    }
+
+    pub fn has_too_many_failed_steps(&self) -> bool {
+        self.failed_steps >= MOST_FAILED_STEPS
+    }
+
+    /// Whether it is given up if it has no way round a step that keeps failing.
+    pub fn has_tried_enough(&self) -> bool {
+        self.failed_steps >= MOST_TRIES
+    }
+
+    /// How often it has paused for a step that keeps failing.
+    pub fn pauses(&self) -> u32 {
+        self.failed_steps.saturating_sub(FIRST_TRIES)
+    }
+}
+
+/// Rounds, and the time for planning.
+impl Retry {
+    /// How long a search or a round may hold up other missions after so many overruns. It begins with at least `least_us`.
+    pub fn budget_us(overruns: u32, least_us: u64) -> u64 {
+        BUDGET_US.max(least_us) << overruns.min(MOST_DOUBLINGS)
+    }
+
+    pub fn may_be_released(&self) -> bool {
+        self.releases < MOST_RELEASES
+    }
+
+    pub fn note_release(&mut self) {
+        self.releases += 1;
+    }
+}
+
+/// Charge.
+impl Retry {
+    pub fn note_out_of_range(&mut self) {
+        self.is_out_of_range = true;
+    }
+
+    pub fn note_draining_plan(&mut self) {
+        self.draining_plans += 1;
+    }
+
+    pub fn drains_too_often(&self) -> bool {
+        self.draining_plans >= MOST_DRAINING_PLANS
+    }
+
+    /// Its whole plan has been handed out, or it has to wait for other circumstances.
+    pub fn forget_charge(&mut self) {
+        (self.draining_plans, self.is_out_of_range) = (0, false);
+    }
+
+    /// What its next whole plan has to leave the robots. A charger that has failed is waited for, and no reason to count on the
+    /// model's drain.
+    pub fn thrift(&self, do_all_chargers_work: bool) -> Thrift {
+        match (self.is_out_of_range, self.draining_plans) {
+            (true, 1..) if do_all_chargers_work => Thrift::ModelsReserve,
+            (false, count) if count < PLANS_AT_WORKING_LEVEL => Thrift::WorkingLevel,
+            _ => Thrift::Reserve,
+        }
+    }
+}
+
+/// Searches that have given up. That proves nothing: other robots may only have been in the way, and the dispatcher gets through
+/// crowds in which a planner gives up.
 impl Retry {
     pub fn schedule(&mut self, now: Tick, steps_ended: u64) {
         self.searches += 1;
@@ -54,6 +259,23 @@ impl Retry {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_strongest_approach_begins_anew_only_a_few_times() {
+        let company = Company { has_others: true, shares_machines: false };
+        let ladder = std::iter::successors(Some(Approach::Bids), |it| it.stronger(company, false));
+        assert!(ladder.eq([Approach::Bids, Approach::PlannedWork, Approach::WholePlan]));
+        assert_eq!(std::iter::successors(Tries::default().restarted(), |it| it.restarted()).count(), 3);
+    }
+
+    #[test]
+    fn only_a_job_beyond_every_battery_does_without_the_drain_factor() {
+        let mut retry = Retry::default();
+        (1..MOST_DRAINING_PLANS).for_each(|_| retry.note_draining_plan());
+        assert_eq!(retry.thrift(true), Thrift::Reserve);
+        retry.note_out_of_range();
+        assert_eq!([true, false].map(|works| retry.thrift(works)), [Thrift::ModelsReserve, Thrift::Reserve]);
+    }
 
     #[test]
     fn a_retry_needs_a_step_and_either_an_idle_team_or_a_pause() {

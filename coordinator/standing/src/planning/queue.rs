@@ -6,17 +6,8 @@
 use lamma_protocol::{JobId, Tick};
 
 use crate::jobs::FIRST_SEARCH;
+use crate::missions::retry::Retry;
 use crate::missions::{Key, Mission, Missions};
-
-/// How long planning may hold up other missions at first. A smaller budget serves them sooner, but restarts hard
-/// searches more often.
-const BUDGET_US: u64 = 2_000_000;
-const MOST_DOUBLINGS: u32 = 16;
-
-/// How long a search or a round may hold up other missions after so many overruns. It begins with at least `least_us`.
-pub(super) fn budget_us(overruns: u32, least_us: u64) -> u64 {
-    BUDGET_US.max(least_us) << overruns.min(MOST_DOUBLINGS)
-}
 
 #[derive(Debug)]
 struct Turn<S> {
@@ -44,7 +35,9 @@ impl<S> Queue<S> {
     /// wait for it.
     pub fn next(&self, missions: &Missions) -> Option<Key> {
         let waiting = missions.open().filter(|mission| mission.is_being_planned() && self.turn.is_none());
-        waiting.min_by_key(|it| (it.escalation.reserved.is_empty(), it.history.overruns)).map(|it| it.key)
+        waiting
+            .min_by_key(|it| (it.escalation.reserved.is_empty(), it.history.retry.overruns))
+            .map(|it| it.key)
     }
 
     pub fn begin(&mut self, key: Key, now: Tick, search: S) -> JobId {
@@ -64,16 +57,17 @@ impl<S> Queue<S> {
     ) -> Option<JobId> {
         let Turn { key, began, search, .. } = self.turn.as_ref()?;
         if let Some(own) = missions.get(*key).filter(|it| it.is_being_planned() && !is_outdated(search)) {
-            let overruns = own.history.overruns;
+            let overruns = own.history.retry.overruns;
             let is_next = |other: &Mission| {
-                let has_claim = other.history.overruns <= overruns || !other.escalation.reserved.is_empty();
+                let has_claim =
+                    other.history.retry.overruns <= overruns || !other.escalation.reserved.is_empty();
                 other.key != *key && other.is_being_planned() && has_claim
             };
-            if now < began.after_us(budget_us(overruns, 0)) || !missions.open().any(is_next) {
+            if now < began.after_us(Retry::budget_us(overruns, 0)) || !missions.open().any(is_next) {
                 return None;
             }
             missions.edit(*key, |mission| {
-                mission.history.overruns += 1;
+                mission.history.retry.overruns += 1;
                 mission.escalation.reserved.clear();
             });
         }
@@ -91,6 +85,8 @@ mod tests {
     use super::*;
     use crate::api::{Objective, Submission};
     use crate::missions::Event;
+
+    const BUDGET_US: u64 = 2_000_000;
 
     fn enqueue(missions: &mut Missions) -> Key {
         let key = missions.add(Submission::new("m", Objective::Goal(String::new())));
@@ -126,7 +122,7 @@ mod tests {
         let job = queue.begin(key, Tick(0), ());
         missions.apply(key, Event::Withdrawn(None));
         assert_eq!(queue.cut_short(&mut missions, Tick(0), |()| false), Some(job));
-        assert_eq!(missions.get(key).unwrap().history.overruns, 0);
+        assert_eq!(missions.get(key).unwrap().history.retry.overruns, 0);
     }
 
     #[test]

@@ -19,7 +19,6 @@ use lamma_rolling::{Outage, RollingPlan};
 
 use super::Planning;
 use super::hindrances::{hindrance, lasting_hindrance};
-use super::queue::budget_us;
 use crate::context::Context;
 use crate::dispatching::Dispatching;
 use crate::lifecycle::goals::parts_of;
@@ -27,6 +26,7 @@ use crate::lifecycle::tidying::restore_for;
 use crate::lifecycle::verdicts::no_plan;
 use crate::missions::escalation::Approach;
 use crate::missions::prepared::Prepared;
+use crate::missions::retry::Retry;
 use crate::missions::{Event, Key, Mission, Missions, Verdict};
 use crate::outbox::Outbox;
 use crate::vocabulary::Vocabulary;
@@ -190,7 +190,7 @@ fn request_for(
     }
     let (candidates, mut excluded) = choose_robots(&cx.core, &cx.vocabulary, plan, mission, &request);
     if candidates == Candidates::SoonestFree {
-        request.time = request.time.min(Duration::from_micros(budget_us(0, 0)));
+        request.time = request.time.min(Duration::from_micros(Retry::budget_us(0, 0)));
     }
     excluded.extend(
         cx.robots.leaving.iter().map(|it| it.index()).filter(|&it| !has_worked_on(&cx.core, it, mission)),
@@ -218,7 +218,7 @@ fn choose_robots(
         let others = available().filter(|&it| !escalation.reserved.contains(&team.members[it].name));
         return (Candidates::Reserved, others.filter(|_| !mission.is_chore()).collect());
     }
-    let is_first_try = escalation.approach.is_whole() && escalation.outdated == 0;
+    let is_first_try = escalation.approach.is_whole() && !escalation.tries.has_outdated_plan();
     let overdue = core.tempo().overdue(core.now()).map(|attempt| attempt.agent.index());
     let stuck =
         BTreeSet::from_iter(overdue.filter(|&it| !team.is_channel(it) && !has_worked_on(core, it, mission)));

@@ -21,8 +21,6 @@ use crate::progress::Progress;
 const HORIZON_STEPS: f64 = 8.0;
 /// Where a usual step is shorter, in microseconds, planning takes longer than looking ahead saves.
 const SHORTEST_STEP_US: f64 = 50_000.0;
-/// How often a mission is taken back at most, since it may be that no other robot can do it.
-const MOST_RELEASES: u32 = 2;
 
 fn usual_steps(core: &ServiceView) -> Option<Usual> {
     core.tempo().usual().filter(|usual| usual.step_us >= SHORTEST_STEP_US)
@@ -67,7 +65,7 @@ pub(super) fn takers(cx: &Context, missions: &Missions) -> Vec<AgentId> {
 /// Queues a mission again that has not begun, if its robot is behind or another mission is due earlier.
 pub(super) fn release_waiting(cx: &Context, missions: &mut Missions) -> Commands {
     let mut commands = Commands::default();
-    let may_wait = |it: &&Mission| it.is_running() && !it.has_begun() && it.history.releases < MOST_RELEASES;
+    let may_wait = |it: &&Mission| it.is_running() && !it.has_begun() && it.history.retry.may_be_released();
     if usual_steps(&cx.core).is_none() || !missions.submitted().any(|mission| may_wait(&mission)) {
         return commands;
     }
@@ -84,7 +82,7 @@ pub(super) fn release_waiting(cx: &Context, missions: &mut Missions) -> Commands
     });
     if let Some(key) = released {
         missions.apply(key, Event::Waits(None));
-        missions.edit(key, |mission| mission.history.releases += 1);
+        missions.edit(key, |mission| mission.history.retry.note_release());
         commands.request_epoch(Cause::Admission);
     }
     commands

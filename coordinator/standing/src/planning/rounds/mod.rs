@@ -20,7 +20,6 @@ use lamma_planning::mission::understand::Subgoal;
 use lamma_protocol::{AgentId, Epoch, Tick};
 use lamma_rolling::Outage;
 
-use super::queue::budget_us;
 use crate::commands::Commands;
 use crate::context::Context;
 use crate::epochs::{Cause, Epochs};
@@ -33,6 +32,7 @@ use crate::lifecycle::verdicts::{self, block, obstruct, request_plan, verdict};
 use crate::missions::escalation::{Approach, Escalation};
 use crate::missions::lineup::Lineup;
 use crate::missions::prepared::Prepared;
+use crate::missions::retry::Retry;
 use crate::missions::{Chore, Event, Key, Mission, Missions, Reason, Verdict};
 use crate::progress::Progress;
 use crate::unavailable::{Closures, Unavailable};
@@ -218,8 +218,10 @@ impl Rounds {
     fn unbound<'a>(&'a self, missions: &'a Missions) -> impl Iterator<Item = &'a Mission> {
         self.newcomers.iter().filter_map(|key| missions.get(*key)).filter(|mission| {
             let is_named = mission.subgoals().any(|subgoal| !subgoal.meant_for.is_empty());
-            let is_bound =
-                is_named || mission.has_begun() || mission.ageing.is_pressed || mission.history.overruns > 0;
+            let is_bound = is_named
+                || mission.has_begun()
+                || mission.ageing.is_pressed
+                || mission.history.retry.overruns > 0;
             mission.is_running() && !is_bound
         })
     }
@@ -339,8 +341,10 @@ impl Rounds {
     /// No step begins while a round lasts. One that overruns its budget while other missions wait is ended, and its
     /// newcomer is planned beside the others.
     pub fn enforce_budget(&mut self, cx: &mut Context, missions: &mut Missions) {
-        let overruns = missions.open().filter(|it| it.is_running()).map(|it| it.history.overruns).max();
-        if cx.now() < self.began.after_us(budget_us(overruns.unwrap_or(0), BUDGET_FACTOR * self.took_us)) {
+        let overruns = missions.open().filter(|it| it.is_running()).map(|it| it.history.retry.overruns).max();
+        if cx.now()
+            < self.began.after_us(Retry::budget_us(overruns.unwrap_or(0), BUDGET_FACTOR * self.took_us))
+        {
             return;
         }
         // A round with the user's own method is not ended: a plan beside the others would be made by the built-in
@@ -361,12 +365,12 @@ impl Rounds {
         let only = suspects.first().filter(|_| suspects.len() == 1).and_then(|key| missions.get(*key));
         match only
             .filter(|mission| !mission.is_chore())
-            .map(|mission| (mission.key, mission.history.overruns))
+            .map(|mission| (mission.key, mission.history.retry.overruns))
         {
             // It has a plan by itself, so the trouble lies in the combination.
             Some((key, 1..)) if !others.is_empty() => try_later(cx, missions, key, others, why),
             Some((key, _)) => {
-                missions.edit(key, |mission| mission.history.overruns += 1);
+                missions.edit(key, |mission| mission.history.retry.overruns += 1);
                 request_plan(&cx.core, missions, key);
             }
             None => {
@@ -405,10 +409,10 @@ impl Rounds {
         epochs
             .protect(core.now().after_us(self.took_us.clamp(SHORTEST_PROTECTION_US, LONGEST_PROTECTION_US)));
         for key in std::mem::take(&mut self.newcomers) {
-            if missions.is(key, |it| it.history.failed_rounds > 0 || it.history.overruns > 0) {
+            if missions.is(key, |it| it.history.retry.failed_rounds > 0 || it.history.retry.overruns > 0) {
                 missions.edit(key, |mission| {
-                    mission.history.failed_rounds = 0;
-                    mission.history.overruns = 0;
+                    mission.history.retry.failed_rounds = 0;
+                    mission.history.retry.overruns = 0;
                     mission.behind.clear();
                 });
             }
@@ -546,7 +550,7 @@ fn try_later(cx: &Context, missions: &mut Missions, key: Key, behind: BTreeSet<K
         return fail(&cx.core, &cx.vocabulary, missions, key, OutcomeKind::GaveUp, why.into());
     }
     missions.edit(key, |mission| {
-        mission.history.failed_rounds += 1;
+        mission.history.retry.failed_rounds += 1;
         mission.behind = behind;
     });
     missions.apply(key, Event::Suspected(None));
