@@ -61,9 +61,10 @@ fn a_robot_does_not_count_on_a_recharge_of_an_earlier_epoch() {
     }
 }
 
-/// After an outage of all chargers, a robot with no charge to spare queues in the only exit of an occupied charger.
+/// After an outage of all chargers, a robot with no charge to spare is in another's way. It can only make way into the exit of
+/// an occupied charger.
 #[test]
-#[ignore = "known to fail: the waiting robot cannot make way, so neither robot moves again"]
+#[ignore = "long"]
 fn a_flat_robot_does_not_shut_another_one_in_at_a_charger() {
     assert_eq!(Schedules::default().run_tight_site(219), Ok(()));
 }

@@ -51,10 +51,36 @@ struct Search<'a> {
 }
 
 impl Dispatcher {
-    /// Moves that take a robot to a target, from where all routes end.
+    /// Moves that take a robot to a target, from where all routes end, and that cut no robot off from the chargers.
     pub(super) fn pebble_motion(&self, marked: RobotId, target: Place) -> Option<Vec<(RobotId, Link)>> {
         self.uses_pebble_motion.then_some(())?;
-        Search { dispatcher: self, marked, effort: 0 }.run(self.final_configuration(marked), target)
+        let start = self.final_configuration(marked);
+        let end = Search { dispatcher: self, marked, effort: 0 }.run(start.clone(), target)?;
+        let movers = BTreeSet::from_iter(end.moves.iter().map(|(mover, _)| *mover));
+        let is_cut_off = |id: &RobotId| !self.can_recharge_in(&end, *id) && self.can_recharge_in(&start, *id);
+        (!movers.iter().any(is_cut_off)).then_some(end.moves)
+    }
+
+    /// Whether a robot can get to a charger past the others. Its reserve covers only the way there, so a robot without its
+    /// margin may be unable to back out of the only exit of an occupied charger. Neither robot would ever move again.
+    fn can_recharge_in(&self, configuration: &Configuration, id: RobotId) -> bool {
+        let (robot, charge) = (&self.robots[id.0], configuration.charges[id.0]);
+        let place = configuration.places[id.0].filter(|&place| self.is_low(robot, place, charge));
+        let Some(battery) = self.battery(robot).filter(|_| place.is_some()) else { return true };
+        let mut start = self.configuration(id, configuration.places.clone(), configuration.charges.clone());
+        // A robot at a charger can recharge before it makes way.
+        for (other, (place, charge)) in self.robots.iter().zip(start.places.iter().zip(&mut start.charges)) {
+            if self.battery(other).is_some_and(|it| it.chargers.contains(place)) {
+                *charge = charge.max(self.range(other));
+            }
+        }
+        let is_in_range = |charger: &&Option<Place>| {
+            self.roadmap.policy.may_reach(charge, self.roadmap.energy(robot.graph, place, **charger))
+        };
+        battery.chargers.iter().filter(is_in_range).any(|charger| {
+            let search = Search { dispatcher: self, marked: id, effort: 0 };
+            charger.is_none_or(|charger| search.run(start.clone(), charger).is_some())
+        })
     }
 
     /// Moves that would take a robot to a target if batteries never ran out. `None` also if no robot has a battery.
@@ -67,7 +93,7 @@ impl Dispatcher {
         let mut start = self.final_configuration(marked);
         start.charges.iter().any(|charge| charge.is_finite()).then_some(())?;
         start.charges.fill(f64::INFINITY);
-        Search { dispatcher: self, marked, effort: 0 }.run(start, target)
+        Search { dispatcher: self, marked, effort: 0 }.run(start, target).map(|end| end.moves)
     }
 
     /// The robots whose routes end on a robot's shortest way to a target.
@@ -81,7 +107,12 @@ impl Dispatcher {
     }
 
     fn final_configuration(&self, marked: RobotId) -> Configuration {
-        let places = Vec::from_iter(self.robots.iter().map(|robot| robot.last_place()));
+        let places = self.robots.iter().map(|robot| robot.last_place());
+        let charges = self.robots.iter().map(|robot| self.charge_after_route(robot));
+        self.configuration(marked, places.collect(), charges.collect())
+    }
+
+    fn configuration(&self, marked: RobotId, places: Vec<Option<Place>>, charges: Vec<f64>) -> Configuration {
         let mut others = vec![0; self.roadmap.resource_count()];
         for (id, place) in self.all_robots().zip(&places) {
             for &resource in place.iter().filter(|_| id != marked).flat_map(|&it| self.roadmap.resources(it))
@@ -89,8 +120,7 @@ impl Dispatcher {
                 others[resource] += 1;
             }
         }
-        let charges = self.robots.iter().map(|robot| self.charge_after_route(robot));
-        Configuration { places, charges: charges.collect(), others, moves: Vec::new() }
+        Configuration { places, charges, others, moves: Vec::new() }
     }
 }
 
@@ -101,7 +131,7 @@ impl Search<'_> {
         roadmap.effort.add(TABLE_ENTRY * roadmap.places());
     }
 
-    fn run(mut self, start: Configuration, target: Place) -> Option<Vec<(RobotId, Link)>> {
+    fn run(mut self, start: Configuration, target: Place) -> Option<Configuration> {
         let roadmap = &self.dispatcher.roadmap;
         let graph = self.dispatcher.robots[self.marked.0].open_graph;
         let distances = roadmap.distances(graph, target);
@@ -114,7 +144,7 @@ impl Search<'_> {
             if way.last().map_or(place, |link| link.to) == target
                 && let Some(end) = self.cleared(&configuration, &way).and_then(|it| self.driven(it, &way))
             {
-                return Some(end.moves);
+                return Some(end);
             }
             for link in roadmap.moves(graph, place).filter(|link| distances[link.to].is_finite()) {
                 let parts = self.parts_around(link.to);
