@@ -42,8 +42,6 @@ pub struct Inputs {
     bytes: u64,
 }
 
-const QUOTES: [char; 2] = ['\'', '"'];
-
 /// The path without `.`, if it is relative and stays below the folder that it starts from.
 pub fn below(path: &Path) -> Option<PathBuf> {
     let parts = Vec::from_iter(path.components().filter(|part| *part != Component::CurDir));
@@ -55,44 +53,6 @@ pub fn below(path: &Path) -> Option<PathBuf> {
 pub fn last_name(path: &Path) -> PathBuf {
     let named = if path.file_name().is_some() { Ok(path.to_path_buf()) } else { path.canonicalize() };
     named.ok().and_then(|path| path.file_name().map(PathBuf::from)).unwrap_or_else(|| "input".into())
-}
-
-/// The words of an option or a command that may name files. A quoted text is one word if `is_path` accepts it.
-/// Otherwise it may be a command of its own, as after `sh -c`.
-pub fn path_words(text: &str, is_path: impl Fn(&str) -> bool) -> Vec<&str> {
-    let is_separator = |c: char| c.is_whitespace() || "'\"=:,;|&<>()".contains(c);
-    let (mut words, mut rest) = (Vec::new(), text);
-    while let Some(first) = rest.chars().next() {
-        let after = &rest[first.len_utf8()..];
-        let quoted = QUOTES.contains(&first).then(|| after.split_once(first)).flatten();
-        if let Some((path, beyond)) = quoted.filter(|(path, _)| !path.is_empty() && is_path(path)) {
-            words.push(path);
-            rest = beyond;
-        } else if is_separator(first) {
-            rest = after;
-        } else {
-            let (word, beyond) = rest.split_at(rest.find(is_separator).unwrap_or(rest.len()));
-            words.push(word);
-            rest = beyond;
-        }
-    }
-    words
-}
-
-/// The text with some of its [`path_words`] replaced.
-pub fn replace_words(text: &str, replacement: impl Fn(&str) -> Option<String>) -> String {
-    let (mut replaced, mut copied) = (String::new(), 0);
-    for word in path_words(text, |quoted| replacement(quoted).is_some()) {
-        let Some(new) = replacement(word) else { continue };
-        let start = word.as_ptr().addr() - text.as_ptr().addr();
-        let end = start + word.len();
-        // A replacement that brings its own quotes replaces those of the word.
-        let is_quoted = text[copied..start].ends_with(QUOTES) && text[end..].starts_with(QUOTES);
-        let quote = usize::from(is_quoted && new.starts_with(QUOTES));
-        replaced.extend([&text[copied..start - quote], &new]);
-        copied = end + quote;
-    }
-    replaced + &text[copied..]
 }
 
 impl Inputs {
@@ -238,24 +198,6 @@ mod tests {
         assert_eq!(
             ["../a", "a/../../b", "/a", "."].map(|path| below(Path::new(path))),
             [None, None, None, None]
-        );
-    }
-
-    #[test]
-    fn a_quoted_path_is_one_word_and_a_quoted_command_is_not() {
-        let words = |text| path_words(text, |quoted| quoted == "my alloc.py");
-        assert_eq!(words("command:python3 'my alloc.py' -v"), ["command", "python3", "my alloc.py", "-v"]);
-        assert_eq!(words("sh -c 'python3 \"my alloc.py\"'"), ["sh", "-c", "python3", "my alloc.py"]);
-        let new = |word: &str| (word == "my alloc.py").then(|| "'in/my alloc.py'".to_string());
-        assert_eq!(replace_words("python3 'my alloc.py'", new), "python3 'in/my alloc.py'");
-    }
-
-    #[test]
-    fn whole_words_are_replaced() {
-        let new = |word: &str| (word == "../m.py").then(|| "m.py".to_string());
-        assert_eq!(
-            replace_words("command:python3 '../m.py' x../m.py", new),
-            "command:python3 'm.py' x../m.py"
         );
     }
 

@@ -2,12 +2,13 @@
 //!
 //! The [`runner`] does an experiment's pieces of work, and resumes. Each run is started and measured by [`launch`], and
 //! becomes a line of the table of [`runs`], from which means and paired tests are taken. [`inputs`] copies what an
-//! experiment reads into its folder.
+//! experiment reads into its folder, and [`path_words`] finds those files in its options.
 
 pub mod deviation_counts;
 pub mod deviations;
 pub mod inputs;
 pub mod launch;
 pub mod orphans;
+pub mod path_words;
 pub mod runner;
 pub mod runs;

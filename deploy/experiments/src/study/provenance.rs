@@ -9,7 +9,7 @@ use std::time::SystemTime;
 use serde::{Deserialize, Serialize};
 
 use super::design::paths::{SCRIPT_ENDINGS, on_path};
-use crate::engine::inputs::path_words;
+use crate::engine::path_words::path_words;
 
 /// The environment variables that change results. None holds a secret or names a host.
 const VARIABLES: [&str; 4] =

@@ -9,7 +9,8 @@ use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 
 use super::Campaign;
-use crate::engine::inputs::{Inputs, below, is_secret, last_name, path_words, replace_words};
+use crate::engine::inputs::{Inputs, below, is_secret, last_name};
+use crate::engine::path_words::{path_words, replace_words};
 use crate::result_log::write_file;
 
 /// The folder of the copies, beside the campaign.

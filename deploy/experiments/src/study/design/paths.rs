@@ -10,7 +10,8 @@ use lamma_team::error::Failure;
 use toml::Value;
 
 use super::file::{Entry, StudyFile, items, label};
-use crate::engine::inputs::{Inputs, below, is_same_file, is_secret, last_name, path_words, replace_words};
+use crate::engine::inputs::{Inputs, below, is_same_file, is_secret, last_name};
+use crate::engine::path_words::{path_words, replace_words};
 
 /// What a study writes into its folder.
 pub const OUTPUTS: [&str; 14] = [
