@@ -2,6 +2,7 @@
 
 use std::fmt::Display;
 use std::io::{IsTerminal, Write};
+use std::os::fd::AsFd;
 
 use anstream::adapter::strip_str;
 
@@ -17,12 +18,11 @@ pub fn say(line: impl Display) {
 
 /// Prints prose. On a terminal, long lines break between words.
 pub fn say_fitted(text: &str) {
-    if std::io::stdout().is_terminal() { say(fitted(text)) } else { say(text) }
+    if std::io::stdout().is_terminal() { say(fitted(text, columns())) } else { say(text) }
 }
 
-/// The text with its lines broken to the terminal's width.
-pub fn fitted(text: &str) -> String {
-    let width = columns();
+/// The text with its lines broken to a width.
+pub fn fitted(text: &str, width: usize) -> String {
     Vec::from_iter(text.split('\n').map(|line| broken(line, width))).join("\n")
 }
 
@@ -43,9 +43,14 @@ fn broken(line: &str, width: usize) -> String {
     out
 }
 
-/// How many letters a line of the terminal has.
+/// How many letters a line of standard output has.
 pub fn columns() -> usize {
-    let size = rustix::termios::tcgetwinsize(rustix::stdio::stdout());
+    columns_of(std::io::stdout())
+}
+
+/// How many letters a line of a stream has.
+pub fn columns_of(stream: impl AsFd) -> usize {
+    let size = rustix::termios::tcgetwinsize(stream);
     size.map(|size| usize::from(size.ws_col)).ok().filter(|columns| *columns > 0).unwrap_or(COLUMNS)
 }
 

@@ -14,6 +14,7 @@ use super::{is_verbose, show};
 const HEAD: Style = Style::new().bold();
 /// Of missing goals, and of faults.
 const MOST_LISTED: usize = 4;
+const STEPS: &str = "the list of steps and more details";
 
 /// The outcome and figures, then what became of each injected fault.
 pub fn ending(launched: &Launched, with_steps: bool) -> String {
@@ -26,13 +27,13 @@ pub fn ending(launched: &Launched, with_steps: bool) -> String {
     if let Some(account) = Account::read(&launched.folder) {
         let _ = writeln!(out, "{HEAD}model{HEAD:#}    {account}");
     }
-    out + &whereabouts(launched)
+    out + &whereabouts(launched, if with_steps { "more details" } else { STEPS })
 }
 
-/// Where to find more.
-fn whereabouts(launched: &Launched) -> String {
+/// Where to find more, and what `-v` would add.
+fn whereabouts(launched: &Launched, omitted: &str) -> String {
     let has_more = !is_verbose() && !launched.result.plan.actions.is_empty();
-    let hint = if has_more { "\n         pass -v for more details" } else { "" };
+    let hint = if has_more { format!("\n         pass -v for {omitted}") } else { String::new() };
     format!("{HEAD}folder{HEAD:#}   {}{hint}", launched.folder.display())
 }
 
@@ -73,7 +74,7 @@ pub fn summary(launched: &Launched) -> String {
         Some(Err(failure)) => writeln!(out, "{HEAD}report{HEAD:#}   {failure}"),
         None => Ok(()),
     };
-    out + &whereabouts(launched)
+    out + &whereabouts(launched, STEPS)
 }
 
 fn first(mut items: Vec<String>) -> Vec<String> {

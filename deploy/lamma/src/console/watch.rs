@@ -10,13 +10,13 @@ use lamma_team::watch::{Silent, Watcher};
 
 use super::is_verbose;
 use crate::cli::Format;
-use crate::out::fitted;
+use crate::out::{columns, columns_of, fitted};
 
 /// Lines on a stream; `anstream` takes the colours out where they would not be seen.
 pub struct Lines<W: Write> {
     out: W,
-    /// Whether a line can be written over: on a terminal.
-    rewrites: bool,
+    /// The width of the terminal, if `out` is one. Only there can a line be written over.
+    columns: Option<usize>,
     /// Whether lines have times, and phases and progress are kept.
     verbose: bool,
     /// Whether the last line is one that the next is written over.
@@ -38,15 +38,15 @@ const SILENCE: Duration = Duration::from_secs(1);
 
 impl<W: Write> Lines<W> {
     /// Lines on `out`, which may be a terminal.
-    pub fn new(out: W, rewrites: bool, verbose: bool) -> Self {
-        Lines { out, rewrites, verbose, passing: false, phase: None }
+    pub fn new(out: W, columns: Option<usize>, verbose: bool) -> Self {
+        Lines { out, columns, verbose, passing: false, phase: None }
     }
 
     /// A line that stays, or on a terminal one that goes when the next comes. A closed pipe is the reader's wish, not
     /// an error of the run.
     fn line(&mut self, text: &str, passes: bool) {
         let over = if self.passing { OVER } else { "" };
-        self.passing = passes && self.rewrites;
+        self.passing = passes && self.columns.is_some();
         let end = if self.passing { "" } else { "\n" };
         let _ = write!(self.out, "{over}{text}{end}");
         let _ = self.out.flush();
@@ -78,14 +78,16 @@ impl<W: Write> Watcher for Lines<W> {
             let ms = event.tick_us as f64 / 1e3;
             self.line(&format!("{DIM}{ms:>8.1} ms{DIM:#}  {line}"), is_progress);
         } else if !is_progress && event.kind != EventKind::Phase {
-            self.line(&if self.rewrites { fitted(&line) } else { line }, false);
-        } else if self.rewrites {
+            self.line(&self.columns.map(|width| fitted(&line, width)).unwrap_or(line), false);
+        } else if self.columns.is_some() {
             self.line(&line, true);
         }
     }
 
     fn pulse(&mut self) {
-        let Some((phase, since, told)) = self.phase.as_mut().filter(|_| self.rewrites) else { return };
+        let Some((phase, since, told)) = self.phase.as_mut().filter(|_| self.columns.is_some()) else {
+            return;
+        };
         if told.elapsed() < SILENCE {
             return;
         }
@@ -106,11 +108,13 @@ impl<W: Write> Drop for Lines<W> {
 /// Progress goes to standard output with the rest, or to standard error where that is kept for JSON.
 pub fn lines(format: Format) -> Box<dyn Watcher> {
     match format {
-        Format::Text => {
-            Box::new(Lines::new(anstream::stdout(), std::io::stdout().is_terminal(), is_verbose()))
-        }
+        Format::Text => Box::new(Lines::new(
+            anstream::stdout(),
+            std::io::stdout().is_terminal().then(columns),
+            is_verbose(),
+        )),
         Format::Json if std::io::stderr().is_terminal() => {
-            Box::new(Lines::new(anstream::stderr(), true, is_verbose()))
+            Box::new(Lines::new(anstream::stderr(), Some(columns_of(std::io::stderr())), is_verbose()))
         }
         Format::Json => Box::new(Silent),
     }
@@ -122,7 +126,7 @@ mod tests {
 
     fn told(rewrites: bool, verbose: bool) -> String {
         let mut out = Vec::new();
-        let mut lines = Lines::new(&mut out, rewrites, verbose);
+        let mut lines = Lines::new(&mut out, rewrites.then_some(100), verbose);
         let kinds = [EventKind::Phase, EventKind::Progress, EventKind::Progress, EventKind::Note];
         for (kind, text) in
             kinds.into_iter().zip(["combining", "6 steps shorter", "7 steps shorter", "b\u{1b}[2J"])
