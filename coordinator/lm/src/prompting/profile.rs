@@ -15,7 +15,7 @@ const FACT_TOKENS: usize = 6000;
 /// The same in bytes. Lists of names have about three for each token.
 pub const FACT_BYTES: usize = 3 * FACT_TOKENS;
 
-/// The kind of model for which requests are built. Releases up to 0.1.7 treated every model as small.
+/// The kind of model for which requests are built. Cassettes of earlier formats always have the small one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Profile {
     /// The prompt has the whole format and all facts that fit, and the schema lists no commands. Doubts about words become

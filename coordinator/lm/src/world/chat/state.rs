@@ -74,10 +74,10 @@ impl StateView<'_> {
         let is_relevant = |name: &Name| is_waypoint(name) && relevant.contains(name);
         all.retain(|entry| !is_detail(entry) || entry.0.args.iter().any(is_relevant));
 
-        let omitted = (self.style.is_large() && !map.links.is_empty())
-            .then(|| "The map is too large to be listed.".to_owned());
-        let mut constant = Vec::new();
         let is_large = self.style.is_large();
+        let omitted =
+            (is_large && !map.links.is_empty()).then(|| "The map is too large to be listed.".to_owned());
+        let mut constant = Vec::new();
         let is_partial = if is_large { listed(&all).len() > FACT_BYTES } else { all.len() > MOST_FACTS };
         let present = if is_partial {
             relevance::sort(&mut all, self.request, self.named, self.style.format);
