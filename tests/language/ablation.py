@@ -68,7 +68,8 @@ def recorded(rows: list[Json]) -> Iterator[Specimen]:
     for row in (row for row in rows if "reply" in row and "json_schema" in row["request"].get("response_format", {})):
         name, question = prompt_name(row["request"]), first_messages(row["request"])[-1]["content"]
         text = row["reply"]["content"]
-        response = completion(text, row.get("probabilities"))
+        # lamma ignores probabilities that the server has distorted.
+        response = completion(text, None if row.get("distortion") else row.get("probabilities"))
         if name == "verification":
             verifications[question] = response
         elif name == "parts":
