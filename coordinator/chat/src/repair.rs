@@ -4,9 +4,12 @@ use std::fmt::Write;
 
 use serde_json::{Value, json};
 
+/// How the message with the errors begins.
+pub const OPENING: &str = "This answer cannot be used:\n";
+
 /// The messages that send an answer back with what is wrong with it.
 pub fn repair(answer: &str, errors: &[String]) -> Vec<Value> {
-    let mut text = String::from("This answer cannot be used:\n");
+    let mut text = String::from(OPENING);
     for error in errors.iter().take(20) {
         let _ = writeln!(text, "- {error}");
     }

@@ -278,12 +278,8 @@ pub fn decode(text: &str, request: &Request) -> Result<Script, Vec<String>> {
         return Err(vec![format!("the answer has {} bytes; at most {LONGEST} are read", text.len())]);
     }
     let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
-    // The message is a part of the next request, which a cassette finds by its text. So it names the released keys.
-    let as_released = |error: serde_json::Error| {
-        error.to_string().replace("one of `outline`, `reasoning`, `steps`", "`reasoning` or `steps`")
-    };
-    let mut wire: Wire = serde_json::from_str(body)
-        .map_err(|error| vec![format!("not the format asked for: {}", as_released(error))])?;
+    let mut wire: Wire =
+        serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
     if wire.steps.len() > MOST_STEPS {
         return Err(vec![format!("steps: {} of them; at most {MOST_STEPS}", wire.steps.len())]);
     }

@@ -80,8 +80,7 @@ pub struct Replay {
     path: PathBuf,
     /// The answers to each question, in their order.
     lines: BTreeMap<String, Vec<Recorded>>,
-    /// The answers to prompts that quote the planner's objections, by a key that leaves out the objections'
-    /// wording.
+    /// The answers to prompts that contain objections, by a key that leaves out their wording.
     objected: BTreeMap<String, Vec<Recorded>>,
     /// What earlier releases have asked about worlds other than the household, by the instruction. Each prompt has its
     /// key in `lines`.

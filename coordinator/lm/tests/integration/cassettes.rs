@@ -32,6 +32,22 @@ fn an_answer_to_an_objection_is_found_whatever_its_wording() {
 }
 
 #[test]
+fn an_answer_to_a_repair_is_found_whatever_the_wording_of_the_errors() {
+    let request = |answer: &str, error: &str| {
+        let question = json!({"role": "user", "content": "Slice the apple"});
+        json!({"messages": ([vec![question], lamma_chat::repair::repair(answer, &[error.into()])].concat())})
+    };
+    let line = json!({"key": "0", "request": request("first", "no object"), "reply": {"content": "second"}});
+    let file = std::env::temp_dir().join(format!("lamma-repair-cassette-{}", std::process::id()));
+    std::fs::write(&file, line.to_string()).unwrap();
+    let mut replay = Replay::read(&file).unwrap();
+    std::fs::remove_file(&file).unwrap();
+    let mut ask = |request: Value| replay.send(&request, Instant::now(), &false.into());
+    assert_eq!(ask(request("first", "not an object")).unwrap().content, "second");
+    assert!(ask(request("another", "no object")).is_err(), "the answer that is sent back still counts");
+}
+
+#[test]
 fn a_world_prompt_with_other_examples_gets_its_errors_and_its_repairs_in_their_order() {
     let request = |example: &str, form: &str, sent_back: Option<&str>| {
         let mut turns = vec![("user", example), ("user", "True now: (at a p)\nInstruction: a to q")];

@@ -40,7 +40,6 @@ pub(crate) fn why_infeasible(
 ) -> Option<String> {
     let Obstacles { team, available } = obstacles;
     let skills = team.missing_skills(available).into_iter().map(|(skill, facts)| Relaxation {
-        // Reasons go into a chat model's repair prompts, so stored cassettes depend on these words.
         reason: format!("nobody who is left has the skill {skill}"),
         facts,
         kept: Vec::new(),

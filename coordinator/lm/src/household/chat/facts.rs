@@ -200,8 +200,7 @@ impl Fact {
             let mut name = typed.clone();
             spelt(&mut name, room.kinds().chain(request.objects.iter().map(|object| object.name.as_str())));
             if room.all(&name).is_empty() {
-                // Cassettes are keyed by their repairs, so earlier formats keep the earlier message.
-                let kinds = room.kinds().filter(|_| format == Format::Current).collect();
+                let kinds = room.kinds().collect();
                 Err(format!("{typed:?} is no type of this room{}", nearest(typed, &kinds)))
             } else {
                 Ok(name)

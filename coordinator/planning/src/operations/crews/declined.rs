@@ -13,7 +13,6 @@ pub(crate) struct Declined {
     cause: Cause,
 }
 
-/// These texts are sent to a chat model whose allocation has no plan, so cassettes depend on their wording.
 #[derive(Clone, Debug, Error)]
 pub(super) enum Cause {
     #[error("needs {0}, which no steps of a crew at one place bring about")]
