@@ -72,7 +72,7 @@ impl Goal {
 pub fn condition(entries: &[GoalEntry], setup: &WorldSetup) -> Result<Goal, GoalError> {
     let mut problems = Vec::new();
     if entries.is_empty() {
-        problems.push(GoalProblem::malformed("goal", "is empty; give at least one entry"));
+        problems.push(GoalProblem::malformed("goal", "is empty; specify at least one entry"));
     }
     let mut groups = Vec::new();
     for entries in tied(entries) {
@@ -87,7 +87,13 @@ pub fn condition(entries: &[GoalEntry], setup: &WorldSetup) -> Result<Goal, Goal
     let goal = Goal { groups };
     let count = goal.facts().count();
     if count > MAX_FACTS {
-        problems.push(GoalProblem::malformed("goal", &format!("has {count} facts; at most {MAX_FACTS}")));
+        problems.push(GoalProblem::malformed(
+            "goal",
+            &format!(
+                "has {count} facts, but at most {MAX_FACTS} are \
+            allowed"
+            ),
+        ));
     }
     if problems.is_empty() { Ok(goal) } else { Err(GoalError { problems }) }
 }

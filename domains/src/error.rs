@@ -7,7 +7,10 @@ use thiserror::Error;
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum HouseError {
     /// No such floor plan.
-    #[error("unknown scene `{name}`{hint}; scenes are FloorPlan1-30, 201-230, 301-330 and 401-430")]
+    #[error(
+        "unknown scene `{name}`{hint}; the available scenes are \
+        FloorPlan1-30, 201-230, 301-330 and 401-430"
+    )]
     UnknownScene {
         /// As given.
         name: String,
@@ -16,8 +19,8 @@ pub enum HouseError {
     },
     /// No such robot in the catalogue.
     #[error(
-        "unknown robot `{name}`{hint}; the catalogue has robot1 to robot28; define other robots by their \
-         skills"
+        "unknown robot `{name}`{hint}; the catalogue contains robot1 to robot28. To define another robot, \
+         list its skills"
     )]
     UnknownRobot {
         /// As given.
@@ -27,7 +30,8 @@ pub enum HouseError {
     },
     /// No such skill.
     #[error(
-        "robot `{robot}`: unknown skill `{skill}`{hint}; skills are: {known}. For a new skill, add its action to the world that `lamma export RUN --to mapddl` writes"
+        "robot `{robot}`: unknown skill `{skill}`{hint}; the available skills are: {known}. To define a new \
+         skill, export the world with `lamma export RUN --to mapddl` and add an action for the skill"
     )]
     UnknownSkill {
         /// The robot.

@@ -135,7 +135,7 @@ impl RobotIds {
             let index = if *id >= 1.0 && id.fract() == 0.0 { *id as usize - 1 } else { usize::MAX };
             let mut robot = self.0.get(index).cloned().ok_or_else(|| format!("there is no robot {id}"))?;
             if team.iter().any(|r| r.name == robot.name) {
-                repairs.push(format!("renamed the second `{}` in the team", robot.name));
+                repairs.push(format!("renamed a duplicate `{}` in the team", robot.name));
                 robot.name = format!("{}-{}", robot.name, team.len() + 1);
             }
             team.push(robot);
@@ -253,7 +253,7 @@ fn read_record(line: usize, record: &str, mut task: Task, robots: &RobotIds) -> 
 
 /// An entry, and how many of its contents are asked for, if it says so.
 fn truth_entry(value: &Value) -> Result<(TruthEntry, Option<usize>), String> {
-    let Value::Object(entries) = value else { return Err("an object state is not an object".to_string()) };
+    let Value::Object(entries) = value else { return Err("an object state is not a dictionary".to_string()) };
     let get = |key: &str| entries.iter().find(|(k, _)| k.trim().eq_ignore_ascii_case(key)).map(|(_, v)| v);
     let count = match get("num_contains") {
         None | Some(Value::Null) => 0,

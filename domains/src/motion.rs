@@ -33,8 +33,8 @@ pub(crate) fn goal(
                 atom("at", vec![Term::Constant(robot.into()), object.clone()]),
             ))
         }
-        ("isReached", PropertyValue::Word(robot)) => Err(format!("there is no {robot} in the team")),
-        ("isReached", _) => Err("`isReached` is true or a robot's name".into()),
+        ("isReached", PropertyValue::Word(robot)) => Err(format!("the team has no robot named {robot}")),
+        ("isReached", _) => Err("`isReached` must be true or a robot's name".into()),
         _ => return None,
     })
 }

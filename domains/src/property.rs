@@ -83,7 +83,7 @@ impl Property {
             let names = TABLE.iter().map(|(n, ..)| *n);
             let list: Vec<&str> = names.clone().collect();
             format!(
-                "unknown property `{name}`{}; properties are: {}",
+                "unknown property `{name}`{}; valid properties are: {}",
                 nearest::hint(name, names),
                 list.join(" ")
             )
@@ -103,7 +103,7 @@ impl Property {
             Property::Sliced => "cannot be sliced",
             Property::Cooked => "cannot be cooked",
             Property::Broken => "cannot be broken",
-            Property::Dirty => "cannot be washed or soiled",
+            Property::Dirty => "cannot be cleaned or made dirty",
             Property::UsedUp => "cannot be used up",
             Property::PickedUp => "cannot be picked up",
             Property::Filled | Property::FillLiquid => "cannot be filled",
@@ -141,7 +141,7 @@ impl Property {
             } else {
                 let hint = nearest::hint(given, words.iter().copied());
                 Err(format!(
-                    "`{}` cannot be \"{given}\"{hint}; give one of: {}",
+                    "`{}` cannot be \"{given}\"{hint}; expected one of: {}",
                     self.name(),
                     words.join(" ")
                 ))
@@ -150,11 +150,13 @@ impl Property {
         match (self, value) {
             (Property::FillLiquid, PropertyValue::Word(word)) => one_of(&LIQUIDS, word),
             (Property::Temperature, PropertyValue::Word(word)) => one_of(&TEMPERATURES, word),
-            (Property::FillLiquid, _) => Err(format!("`fillLiquid` is one of: {}", LIQUIDS.join(" "))),
-            (Property::Temperature, _) => Err(format!("`temperature` is one of: {}", TEMPERATURES.join(" "))),
+            (Property::FillLiquid, _) => Err(format!("`fillLiquid` must be one of: {}", LIQUIDS.join(" "))),
+            (Property::Temperature, _) => {
+                Err(format!("`temperature` must be one of: {}", TEMPERATURES.join(" ")))
+            }
             (_, PropertyValue::Flag(_)) => Ok(()),
             (_, PropertyValue::Word(word)) => {
-                Err(format!("`{}` is true or false, not \"{word}\"", self.name()))
+                Err(format!("`{}` must be true or false, not \"{word}\"", self.name()))
             }
         }
     }

@@ -176,7 +176,7 @@ fn explain(error: &serde_json::Error) -> String {
     match quoted.split_first() {
         Some((given, known)) if message.starts_with("unknown field") => {
             format!(
-                "unknown key `{given}`{}; keys here are: {}",
+                "unknown key `{given}`{}; valid keys are: {}",
                 nearest::hint(given, known.iter().copied()),
                 known.join(" ")
             )

@@ -67,7 +67,7 @@ pub fn described(text: &str) -> Result<Robot, HouseError> {
 /// So many robots: those of the catalogue in order, then others like them under the next numbers.
 pub fn so_many(count: usize) -> Result<Vec<Robot>, HouseError> {
     if !(1..=MAX_TEAM).contains(&count) {
-        return Err(HouseError::BadTeam(format!("would have {count} robots; specify 1 to {MAX_TEAM}")));
+        return Err(HouseError::BadTeam(format!("cannot have {count} robots; specify 1 to {MAX_TEAM}")));
     }
     let like =
         |(index, robot): (usize, &Robot)| Robot { name: format!("robot{}", index + 1), ..robot.clone() };
@@ -81,7 +81,7 @@ pub fn who(count: usize) -> String {
         1 => "robot1 from the catalogue".to_string(),
         _ if count <= known => format!("robot1 to robot{count} from the catalogue"),
         _ => format!(
-            "robot1 to robot{known} from the catalogue, and robot{} to robot{count} as copies of them \
+            "robot1 to robot{known} from the catalogue, plus copies of them named robot{} to robot{count} \
             (robot{} is a copy of robot1)",
             known + 1,
             known + 1

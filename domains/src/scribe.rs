@@ -62,7 +62,7 @@ impl<'a> Scribe<'a> {
     /// An entry at the top of the goal.
     pub(crate) fn entry(&mut self, entry: &GoalEntry, path: &str) {
         if entry.contains.is_empty() && entry.is.is_empty() {
-            self.problems.push(GoalProblem::malformed(path, "says nothing; give `contains` or `is`"));
+            self.problems.push(GoalProblem::malformed(path, "has no condition; add `contains` or `is`"));
         }
         if entry.all {
             self.every(entry, path, |scribe, one, path| {
@@ -78,7 +78,7 @@ impl<'a> Scribe<'a> {
     /// Does the same for each object of the type and makes one fact of each of the facts it gets.
     fn every(&mut self, entry: &GoalEntry, path: &str, mut each: impl FnMut(&mut Self, &GoalEntry, &str)) {
         if entry.same.is_some() {
-            let what = "`same` is about one object, `all` about several; use one of them";
+            let what = "`same` refers to one object and `all` to several, so they cannot be combined";
             self.problems.push(GoalProblem::malformed(path, what));
             return;
         }
@@ -108,8 +108,7 @@ impl<'a> Scribe<'a> {
         let candidates = self.candidates(entry, path)?;
         if let Some(known) = entry.same.as_ref().and_then(|mark| self.marks.get(mark)).cloned() {
             if known.kind != candidates.kind {
-                let what =
-                    format!("`same` ties a {} to a {}; one object has one type", known.kind, candidates.kind);
+                let what = format!("`same` cannot refer to both a {} and a {}", known.kind, candidates.kind);
                 self.problems.push(GoalProblem::malformed(path, &what));
                 return None;
             }
@@ -177,7 +176,7 @@ impl<'a> Scribe<'a> {
             }
         }
         if depth >= MAX_DEPTH {
-            let what = format!("is nested more than {MAX_DEPTH} deep");
+            let what = format!("is nested more than {MAX_DEPTH} levels deep");
             self.problems.push(GoalProblem::malformed(path, &what));
             return;
         }
@@ -217,12 +216,15 @@ impl<'a> Scribe<'a> {
         match entry.at_least {
             None => {}
             Some(count) if !(1..=entry.contains.len()).contains(&count) => {
-                let what =
-                    format!("`at_least` is {count}; give 1 to the {} of `contains`", entry.contains.len());
+                let what = format!(
+                    "`at_least` is {count}; expected 1 to {}, the length of `contains`",
+                    entry.contains.len()
+                );
                 self.problems.push(GoalProblem::malformed(path, &what));
             }
             Some(_) if choices.len() > MAX_CHOICES => {
-                let what = format!("`at_least` chooses among {}; at most {MAX_CHOICES}", choices.len());
+                let what =
+                    format!("`at_least` has {} alternatives; the limit is {MAX_CHOICES}", choices.len());
                 self.problems.push(GoalProblem::malformed(path, &what));
             }
             Some(count) if choices.len() < count => self.problems.extend(lacking),
@@ -268,7 +270,7 @@ impl<'a> Scribe<'a> {
             .cloned()
             .collect();
         if like.iter().any(|other| other.term == meant.term && matches!(meant.term, Term::Constant(_))) {
-            let what = format!("asks for a second {}, but {} has one", meant.kind, self.setup.scene);
+            let what = format!("asks for a second {}, but {} has only one", meant.kind, self.setup.scene);
             self.problems.push(GoalProblem::new(GoalProblemKind::Absent, path, what));
             return;
         }

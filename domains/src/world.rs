@@ -302,7 +302,7 @@ fn restate(things: &mut [Thing], spec: &ObjectSpec) -> Result<(), HouseError> {
     }
     if spec.count as usize > there {
         return Err(HouseError::BadObject(format!(
-            "this scene has {there} × {}, not {}, and fixed objects cannot be added",
+            "this scene has only {there} × {} ({} requested), and fixed objects cannot be added",
             spec.kind, spec.count
         )));
     }
@@ -323,7 +323,7 @@ fn unplaced(thing: &Thing, wanted: Option<&str>, things: &[Thing]) -> HouseError
         return HouseError::BadObject(format!("a {wanted} does not take a {}", thing.kind));
     }
     let hint = nearest::hint(wanted, names);
-    HouseError::BadObject(format!("this scene has no `{wanted}` to put a {} in{hint}", thing.kind))
+    HouseError::BadObject(format!("this scene has no `{wanted}` in which to place a {}{hint}", thing.kind))
 }
 
 /// Vessels may lie in vessels, but not in a ring.

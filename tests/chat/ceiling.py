@@ -130,7 +130,7 @@ def answer_facts(label: list[Json], prompt: str, schema: Json, objection: str) -
 
     facts = [short(fact) for fact in label]
     # Labels leave parts of their sentences out. What lamma finds missing is listed as unused.
-    unused = re.findall(r'(?:names|stands for) "(.*?)"', objection)
+    unused = re.findall(r'(?:names|corresponds to) "(.*?)"', objection)
     return {"1": facts, "unused": unused}
 
 

@@ -64,7 +64,7 @@ class Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         messages = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["messages"]
         # Labels do not say what is unused, so that is whatever lamma finds missing.
-        missing = re.findall(r'names (\S+), and the answer|stands for "(.*?)"', messages[-1]["content"])
+        missing = re.findall(r'names (\S+), and the answer|corresponds to "(.*?)"', messages[-1]["content"])
         content = json.dumps(answer(self.server.row) | {"unused": [name or words for name, words in missing]})
         body = json.dumps({"choices": [{"message": {"content": content}}]}).encode()
         self.send_response(200)

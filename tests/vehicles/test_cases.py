@@ -209,7 +209,7 @@ class Teams(Case):
         team = rig.up()
         self.assertEqual(team.submit(goal="(has c1 crate1)").wait(120).state, "done")
         c1.update(loads=[])
-        eventually("a missed load", lambda: "lists 0 loads" in (team.status().robots[0].reason or ""))
+        eventually("a missed load", lambda: "carrying 0 loads" in (team.status().robots[0].reason or ""))
         team.observe("(lies crate1 bay)")
         eventually("its return to duty", lambda: team.status().robots[0].state == "idle")
         self.assertEqual(team.submit(goal="(lies crate1 dock)").wait(120).state, "done")
@@ -267,7 +267,7 @@ class Teams(Case):
         Mock(rig, "maker/0042", "siding2", -3, -2)
         printed = rig.lamma("run", "--world", rig.world, "--goal", "(stands c1 north)", "--executor", f"{rig.url}?ahead=1")
         self.assertEqual(c1.did, ["raise", "cancelOrder", "raise", "Main lane"])
-        self.assertIn("actions without a robot (raise) are sent to the vehicles", printed)
+        self.assertIn("actions that involve no robot (raise) will be sent to the vehicles", printed)
 
     def test_a_loaded_vehicle_gets_the_edge_for_loaded_ones(self):
         rig = self.rig()

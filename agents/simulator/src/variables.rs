@@ -107,8 +107,10 @@ impl Variables {
             }
             if !unknown.is_empty() && observation.says(&old).is_none() {
                 let (missing, retraction) = (unknown.join(" or "), written(&negation(&old)));
-                let why =
-                    format!("it contradicts {}: also observe {missing}, or else {retraction}", written(&old));
+                let why = format!(
+                    "it contradicts {}: also observe either {missing} or {retraction}",
+                    written(&old)
+                );
                 result = result.and(Err(ObservationError::new(written(&new), why)));
                 continue;
             }
@@ -322,14 +324,17 @@ mod tests {
     fn a_value_that_cannot_be_told_is_asked_for() {
         let refusal = follows(&["(on b r1)"]);
         assert!(
-            refusal.ends_with("contradicts (on b r2): also observe (on ?p r2), or else (not (on b r2))"),
+            refusal.ends_with("contradicts (on b r2): also observe either (on ?p r2) or (not (on b r2))"),
             "{refusal}"
         );
         assert!(
             follows(&["!(taken a)"])
                 .starts_with("`(not (taken a))` cannot be observed: it contradicts (hovers d1 a)")
         );
-        assert!(follows(&["(idle r1)"]).contains("also observe (sent t1)"), "an end state is never guessed");
+        assert!(
+            follows(&["(idle r1)"]).contains("also observe either (sent t1)"),
+            "an end state is never guessed"
+        );
         assert!(follows(&["(on c r1)", "(on d r1)"]).contains("mutually exclusive with (on c r1)"));
         assert_eq!(follows(&["(on b r1)", "!(on b r2)"]), "(clear a)!(on a r1)");
     }

@@ -545,7 +545,8 @@ fn public(error: TransportError, deadline: Deadline) -> LmError {
         TransportError::Cancelled => LmError::Cancelled,
         TransportError::Cassette(text) => LmError::Configuration(text),
         TransportError::Status { status: status @ (401 | 403), body } => LmError::Endpoint(format!(
-            "HTTP {status}: the key is missing or not accepted; set it in the configured environment variable ({body})"
+            "HTTP {status}: the API key is missing or was rejected; set it in the configured environment \
+             variable ({body})"
         )),
         TransportError::Status { status, body } if is_overloaded(status, &body) => {
             LmError::Endpoint(format!(
@@ -554,7 +555,8 @@ fn public(error: TransportError, deadline: Deadline) -> LmError {
             ))
         }
         TransportError::Status { body, .. } if is_too_long(&body) => LmError::Endpoint(format!(
-            "the prompt does not fit into the model's context: increase it on the server (Ollama: \
+            "the prompt does not fit into the model's context: increase the context length on the server \
+             (Ollama: \
              OLLAMA_CONTEXT_LENGTH, llama.cpp: -c, vLLM: --max-model-len) or lower --lm-max-tokens ({body})"
         )),
         other => LmError::Endpoint(other.to_string()),

@@ -9,7 +9,7 @@ pub enum LmError {
     #[error("language model endpoint: {0}")]
     Endpoint(String),
     /// The answers did not pass the checks, and the tries are used up.
-    #[error("the language model's answer was not usable after {tries} tries: {last}")]
+    #[error("the language model's answer was not usable after {tries} attempts: {last}")]
     Unusable {
         /// How many answers were read.
         tries: u32,
@@ -17,7 +17,7 @@ pub enum LmError {
         last: String,
     },
     /// Out of time.
-    #[error("language model: no answer within {0} s")]
+    #[error("the language model gave no answer within {0} s")]
     Deadline(u64),
     /// What another answer could cost is more than is left.
     #[error("the language model's budget of {0} tokens is exhausted: raise --lm-budget")]
@@ -35,8 +35,8 @@ impl LmError {
     #[doc(hidden)]
     pub fn briefly(&self) -> String {
         match self {
-            LmError::Unusable { tries: 1, .. } => "its answer cannot be used".to_owned(),
-            LmError::Unusable { tries, .. } => format!("none of its {tries} answers can be used"),
+            LmError::Unusable { tries: 1, .. } => "its answer was not usable".to_owned(),
+            LmError::Unusable { tries, .. } => format!("none of its {tries} answers was usable"),
             other => other.to_string(),
         }
     }

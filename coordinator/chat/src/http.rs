@@ -317,7 +317,8 @@ fn no_completion(why: &str) -> TransportError {
 
 fn broke_off(when: &str) -> TransportError {
     TransportError::Cut(format!(
-        "the answer was truncated{when}, including reasoning: raise --lm-max-tokens or the server's context length"
+        "the answer was truncated{when}: raise --lm-max-tokens or the server's context length (reasoning \
+         counts towards both limits)"
     ))
 }
 
@@ -361,7 +362,7 @@ fn reply(value: &Value) -> Result<Reply, TransportError> {
         return Err(broke_off(&spent));
     }
     if message.get("content").is_none() {
-        return Err(no_completion("no choices[0].message.content"));
+        return Err(no_completion("choices[0].message.content is missing"));
     }
     if content.trim().is_empty() {
         return Err(TransportError::Cut(

@@ -18,7 +18,7 @@ const LONGEST: u64 = 1024 * 1024;
 /// The error says what to do.
 pub fn models(base_url: &str, key_variable: &str) -> Result<Vec<String>, String> {
     if !base_url.starts_with("http://") && !base_url.starts_with("https://") {
-        return Err("invalid URL: expected one such as http://127.0.0.1:8080/v1".into());
+        return Err("invalid URL: expected a URL such as http://127.0.0.1:8080/v1".into());
     }
     let config = endpoint::config(base_url);
     let agent: ureq::Agent = config.timeout_global(Some(PATIENCE)).build().into();

@@ -389,7 +389,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
     ) -> Result<Vec<Vec<usize>>, LmError> {
         let prompts = self.prompts.clone().ok_or_else(|| {
             LmError::Configuration(
-                "cassettes from earlier releases contain no answer about the order of plans".to_owned(),
+                "cassettes recorded by earlier releases cannot be used to order plans".to_owned(),
             )
         })?;
         let (first, schema) = (

@@ -107,7 +107,7 @@ fn what_the_model_gives_to_whom_is_followed_only_where_that_is_asked_for() {
     // The carrying to the robot that cannot carry: taken as it is it fails, and says so.
     let wrong = understood(&world, answer("robot24", "robot1"), &folder.join("wrong.jsonl"));
     match allocated(&world, &wrong, AllocationRule::AsAdvised) {
-        Err(NoAllocation::GaveUp(why)) => assert!(why.contains("given to robot24"), "{why}"),
+        Err(NoAllocation::GaveUp(why)) => assert!(why.contains("assigned to robot24"), "{why}"),
         other => panic!("{other:?}"),
     }
     let mended = allocated(&world, &wrong, AllocationRule::Shortest).unwrap();

@@ -207,5 +207,5 @@ fn a_chat_model_can_name_instances_ban_one_item_and_pass_over_small_talk() {
     assert_eq!(understood.bans[0].to_string(), "PutObject Egg_1 Fridge_1");
     assert_eq!(shown(Ok(understood)), "(open Drawer_3)");
     let huge = json!([{"put": "Egg", "in": "Sink", "many": u64::MAX.to_string()}]);
-    assert!(shown(by_chat(6, "eggs", &huge)).contains("give 1 to 1000"));
+    assert!(shown(by_chat(6, "eggs", &huge)).contains("from 1 to 1000"));
 }

@@ -59,8 +59,8 @@ pub(crate) fn router(team: &TeamDir, stop: CancellationToken) -> Router {
         let api = api.clone();
         async move |headers: HeaderMap| api.admit(&headers).err().unwrap_or_else(|| kind.because(why))
     };
-    let no_route =
-        "there is no such route: /openapi.json lists the routes, and a `/` within an id is written as %2F";
+    let no_route = "there is no such route: see /openapi.json for the list of routes. A `/` within an id must be \
+         encoded as %2F";
     let no_method = "this path does not support that method: the Allow header lists the supported methods";
     mount(&api, routes)
         .route("/openapi.json", get(async move || json_response(document.clone())))
@@ -127,9 +127,10 @@ impl Api {
         let (parts, body) = request.into_parts();
         let access = self.admit(&parts.headers)?;
         if access == Access::Read && !route.only_reads() {
-            return Err(
-                Kind::Forbidden.because("this token is read-only: use `token` from the team's http.json")
-            );
+            return Err(Kind::Forbidden.because(
+                "this token is read-only: use the `token` value from the team's \
+                    http.json",
+            ));
         }
         let request = input::request(route, parts, body).await?;
         // The long timeout is safe: the control socket's client gives up on a team that has stopped answering.

@@ -23,8 +23,10 @@ pub async fn request(route: &Route, mut parts: Parts, body: Body) -> Result<Requ
         _ if route.only_reads() => query_fields(query)?,
         "" => body_fields(&read(body).await?)?,
         _ => {
-            return Err(Kind::Malformed
-                .because("this route takes no query parameters: send the keys as JSON in the body"));
+            return Err(Kind::Malformed.because(
+                "this route does not accept query parameters: send them as JSON in the request \
+                    body",
+            ));
         }
     };
     // A line of the control socket is taken as it is.

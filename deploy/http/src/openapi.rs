@@ -149,7 +149,7 @@ fn refusals(route: &Route) -> Vec<(Kind, &'static str)> {
         (
             Kind::Refused,
             "The request was rejected: it conflicts with the team's world, state or limits, its id is \
-             already in use for a different text, or its cursor is in the future.",
+             already in use for different content, or its cursor is ahead of the latest event.",
         ),
         (Kind::Limit, "Too many requests, streams or open missions. Try again later."),
         (

@@ -53,9 +53,9 @@ const TABLE: [Row; 21] = [
     ("list_missions", Method::GET, "/v1/missions", "status", View::Missions,
         "List open and recently finished missions"),
     ("get_mission", Method::GET, "/v1/missions/{id}", "status", View::Mission,
-        "Look up a mission, regardless of its age"),
+        "Look up any mission by its id, including older ones"),
     ("wait", Method::GET, "/v1/missions/{id}/wait", "wait", View::Mission,
-        "Return a mission as soon as it has an outcome, or after two seconds at most"),
+        "Wait up to two seconds for a mission's outcome, then return the mission"),
     ("cancel", Method::POST, "/v1/missions/{id}/cancel", "cancel", View::Mission,
         "Cancel a mission. This is not an emergency stop"),
     ("answer", Method::POST, "/v1/missions/{id}/answer", "answer", View::Mission,
@@ -85,8 +85,8 @@ const TABLE: [Row; 21] = [
     ("remove_rule", Method::DELETE, "/v1/rules/{id}", "remove_rule", View::Nothing,
         "Remove a rule"),
     ("pause", Method::POST, "/v1/pause", "pause", View::Nothing,
-        "Stop new steps from starting and, with `now`, ask running steps to hold. This is not an emergency \
-         stop"),
+        "Stop new steps from starting. If `now` is set, running steps are also asked to hold. This is not \
+         an emergency stop"),
     ("resume", Method::POST, "/v1/resume", "resume", View::Nothing,
         "Resume a paused team, or some of its robots"),
     ("down", Method::POST, "/v1/down", "down", View::Accepted,

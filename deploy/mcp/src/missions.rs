@@ -70,21 +70,21 @@ fn in_full(mission: &MissionStatus) -> Value {
     answer["next"] = json!(match mission.state {
         State::NeedsClarification => {
             Some(
-                "`reason` is a question. Call `answer` with this id, and either a reading number \
-                 or the missing details.",
+                "The `reason` field contains a question. Call `answer` with this id and either a reading \
+                 number or the missing details.",
             )
         }
         State::Blocked if mission.outcome.is_some() => {
             Some(
-                "The mission stays open, and starts if the world or the team changes. Call `cancel` to \
-                prevent that.",
+                "The mission remains open, and may start if the world or the team changes. Call `cancel` if \
+                 you no longer want it to run.",
             )
         }
         state if state.is_final() => None,
         _ if mission.submission.stay_ms == Some(Stay::Forever) => {
             Some(
-                "The mission's robots stay at its goal until you call `cancel`. Call `status` with this id \
-                 to see whether they have arrived.",
+                "The robots will stay at the mission's destination until you call `cancel`. Call `status` \
+                 with this id to see whether they have arrived.",
             )
         }
         _ => Some("Call `status` with this id and `wait_ms` to wait for its outcome."),

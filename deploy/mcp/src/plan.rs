@@ -63,7 +63,7 @@ impl Wanted {
             }
             (Some(goal), None) => (goal, Task::Condition(goal.clone())),
             (None, Some(text)) => (text, Task::Instruction { text: text.trim().into(), assume: false }),
-            _ => return refuse("give either `goal` or `instruction`".into()),
+            _ => return refuse("specify either `goal` or `instruction`".into()),
         };
         if text.trim().is_empty() || text.len() > MAX_TEXT_BYTES {
             return refuse(format!(
@@ -106,8 +106,9 @@ pub fn plan(subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
         answer["outcome"] = json!("breaks_rule");
         answer["reason"] = json!(format!("the step `{}` breaks the team's rule: {rule}", step(forbidden)));
         answer["next"] = json!(
-            "Plan an `instruction` that ends with the wording of the rule. The team itself obeys the rule: \
-             it would find another way, or block the mission."
+            "To plan around the rule, call `plan` with an `instruction` that ends with the text of the \
+             rule. If you submit this mission, the team will obey the rule: it will either find another \
+             plan or mark the mission as blocked."
         );
     }
     Ok(answer)
@@ -196,11 +197,12 @@ fn answer(result: &FullResult, snapshot: &Snapshot, offset: usize) -> Value {
     answer["next"] = json!(match outcome {
         OutcomeKind::Success => "Nothing has been executed.",
         OutcomeKind::NeedsClarification if understood.readings.is_empty() => {
-            "Reword the instruction with the names from `describe_world`, or specify a `goal`."
+            "Reword the instruction using the names returned by `describe_world`, or specify a `goal`."
         }
         OutcomeKind::NeedsClarification => {
             answer["readings"] = numbered(&understood.readings);
-            "Call `plan` again with the same instruction and the number of a `reading`, or reword it."
+            "Call `plan` again with the same instruction and `reading` set to the number of a reading, or \
+             reword the instruction."
         }
         OutcomeKind::Infeasible =>
             "The goal is provably unreachable from that state, so more time will not help: change the goal.",

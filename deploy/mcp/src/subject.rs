@@ -15,8 +15,8 @@ use tempfile::TempDir;
 
 use crate::call::Refusal;
 
-const NOT_PRESENT: &str = "This is not the team's present state, which is known only for a world folder: \
-    the team's past actions and its rules are not included.";
+const NOT_PRESENT: &str = "This is not the team's present state: it does not reflect the team's past \
+    actions or rules. The present state is only available for teams started from a world folder.";
 
 /// What a server is about.
 #[derive(Clone, Debug)]
@@ -85,16 +85,19 @@ impl Subject {
             Err(error) => return Err(error.into()),
         };
         notes.extend(listing(
-            "`plan` checks these rules, but cannot plan around them",
+            "`plan` checks its result against these rules, but cannot take them into account while \
+             searching",
             present.prohibitions(),
         ));
         notes.extend(listing(
-            "`plan` and the team may disagree on these constraints, which are violated or still pending",
+            "These constraints are violated or still pending, so `plan` and the team may evaluate them \
+             differently",
             present.unsettled.iter().map(String::as_str).collect(),
         ));
         if present.is_belief {
             notes.push(
-                "This is the team's belief: facts that have not been observed yet have their assumed values."
+                "This state reflects the team's belief: assumed values are used for facts that have not \
+                 been observed yet."
                     .into(),
             );
         }
@@ -137,9 +140,16 @@ fn differences(status: &Answer, spec: &RunSpec) -> Vec<String> {
             unavailable.push(robot.name.as_str());
         }
     }
-    notes
-        .extend(listing("`plan` may use these robots, although they currently receive no work", unavailable));
-    notes.extend(listing("`plan` does not use these robots, which were added later", unused));
+    notes.extend(listing(
+        "`plan` may use these robots, although the team is not currently assigning \
+            work to them",
+        unavailable,
+    ));
+    notes.extend(listing(
+        "`plan` does not use these robots, because they were added after the \
+        team started",
+        unused,
+    ));
     notes
 }
 

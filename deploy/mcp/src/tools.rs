@@ -10,27 +10,29 @@ use crate::call::{Call, Refusal};
 use crate::subject::Subject;
 use crate::{missions, plan, world};
 
-const DESCRIBE_WORLD: &str = "Describe the robots' world: the robots with their actions, the objects by type, the \
-    predicates from which goals are written, and examples of instructions. Call this first.";
+const DESCRIBE_WORLD: &str = "Describe the robots' world: the robots with their actions, the objects by \
+    type, the predicates that can be used in goals, and example instructions. Call this first.";
 const SEARCH_WORLD: &str = "List the objects and facts that mention the given names, for example to find \
     where an object is, or all objects of a type. A fact that is not listed does not hold.";
-const PLAN: &str = "Plan a PDDL goal or an English instruction without acting. The outcome is `success` with validated \
-    steps (`START: ROBOT ACTION ARGUMENTS`), `infeasible` with the reason, `needs_clarification` with a question, \
+const PLAN: &str = "Plan a PDDL goal or an English instruction without executing it. The outcome is \
+    `success` with validated steps (`START: ROBOT ACTION ARGUMENTS`), `infeasible` with the reason, \
+    `needs_clarification` with a question, \
     `breaks_rule`, or `gave_up`.";
-const STATUS: &str = "With an `id`, return that mission; `wait_ms` waits for its outcome. Without an `id`, \
-    return an overview of the team's missions, robots and rules.";
+const STATUS: &str = "With an `id`, return that mission (set `wait_ms` to wait for its outcome). Without \
+    an `id`, return an overview of the team's missions, robots and rules.";
 const SUBMIT: &str = "Give the team a mission: either a PDDL `goal` or an English `instruction`. THE ROBOTS \
     WILL ACT. The team makes its own plan. Choose an `id`, so that a repeated call does not start the \
-    mission twice. The call waits for `wait_ms` (default 2000); check the `read_back` of an instruction. \
-    With `confirm`, the mission starts only after `answer` accepts its reading.";
-const ANSWER: &str =
-    "Answer the question about a mission in the state `needs_clarification`. THE ROBOTS WILL ACT on it.";
+    mission twice. The call waits up to `wait_ms` (default 2000). Check `read_back` to see how an \
+    instruction was interpreted. With `confirm`, the mission starts only after you accept that reading \
+    with `answer`.";
+const ANSWER: &str = "Answer the question about a mission in the `needs_clarification` state. THE ROBOTS WILL ACT \
+     on the answer.";
 const CANCEL: &str = "Cancel a mission. This is not an emergency stop: running steps may continue, a load \
     that is being carried is taken back, and nothing else is undone.";
 
 const PAUSE: &str = "Stop new steps from starting, for the whole team or for some `robots`. With `now`, \
-    running steps are also asked to hold where they are; `hold` says which robot has confirmed that. This \
-    is not an emergency stop.";
+    running steps are also asked to hold where they are; each robot's `hold` field shows whether it has \
+    confirmed the request. This is not an emergency stop.";
 const RESUME: &str = "Resume all robots, or only the given `robots`. THE ROBOTS WILL ACT.";
 
 /// What a tool does to the team.

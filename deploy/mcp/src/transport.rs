@@ -61,7 +61,7 @@ async fn read(server: Sender<Message>, client: Sender<Value>, batches: Arc<Mutex
         let (messages, answers) = match (std::mem::replace(&mut is_skipping, is_cut), is_cut) {
             (true, _) => continue,
             (false, true) => {
-                let why = format!("a line must be at most {MAX_LINE_BYTES} bytes long");
+                let why = format!("the line exceeds the limit of {MAX_LINE_BYTES} bytes");
                 (Vec::new(), vec![error(&id_in(&line), INVALID_REQUEST, &why)])
             }
             (false, false) => batches.lock().unwrap_or_else(PoisonError::into_inner).take_in(&line),

@@ -122,7 +122,7 @@ class Commands(WithSmallModel):
             ("Nourish the owl, but before that, weigh the goat", "feed owl; then; weigh goat", '"before"'),
             ("Nourish every animal that we have borrowed", "feed every animal", "borrowed"),
             ("Put the goat in a new harness", "weigh goat", "a new harness"),
-            ("Vaccinate the goat", "weigh goat; feed goat", "no words for"),
+            ("Vaccinate the goat", "weigh goat; feed goat", "nothing in the instruction asks for"),
             ("Bitte die Ziege nicht füttern", "feed goat", '"nicht"'),
             ("Before anything else, nourish all the birds and the goat", "feed goat", '"all"'),
             ("Nourish the goat without going through the food room", "feed goat", "without going"),
@@ -142,7 +142,7 @@ class Commands(WithSmallModel):
             ("The goat can't eat today", "feed goat", "can't eat"),
             ("The owl is not hungry", "feed owl", "not hungry"),
             ("do the same with the other one", "feed owl", "does not ask for"),
-            ("Kito, muck out the barn and the plaza", "sweep barn; sweep plaza; by kito", "kito may be meant"),
+            ("Kito, muck out the barn and the plaza", "sweep barn; sweep plaza; by kito", "kito may be intended"),
             ("Nourish two of the birds", "feed every bird", '"two of"'),
             ("Nourish all the birds", "feed owl; feed parrot", '"all"'),
             ("Nourish all the birds", "feed every animal", '"all"'),
@@ -209,7 +209,7 @@ class Commands(WithSmallModel):
             (:action swab :parameters (?r - robot ?f - floor) :effect (and (damp ?f) (not (grubby ?f)))))""")
         (world / "problem.pddl").write_text("""(define (problem p) (:domain wet) (:objects r1 - robot hall - floor)
             (:init (damp hall) (grubby hall)) (:goal (damp hall)))""")
-        self.assertIn("does more than that", self.read("Zhuzh the hall", "swab hall", world=world)["reason"])
+        self.assertIn("also has other effects", self.read("Zhuzh the hall", "swab hall", world=world)["reason"])
         self.assertEqual(steps(self.done("Zhuzh the hall", "swab hall; make not grubby hall", world=world)), ["swab r1 hall"])
 
     def test_a_forced_goal_leads_to_a_question_in_the_household(self):
@@ -239,7 +239,7 @@ class Commands(WithSmallModel):
         for world, said, reason in [
             ("printshop", "flyers need printing, give that one to amr3", "who does the work"),
             ("printshop", "Print the flyers before the menus and the posters, and the menus before the flyers", "order"),
-            ("printshop", "Print the flyers before the menus, and the menus before the flyers", "circle"),
+            ("printshop", "Print the flyers before the menus, and the menus before the flyers", "circular"),
             ("printshop", "rush jobs to reception", "may describe"),
             ("theatre", "ghost light off", "may describe"),
             ("zoo", "The clinic needs a bale. Hay or straw, but just the one.", "may narrow"),

@@ -89,7 +89,7 @@ class Warnings(InFolder):
 class Causes(InFolder):
     def test_a_missing_fact_is_named_through_a_durative_action(self):
         write(problem=PROBLEM.replace("(scale b)", ""))
-        cause = "`weigh` needs (scale ?p) (no action adds it and `:init` does not state it)"
+        cause = "`weigh` needs (scale ?p) (no action adds it and it is not in `:init`)"
         for command in (["solve", "--world=site", *QUICK], ["plan", "site/domain.pddl", "site/problem.pddl"]):
             done = lamma(*command, "--format=json")
             self.assertEqual(done.returncode, 10, done)

@@ -36,7 +36,7 @@ class Cases(Experimenting):
         write_rooms()
         for factor in ("faults = 'loss 5%'", "fault_bus = 'loss=0.05'"):
             write("s.toml", in_rooms(3, factor, "measures = ['makespan', 'wall_ms']", even=2, uneven=4))
-            self.assertIn("4 of 6 runs repeat the same case", self.ok("study", "s.toml", f"--out={factor[:6]}"))
+            self.assertIn("4 of 6 runs duplicate a case", self.ok("study", "s.toml", f"--out={factor[:6]}"))
             cases = {pair["measure"]: pair["n"] for pair in rows(f"{factor[:6]}/pairs.csv")}
             self.assertEqual(cases, {"completed": "1", "makespan": "1", "wall_ms": "3"})
 
@@ -72,7 +72,7 @@ class Cases(Experimenting):
         del case["variants"]
         write("out/progress.jsonl", "".join(json.dumps(line) + "\n" for line in lines))
         summary = self.study(text.replace("'1 every 100'", "'1 every 100', 'all at 500'"))
-        self.assertIn("an earlier release sampled `random` without arrivals", " ".join(summary["warnings"]))
+        self.assertIn("an earlier release sampled `random` without allowing for", " ".join(summary["warnings"]))
         self.assertEqual([[run["faults_injected"]] for run in rows("out/runs.csv")], case["faults"] * 2)
 
 
@@ -102,7 +102,7 @@ class Programs(Experimenting):
 
     def test_runs_that_follow_the_clock_are_said_to_be_unchecked(self):
         warnings = [" ".join(self.study(in_rooms(seeds, "faults = 'loss 5%'", mine=""))["warnings"]) for seeds in (1, 2)]
-        self.assertEqual(["would go unnoticed" in it for it in warnings], [False, True])
+        self.assertEqual(["cannot tell whether" in it for it in warnings], [False, True])
 
     def test_a_factor_leaves_the_planners_words_alone(self):
         method = f"[methods]\noutside = ['--planner', '{LAMMA} plan {{domain}} {{problem}} --plan-file {{plan}}']"

@@ -157,7 +157,7 @@ class Crews(Planned):
     def test_show_names_the_crews(self) -> None:
         write(ROSTER)
         shown = json.loads(lamma("show", "--world=.", "--format=json").stdout)
-        crews = {"kind": "crews", "text": "4 tasks for up to 2 robots each, with 3 precedences"}
+        crews = {"kind": "crews", "text": "4 tasks for up to 2 robots each, with 3 precedence constraints"}
         self.assertIn(crews, shown["structure"])
 
     def test_tasks_that_share_more_than_robots_go_to_another_allocator(self) -> None:
@@ -167,4 +167,4 @@ class Crews(Planned):
 
     def test_robots_that_may_leave_before_the_task_are_no_crew(self) -> None:
         write(ROSTER.replace("(and (serves ?r ?t) (done ?t))", "(serves ?r ?t)"))
-        self.assert_declined("`leave` lets a robot leave before the work, and count all the same")
+        self.assert_declined("`leave` allows a robot to leave before the work starts and still count as part of the crew")

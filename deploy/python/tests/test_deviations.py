@@ -70,7 +70,7 @@ class Models(Experimenting):
             summary = self.study(f"{KITCHEN}[methods]\nlamma = []\nright = {model('right')}\nhalf = {model('half')}")
         ratios = {pair["method"]: pair["ratio"] for pair in rows("out/pairs.csv") if pair["measure"] == "makespan"}
         self.assertEqual(ratios, {"right": "1", "half": ""})
-        self.assertIn("with “half”, the instruction was interpreted as a different goal", summary["answer"])
+        self.assertIn("(with “half”), the instruction was interpreted as a different goal", summary["answer"])
 
 
 class PartialAnswers(Experimenting):
@@ -162,7 +162,7 @@ class Trouble(Experimenting):
             (0, 11, "runs", ["fault", "rank", "c.toml", "--format=json", *MINE]),
         ]:
             done = watched(*words, f"--out={key}", on_request=killing("robot", *range(clean_runs, 100)))
-            self.assertIn("is left out after 3 disturbed attempts", done.stderr)
+            self.assertIn("was excluded because all 3 attempts were disturbed", done.stderr)
             results = json.loads(done.stdout)
             self.assertEqual((done.returncode, results["partial"], results[key]), (code, True, []))
             resumed = watched(*words, f"--out={key}")

@@ -34,7 +34,7 @@ class Experiments(Experimenting):
         self.ok("fault", "run", campaign("faults = ['kill r2 at time [2, 3]']", LAZY_OPTIONS), "--out=b")
         self.ok("fault", "run", campaign("faults = ['fail r1 at time 1']"), "--out=c")
         done = lamma("compare", "a", "b", "--format=json")
-        self.assertIn("1 of up to 2 cases in common", done.stderr)
+        self.assertIn("1 of the 2 in the largest folder", done.stderr)
         shown = [row["scores"]["makespan_by_clairvoyant"]["mean"] for row in json.loads(done.stdout)["rows"]]
         real = [float(rows(f"{folder}/results.csv")[at]["makespan"]) for folder, at in [("a", 1), ("b", 0)]]
         self.assertAlmostEqual(shown[1] / shown[0], real[1] / real[0])

@@ -65,7 +65,7 @@ class Sequences(Experimenting):
         self.assertEqual((run.makespan, run.result["plan"]["allocator"], run.result["plan"].get("origin")), (4, "given", None))
         self.assertEqual([step["subtasks"] for step in run.of("plan")[0]["steps"] if step["robot"] == "Bob"], [["s2"]] * 2)
         self.assertTrue((run.folder / "report.html").exists())
-        self.assertIn("planned  the steps were given", self.ok("run", "--world=yard", GIVEN, *QUICK))
+        self.assertIn("planned  the steps were supplied", self.ok("run", "--world=yard", GIVEN, *QUICK))
 
     def test_it_survives_a_kill_of_each_kind_of_process(self):
         write_yard()
@@ -132,7 +132,7 @@ class Sequences(Experimenting):
             (SAS_PLAN.replace("(honk ann)", "(hoot ann)"), [], r"plan:3: step 3 \(hoot ann\)"),
             (SAS_PLAN.replace("(honk ann)", "(honk ann"), [], r"expected `\)`"),
             ("", [], "goal.*Swept North"),
-            ("1e12: (honk ann)", [], "times must be from 0"),
+            ("1e12: (honk ann)", [], "must be between 0 and"),
             (SAS_PLAN, ["--arrivals=at 0 1"], "cannot be combined with --arrivals"),
             (SAS_PLAN, ["Sweep the north"], "pass the plan's goal with --goal"),
             (SAS_PLAN, ["--tidy"], "cannot be used with"),
@@ -144,7 +144,7 @@ class Sequences(Experimenting):
         self.assertIn("only applies to `lamma run`", lamma("up", "--world=yard", GIVEN).stderr)
         write("yard/robots/Bob.pddl", YARD)
         write("yard/domain.pddl", re.sub(r"\(:action Honk.*", "", YARD))
-        self.assertIn("step 3 (honk ann): Ann does not have the action `Honk`", lamma("run", "--world=yard", GIVEN).stderr)
+        self.assertIn("step 3 (honk ann): Ann cannot perform the action `Honk`", lamma("run", "--world=yard", GIVEN).stderr)
         self.assertFalse(Path(".lamma").exists())
 
 

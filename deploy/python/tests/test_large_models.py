@@ -148,9 +148,9 @@ class Prompts(Case):
 
 class Checks(Case):
     def test_a_synonym_or_a_translation_is_an_assumption(self):
-        self.assertIn('takes "Take the hoover to the hall" to mean', notes(self.done(*HOOVER, world=site(*HOUSE))))
+        self.assertIn('interprets "Take the hoover to the hall" as', notes(self.done(*HOOVER, world=site(*HOUSE))))
         self.assertIn("translated", notes(self.done("Bitte die Ziege füttern und die Eule wiegen", ["feed goat", "weigh owl"])))
-        self.assertIn("the chat model takes", notes(self.household(6, {"Slice the pumpernickel": ["Bread sliced"]})))
+        self.assertIn("the chat model interprets", notes(self.household(6, {"Slice the pumpernickel": ["Bread sliced"]})))
 
     def test_a_modifier_needs_no_words_of_its_own(self):
         entries = ["move bucket to aviary", "by kito", "avoid plaza"]
@@ -207,7 +207,7 @@ class Servers(Case):
         for profile in "large", "small":
             os.environ["LAMMA_LM_PROFILE"] = profile
             for server in "drafted", "masked":
-                self.assertIn("the chat model's word", notes(read(server, "Vaccinate the goat", "feed goat", "feed")))
+                self.assertIn("how the chat model", notes(read(server, "Vaccinate the goat", "feed goat", "feed")))
             for server in "drafted", "exact":
                 self.assertEqual(read(server, "Feed the lion", "feed zebra", "zebra")["outcome"], "needs_clarification")
             replayed = solve("Feed the lion", "--world", ZOO, f"--lm=replay:{profile}-drafted.jsonl")
@@ -222,7 +222,7 @@ class Servers(Case):
 
     def test_a_repair_names_the_closest_command(self):
         self.read("Bring the bucket to the pool", ["move the bucket to the pool"])
-        self.assertIn('The closest is "move bucket to pool"', self.prompt())
+        self.assertIn('The closest match is "move bucket to pool"', self.prompt())
         self.household(6, {"Put the tomato in the fridge": ["Tomatoes at Fridge"]})
         self.assertIn('did you mean "Tomato"', self.prompt())
 

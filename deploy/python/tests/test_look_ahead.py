@@ -175,7 +175,7 @@ class MovedByHand(Corridor):
         floor.items["box"] = "c1-1"
         floor.write()
         team = self.up("world", self.serve(floor.executor))
-        with self.assertRaisesRegex(LammaError, r"contradicts \(stands c3-1 r2\): also observe \(stands \?c r2\)"):
+        with self.assertRaisesRegex(LammaError, r"contradicts \(stands c3-1 r2\): also observe either \(stands \?c r2\)"):
             team.observe("(stands c3-1 r1)")
         floor.robots["r1"], floor.items["box"] = "c2-0", "r1"
         team.observe("(stands c2-0 r1)", "(grips r1 box)")

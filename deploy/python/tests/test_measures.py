@@ -81,7 +81,7 @@ class Measures(Experimenting):
     def test_mistakes_are_refused(self):
         for head, tail, says in [
             ("measures = ['travle']", "", "did you mean `travel`"),
-            ("measure_with = 'true'", "", "needs `{run}`"),
+            ("measure_with = 'true'", "", "must contain `{run}`"),
             ("", "measures = ['travel']", "move it up"),
             ("", "[methods]\na = ['--arrivals=all at 3']", "the same cases"),
             ("", "arrivals = 'often'", "poisson 0.5"),

@@ -150,12 +150,12 @@ class Modules(WithService):
         self.succeed("run", SAID, *KITCHEN, *service.flags, *options)
         files = calls()
         self.assertIn("result: sent back", files["002-problem-generator.txt"])
-        self.assertIn('"Zeppelin" is no type of this room', files["003-pddl-validator.txt"])
+        self.assertIn('"Zeppelin" is not an object type in this room', files["003-pddl-validator.txt"])
         for request in service.requests:
             self.assertTrue(any(request["messages"][-1]["content"] in text for text in files.values()))
         modules = {module["name"]: [call["by"] for call in module["calls"]] for module in shown()}
         self.assertEqual(modules["Task Allocator"][0], "the chat model mock")
-        self.assertEqual(modules["Sub-Plan Combiner"][-1], "the coordinator, in the chat model's order")
+        self.assertEqual(modules["Sub-Plan Combiner"][-1], "the coordinator, in the order chosen by the chat model")
         events = map(json.loads, Path("run/record.jsonl").read_text().splitlines())
         reasons = {event["why"] for event in events if event["kind"] == "awarded"}
         self.assertEqual(reasons, {"the chat model chose this robot, acting as the Task Allocator"})

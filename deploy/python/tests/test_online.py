@@ -84,4 +84,4 @@ lamma.serve_allocator(lambda robots, jobs: lamma.Assignment(
         write("mine.py", """import lamma
 lamma.serve_allocator(lambda robots, jobs: lamma.Assignment(
     {"r1": [job for job in jobs if not job.carried]}, deferred=[job for job in jobs if job.carried]))""")
-        self.assertIn("already on a robot", Run("site", allocator("mine.py"), "--arrivals=1 every 1", code=11).result["reason"])
+        self.assertIn("already carrying", Run("site", allocator("mine.py"), "--arrivals=1 every 1", code=11).result["reason"])

@@ -243,7 +243,7 @@ class Staying(WithLog):
         team.observe("(inspected gas)")
         ended = team.submit(goal="(inspected gas)", stay=0.01).wait(HANG)
         self.assertEqual(ended.state, "failed")
-        self.assertIn("no robot to stay there", ended.reason or "")
+        self.assertIn("no robot can be told to stay", ended.reason or "")
         for goal, again in [("(not (at r1 cellar))", False), ("(inspected gas)", True)]:
             self.assertEqual(team.submit(goal=goal, again=again, stay=0.01).wait(HANG).state, "done")
 
@@ -336,7 +336,7 @@ class Holding(WithLog):
             '    print(line, end="", file=open(sys.argv[1], "a"), flush=True)\n'
         )
         team = self.up(watch(), *(f"--executor={name}={sys.executable} robot.py {name}" for name in ("r1", "r2")))
-        self.assertEqual(command("pause", "--now").splitlines()[0], "r1, r2 have not confirmed the hold and may still be moving")
+        self.assertEqual(command("pause", "--now").splitlines()[0], "r1, r2 have not confirmed the hold request and may still be moving")
         eventually(lambda: Path("r1").exists() and [robot.hold for robot in team.status().robots] == ["asked", "unable"])
         self.assertIn("cannot be held: its executor does not support `hold`", command("status"))
         team.resume()

@@ -109,7 +109,7 @@ class Rules(Ward):
             with self.assertRaisesRegex(LammaError, f"(?s){reason}"):
                 team.add_rule(constraint=constraint)
         for instruction, reason in [
-            ("p1 must not be in the hall", "only forbids"),
+            ("p1 must not be in the hall", "can only forbid"),
             ("If the lab is cleared, no robot may enter the lab", "condition"),
             ("No robot may sing", "not understood"),
         ]:

@@ -117,7 +117,7 @@ class StoredState(InYard):
         first.down()
         again = lamma("up", "--world=world")
         self.addCleanup(lamma, "down")
-        self.assertIn(f"left-open); `lamma up --run-dir {first.run_dir}`", again.stderr)
+        self.assertIn(f"left-open); to resume it, run `lamma up --run-dir {first.run_dir}`", again.stderr)
         self.assertFalse(first.is_up())
 
     def test_a_copy_of_the_site_uses_its_own_files(self) -> None:

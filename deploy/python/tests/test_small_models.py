@@ -101,7 +101,7 @@ class Household(WithSmallModel):
             ("Toast three slices of bread", "Bread cooked", "three slices of bread"),
             ("Switch on the faucet for five seconds", "Faucet on", "for five seconds"),
         ]:
-            self.assertIn(f'does not keep "{lost}"', solve(said, *KITCHEN, *self.answering([stated]).flags)["reason"])
+            self.assertIn(f'does not account for "{lost}"', solve(said, *KITCHEN, *self.answering([stated]).flags)["reason"])
 
     def test_the_allocator_hears_only_of_the_skills_that_are_needed(self):
         service = self.answering(["Apple at Bowl"], robots={"1": ["robot1"]})
@@ -189,7 +189,7 @@ class Warehouse(WithSmallModel):
     def test_an_invented_clause_is_questioned(self):
         said = "We need the heavy one over at bay 6."
         result = self.read(said, {"move r3 to bay6": "robot-at r3 bay6"})
-        self.assertIn("has no words", result["reason"])
+        self.assertIn("does not contain", result["reason"])
         self.assertEqual(readings(result), [["(robot-at r3 bay6)"], ["(tote-at tote4 bay6)"]])
         self.assertEqual(self.read(said, {said: "tote-at tote4 bay6"})["outcome"], "success")
 

@@ -96,7 +96,7 @@ class Studies(Experimenting):
         factors = f"faults = ['fail r1 at time 999']\n{QUICK}"
         summary = self.study(f"seeds = 2\n[task]\nworld = 'w'\nrobots = 2\n[factors]\n{factors}\n[methods]\na = []\nb = []")
         self.assertIn("too few cases", summary["answer"])
-        for words in ("2 of 4 runs repeat the same case", "No fault was triggered"):
+        for words in ("2 of 4 runs duplicate a case", "No fault was triggered"):
             self.assertIn(words, " ".join(summary["warnings"]))
         self.assertEqual({(pair["n"], pair["p"]) for pair in rows("out/pairs.csv")}, {("1", "1")})
         self.assertEqual(len(list(Path("out/runs/run-1/robots").glob("*.pddl"))), 2)
@@ -132,9 +132,9 @@ class Studies(Experimenting):
         for text, says in [
             ("[factors]\nrobbots = [2]", "did you mean `robots`"),
             ("[factors]\nbus = ['inproc', 'zeno']", "bus = zeno"),
-            ("[factors]\nrobots = [4, 2]\nfaults = ['none', 'kill r3 at time 1']", "the team has no `r3`"),
+            ("[factors]\nrobots = [4, 2]\nfaults = ['none', 'kill r3 at time 1']", "no member named `r3`"),
             ("[methods]\nours = []\nmine = ['--alocator=lm']", "method = mine: unexpected argument '--alocator"),
-            ("[methods]\nmine = ['--allocator=command:python3 mine.py']", "there is no mine.py"),
+            ("[methods]\nmine = ['--allocator=command:python3 mine.py']", "cannot find mine.py"),
             ("[factors]\nrobots = [2]\n[method]", "unknown field `method`"),
         ]:
             write("s.toml", f"[task]\nexample = 'warehouse'\n{text}")

@@ -183,7 +183,11 @@ fn set_task(source: &mut WorldSource, task: Option<Task>) -> Result<(), Error> {
             files.task = Some(task);
         }
         (_, Some(_)) => {
-            return Err(Failure::bad_input("this PDDL task has its own goal: use `Team::world`").into());
+            return Err(Failure::bad_input(
+                "this PDDL task already has its own goal: to set a different \
+                task, use `Team::world`",
+            )
+            .into());
         }
     }
     Ok(())

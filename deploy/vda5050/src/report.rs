@@ -34,8 +34,8 @@ pub enum Report {
 #[allow(missing_docs, reason = "the messages say it")]
 pub enum Refusal {
     #[error(
-        "the vehicle's factsheet lists no instant action `startPause`; the vehicle stops at the end of \
-        its base"
+        "the vehicle's factsheet does not list the instant action `startPause`, so the vehicle will not stop \
+         until it reaches the end of its order's base (the released part of the route)"
     )]
     Unsupported,
     #[error("`startPause` has failed: {0}")]
@@ -84,30 +84,32 @@ pub enum Trouble {
     Error(String),
     #[error("the vehicle's emergency stop is active")]
     EmergencyStop,
-    #[error("the vehicle's protective field is violated; clear its surroundings")]
+    #[error("the vehicle's protective field has been violated; clear the area around the vehicle")]
     FieldViolation,
     #[error("the vehicle cannot continue: {0}")]
     Blocked(String),
     #[error("the vehicle is not localised; initialise its position")]
     NotLocalised,
     #[error(
-        "the vehicle lists {}, but the world state lists {believed}; correct this on the vehicle, or report \
+        "the vehicle reports that it is carrying {}, but the world state shows \
+         {believed}; correct this on the vehicle, or report \
          the load's location with `lamma observe`",
         loads(*.listed)
     )]
     Load { listed: i64, believed: i64 },
     #[error(
-        "the vehicle has finished the action, but its loads do not reflect that; inspect the vehicle, then \
+        "the vehicle has finished the action, but the loads it reports have not changed as \
+         expected; inspect the vehicle, then \
          use `lamma resolve`"
     )]
     LoadUnchanged,
     #[error(
-        "the vehicle has not accepted the order, but still might; if it does not, use `lamma resolve`. {0}"
+        "the vehicle has not accepted the order, but may still do so; if it does not, use `lamma resolve`. {0}"
     )]
     Unanswered(String),
     #[error("the vehicle is paused")]
     Paused,
-    #[error("the vehicle is executing the order `{0}` from another master control; cancel that order")]
+    #[error("the vehicle is executing the order `{0}` from another master control system; cancel that order")]
     ForeignOrder(String),
     #[error("the vehicle is not at any node of this world ({0}); drive it to a node")]
     NotAtNode(String),
@@ -144,7 +146,7 @@ pub enum Failure {
     Rejected(String),
     #[error("no order was sent, since the vehicle's factsheet {0}")]
     Unsupported(String),
-    #[error("the order's short id is the same as that of the vehicle's last order")]
+    #[error("the order has the same short id as the vehicle's previous order")]
     RepeatedId,
     #[error("the vehicle says: {0}")]
     Action(String),
@@ -156,9 +158,12 @@ pub enum Failure {
     NotReady,
     #[error("the vehicle has not stopped charging")]
     StillCharging,
-    #[error("the vehicle does not start actions on its first node; from now on, its orders repeat that node")]
+    #[error(
+        "the vehicle did not start the action on the order's first node; future orders will list that node \
+        twice"
+    )]
     NotBegun,
-    #[error("the vehicle has lost the order, and its loads are unchanged")]
+    #[error("the vehicle lost the order without picking up or dropping a load")]
     Interrupted,
     #[error("the order was cancelled, since the vehicle reports {0}")]
     Blocked(String),
@@ -166,7 +171,7 @@ pub enum Failure {
     Occupied(String),
     #[error("the order was cancelled, since its step is no longer needed")]
     Withdrawn,
-    #[error("the vehicle has not charged beyond {0:.0} %")]
+    #[error("the vehicle's battery did not charge above {0:.0} %")]
     NotCharged(f64),
     #[error("the lane has a `loaded_id` in world.toml, so the vehicle must list `loads` in its state")]
     UnknownLoad,

@@ -85,8 +85,11 @@ pub(super) fn judge(sentence: &str, goal: &[GoalEntry]) -> Agreement {
         }
         for (property, value) in &entry.is {
             if !asked(property, value, &words) {
-                reasons
-                    .push(format!("the instruction does not ask for `{property}` of the {}", entry.object));
+                reasons.push(format!(
+                    "the instruction does not ask for the `{property}` state of \
+                        the {}",
+                    entry.object
+                ));
             }
         }
     }

@@ -117,7 +117,7 @@ pub(super) fn goal_entry(
         entry.at_least = (count < entry.contains.len()).then_some(count);
     }
     if entry.is.is_empty() && entry.contains.is_empty() {
-        notes.push(format!("ignored an entry with no conditions for the {}", entry.object));
+        notes.push(format!("ignored an entry for the {} because it has no conditions", entry.object));
         return Ok(None);
     }
     Ok(Some(entry))

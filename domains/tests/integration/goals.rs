@@ -157,7 +157,7 @@ fn what_is_wrong_is_said_with_a_cure() {
     let world = kitchen();
     for (goal, kind, wanted) in [
         ("[]", Malformed, "goal: is empty"),
-        (r#"[{"object": "Fridge"}]"#, Malformed, "says nothing"),
+        (r#"[{"object": "Fridge"}]"#, Malformed, "has no condition"),
         (r#"[{"object": "Fridgee", "contains": ["Egg"]}]"#, Unknown, "did you mean `Fridge`"),
         (
             r#"[{"object": "Fridge", "contains": ["Egg", "Tomatto"]}]"#,
@@ -180,12 +180,12 @@ fn what_is_wrong_is_said_with_a_cure() {
         (
             r#"[{"object": "Apple", "all": true, "same": "a", "is": {"isSliced": true}}]"#,
             Malformed,
-            "use one of them",
+            "cannot be combined",
         ),
         (
             r#"[{"object": "Apple", "same": "a", "is": {"isSliced": true}}, {"object": "Egg", "same": "a", "is": {"isSliced": true}}]"#,
             Malformed,
-            "one object has one type",
+            "cannot refer to both",
         ),
     ] {
         let error = condition(&entries(goal), &world.setup).unwrap_err();

@@ -214,7 +214,7 @@ impl<'a> Group<'a> {
     pub fn consequence(&self) -> String {
         match &self.owner {
             Owner::Object { term, .. } | Owner::Workpiece(term) => format!("{term} can be in two places"),
-            Owner::Equipment(predicate) => format!("`{predicate}` can hold for two places"),
+            Owner::Equipment(predicate) => format!("`{predicate}` can be true for two places at once"),
             Owner::Room { .. } => "the limit can be exceeded".to_owned(),
         }
     }

@@ -74,7 +74,7 @@ fn positions_are_kept_by_durative_actions() {
         (
             "(at end (at ?r ?b))",
             "(at start (at ?r ?b))",
-            "two-places domain.pddl:7: `drive` adds (at ?r ?b) at its",
+            "two-places domain.pddl:7: `drive` adds (at ?r ?b) when it starts",
         ),
         ("(at start (at ?r ?a))", "(over all (at ?r ?a))", "never-possible domain.pddl:6: `drive`"),
         ("(plug ?c)", "(plug ?c) (not (plug ?c))", "never-possible domain.pddl:18: `recharge`"),
@@ -130,7 +130,11 @@ fn the_initial_state_is_checked() {
         ("(at r2 z)", "(free z)", "no-place problem.pddl:1: r2"),
         ("(free y)", "", "never-available problem.pddl:1: (free y)"),
         ("(empty r2)", "", "never-available problem.pddl:1: (empty r2)"),
-        ("(free y)", "(free y) (free x)", "resource-not-taken problem.pddl:2: `:init` has (free x)"),
+        (
+            "(free y)",
+            "(free y) (free x)",
+            "resource-not-taken problem.pddl:2: `:init` contains both (free x)",
+        ),
         ("(= (length y z) 1)", "", "missing-number problem.pddl:2: (length y z)"),
         ("(= (charge r2) 9)", "", "missing-number problem.pddl:1: (charge r2)"),
         ("(plug ?c)", "", "unused-fact problem.pddl:2: no action reads `plug`"),
@@ -169,7 +173,7 @@ fn untyped_pddl_with_one_predicate_for_all_places_and_reversed_arguments_is_chec
         ("(has ?q ?r)", "", "work-from-afar domain.pddl:7: `put`"),
         ("(not (busy ?to))", "", "resource-not-required domain.pddl:4: `go`"),
         ("(not (busy ?from))", "", "never-given-back domain.pddl:4: `go`"),
-        ("(busy x)", "", "resource-not-taken problem.pddl:2: `:init` has (has x r1)"),
+        ("(busy x)", "", "resource-not-taken problem.pddl:2: `:init` contains (has x r1)"),
         ("(< (load ?r) 2)", "", "resource-not-required domain.pddl:6: `get`"),
         ("(increase (load ?r) 1)", "", "resource-not-taken domain.pddl:5: `get`"),
         ("(decrease (load ?r) 1)", "", "never-given-back domain.pddl:6: `get`"),
@@ -283,7 +287,7 @@ fn the_search_decides_wherever_a_step_is_not_balanced() {
         (
             leaving,
             "(when (bare ?a) (not (at ?r ?a)))",
-            "two-places domain.pddl:5: `go` adds (at ?r ?b) and does not always",
+            "two-places domain.pddl:5: `go` adds (at ?r ?b) but does not always",
         ),
         (
             "(not (has ?q ?c))",

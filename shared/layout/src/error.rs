@@ -18,7 +18,7 @@ pub(crate) enum LayoutError {
     #[error("{at}: there is no {kind} `{id}`")]
     Unknown { at: String, kind: &'static str, id: String },
     #[error(
-        "level `{level}` is in pixels, and its scale is missing: add a measurement to it in the traffic editor"
+        "level `{level}` uses pixel coordinates but has no scale: add a measurement in the traffic editor"
     )]
     NoScale { level: String },
     #[error("the coordinate system `{name}` is not supported: import the building's nav graph instead")]
@@ -51,16 +51,16 @@ pub(crate) enum LayoutError {
     )]
     TooManyDoors { from: String, to: String, most: usize },
     #[error(
-        "too many nodes and lanes lie too close together to be compared: check the coordinates and make \
-        sure that --robot-size is in metres"
+        "the nodes and lanes are too densely packed to check for overlaps: check the coordinates and \
+        make sure that --robot-size is in metres"
     )]
     TooDense,
     #[error("a world supports 1 to {robots} robots and up to {jobs} goals")]
     Counts { robots: usize, jobs: usize },
     #[error(
-        "the layout has room for {room} of the {robots} robots. At a size of {size} m, {places} of its places share \
-         zones that hold one robot each, and one place or zone must stay free. Pass --robots {room} or fewer, or a \
-         smaller --robot-size, or remove nodes that are closer together than that"
+        "the layout has room for {room} of the {robots} robots. At a size of {size} m, {places} of its places \
+         are grouped into zones that hold one robot each, and one place or zone must stay free. Pass --robots \
+         {room} or fewer, reduce --robot-size, or remove nodes that are closer together than the robot size"
     )]
     NoRoomInZones { robots: usize, room: usize, size: f64, places: usize },
     #[error("the layout has room for {room} of the {robots} robots: pass --robots {room} or fewer")]

@@ -47,12 +47,12 @@ fn equipment(draft: &Draft) -> Vec<(&'static str, String)> {
     let robots = list(&draft.names.robots);
     let parking = draft.parking_places().len();
     let parks = match draft.parks_idle_robots() {
-        true => "idle robots go there",
-        false => "too few for all robots, so they go there only when they are told to park",
+        true => "used by idle robots",
+        false => "not enough for every robot, so robots park only on request",
     };
     let (opened, moved) = match site.is_controlled {
-        true => ("opened by the equipment for each passage", ", moved and opened by the equipment"),
-        false => ("open until `lamma observe` reports one closed", ""),
+        true => ("opened by the equipment each time a robot passes", ", moved and opened by the equipment"),
+        false => ("assumed open until reported closed with `lamma observe`", ""),
     };
     let rows = [
         (true, "places", format!("{} on {}", site.nodes.len(), counted(levels, "level"))),
@@ -61,14 +61,14 @@ fn equipment(draft: &Draft) -> Vec<(&'static str, String)> {
         (chargers > 0, "chargers", format!("{chargers}; problem.pddl uses assumed battery rates")),
         (parking > 0, "parking", format!("{}; {parks}", counted(parking, "place"))),
         (doors > 0, "doors", format!("{doors}, {opened}")),
-        (lifts > 0, "lifts", format!("{lifts}, each for one robot at a time{moved}")),
+        (lifts > 0, "lifts", format!("{lifts}, each used by one robot at a time{moved}")),
         (true, "robots", format!("{robots}; {} m across, at {speed} m/s", draft.robot_size)),
         (
             largest > 0,
             "zones",
-            format!("{}, each for one robot at a time; the largest has {largest} places", zones.len()),
+            format!("{}, each used by one robot at a time; the largest has {largest} places", zones.len()),
         ),
-        (crossings > 0, "crossings", format!("{crossings}, each for one robot at a time")),
+        (crossings > 0, "crossings", format!("{crossings}, each used by one robot at a time")),
     ];
     let rows = rows.into_iter().filter(|row| row.0).map(|(_, topic, text)| (topic, text));
     rows.chain((0..draft.names.kinds.len()).map(|fleet| ("kind", kind(draft, fleet)))).collect()

@@ -23,14 +23,14 @@ codes! {
         `:`. Other characters are allowed only in comments, which run from `;` to the end of the line. \
         Quotation marks and commas have no meaning in PDDL."
     UNCLOSED = "pddl::unclosed-parenthesis":
-        "A parenthesis is opened and never closed. The message points to where the next section begins or \
+        "An opening parenthesis is never closed. The message points to where the next section begins or \
         the text ends; the missing `)` belongs between the opening parenthesis and that point."
     STRAY = "pddl::stray-parenthesis":
         "A `)` has no matching `(`. Often there is an extra `)` earlier in the text, which leaves the later \
         sections outside the `(define ...)`."
     TRAILING = "pddl::trailing-text":
-        "There is more text after the end of the `(define ...)`. A file holds one domain or one problem; only comments \
-        may follow it."
+        "There is more text after the end of the `(define ...)`. A file must contain exactly one domain \
+        or problem; only comments may follow it."
     WRONG_FILE = "pddl::wrong-file":
         "A domain begins with `(define (domain NAME) ...)` and a problem with `(define (problem NAME) \
         (:domain NAME) ...)`. The text has neither form; often the two files were given in the wrong order."
@@ -41,7 +41,8 @@ codes! {
         "This section is not part of PDDL. A domain has :requirements :types :constants :predicates :functions \
         :action :durative-action :derived; a problem has :domain :objects :init :goal :metric."
     DUPLICATE_SECTION = "pddl::duplicate-section":
-        "The section appears twice. Both parts were merged; other planners reject this or use only the last."
+        "The section appears twice. Both parts were merged; other planners reject this or use only \
+        the last one."
     MISSING_SECTION = "pddl::missing-section":
         "A required section is missing, such as the goal of a problem."
     UNSUPPORTED = "pddl::unsupported":
@@ -81,7 +82,7 @@ codes! {
     UNKNOWN_VARIABLE = "pddl::unknown-variable":
         "The variable is neither a parameter nor bound by a surrounding `forall` or `exists`."
     UNKNOWN_ACTION = "pddl::unknown-action":
-        "The plan names an action the domain does not have."
+        "The plan refers to an action that is not defined in the domain."
     WRONG_ARITY = "pddl::wrong-arity":
         "A predicate, function or action is used with a different number of arguments than it was declared with."
     WRONG_TYPE = "pddl::wrong-type":

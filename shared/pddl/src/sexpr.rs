@@ -122,7 +122,7 @@ impl<'s> Reader<'s, '_> {
     fn run(mut self) -> Option<Vec<Sexpr<'s>>> {
         let text: &'s str = &self.source.text;
         if text.len() > MAX_SOURCE_BYTES {
-            let message = format!("the text has {} bytes; the limit is {MAX_SOURCE_BYTES}", text.len());
+            let message = format!("the text is {} bytes long; the limit is {MAX_SOURCE_BYTES}", text.len());
             self.report.push(Diagnostic::error(codes::TOO_LARGE, Span::NONE, message));
             return None;
         }
@@ -178,10 +178,10 @@ impl<'s> Reader<'s, '_> {
     fn close_list(&mut self, at: usize) {
         let Some(mut list) = self.open.pop() else {
             let place = Span::new(at, at + 1);
-            let message = "this parenthesis closes nothing";
+            let message = "unmatched closing parenthesis";
             // Behind everything else a `)` too many does no harm, and files in use have it.
             let mut found = Diagnostic::warning(codes::STRAY, place, message).help("remove it");
-            found.label = "nothing is open here".to_owned();
+            found.label = "no matching `(`".to_owned();
             self.report.push(found);
             return;
         };
@@ -191,7 +191,7 @@ impl<'s> Reader<'s, '_> {
 
     fn word(&mut self, word: Word<'s>) -> Option<()> {
         if word.text.len() > MAX_WORD_BYTES {
-            let message = format!("this name has {} bytes; the limit is {MAX_WORD_BYTES}", word.text.len());
+            let message = format!("name is {} bytes long; the limit is {MAX_WORD_BYTES}", word.text.len());
             let place = Span { end: word.span.start + 1, ..word.span };
             self.report.push(Diagnostic::error(codes::NAME_TOO_LONG, place, message));
             return None;
@@ -227,12 +227,12 @@ impl<'s> Reader<'s, '_> {
         };
         let mut found = Diagnostic::error(codes::UNCLOSED, found_at, message).label(label);
         if let Some(list) = self.open.get(depth) {
-            found = found.also(list.place(), "this is not closed before");
+            found = found.also(list.place(), "this `(` is still open");
         }
         if missing > 1
             && let Some(list) = self.open.last()
         {
-            found = found.also(list.place(), "nor is this, the innermost");
+            found = found.also(list.place(), "innermost unclosed `(`");
         }
         self.report.push(found.help("close every `(` before the next section begins"));
     }

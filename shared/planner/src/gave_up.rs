@@ -16,9 +16,9 @@ pub enum GaveUp {
 impl std::fmt::Display for GaveUp {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            GaveUp::Expansions => "the limit of expanded states is used up",
-            GaveUp::Time => "the time limit is used up",
-            GaveUp::Memory => "the memory limit is used up",
+            GaveUp::Expansions => "the limit on expanded states was reached",
+            GaveUp::Time => "the time limit was reached",
+            GaveUp::Memory => "the memory limit was reached",
             GaveUp::Cancelled => "the search was cancelled",
         })
     }

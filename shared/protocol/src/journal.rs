@@ -97,7 +97,7 @@ pub fn read<'a>(bytes: &'a [u8], of: &str) -> Result<Option<Contents<'a>>, Damag
         sum = checksum(sum, record);
         let as_written = digits.len() == 8 && !digits.bytes().any(|b| b.is_ascii_uppercase());
         if !as_written || stated != sum {
-            return Err(damage("its checksum does not match its content and the lines before it"));
+            return Err(damage("checksum mismatch (the checksum covers this line and all earlier lines)"));
         }
         records.push(record);
         offset += line.len();

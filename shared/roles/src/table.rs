@@ -149,7 +149,7 @@ impl Roles {
             Role::Lying if self.riding.contains(&entry.predicate) => {
                 format!("the load {subject} is at {others}, even while it is being carried")
             }
-            Role::Lying => format!("the load {subject} lies at {others}"),
+            Role::Lying => format!("the load {subject} is at {others}"),
             Role::ObjectState => format!("a state of {subject}"),
         };
         format!("({} {}): {meaning}", entry.predicate, params.join(" "))

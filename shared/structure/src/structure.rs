@@ -104,7 +104,7 @@ impl Structure {
 
     fn postures(&self) -> Option<String> {
         let postures = &self.map.roles.postures;
-        let turns = quoted(&postures.turns).map(|turns| format!(", changed on the spot by {turns}"));
+        let turns = quoted(&postures.turns).map(|turns| format!(", changed in place by {turns}"));
         Some(format!("{}{}", quoted(postures.symbols.keys())?, turns.unwrap_or_default()))
     }
 
@@ -127,7 +127,7 @@ impl Structure {
     }
 
     fn doors(&self, world: &World<'_>) -> Option<String> {
-        Some(format!("opened on the way by {}", quoted(self.calls_and_openers(world).1)?))
+        Some(format!("opened en route by {}", quoted(self.calls_and_openers(world).1)?))
     }
 
     fn lifts(&self, world: &World<'_>) -> Option<String> {
@@ -153,7 +153,7 @@ impl Structure {
     fn missing_numbers(&self) -> Option<String> {
         let numbers = self.map.missing_numbers.values().map(ToString::to_string);
         let examples = numbers.reduce(|list, number| format!("{list}, {number}"))?;
-        Some(format!("moves are impossible while :init has no value for numbers such as {examples}"))
+        Some(format!("some moves are impossible because :init lacks values such as {examples}"))
     }
 
     fn time_windows(&self) -> Option<String> {

@@ -94,13 +94,13 @@ impl Check {
                  it, so an action that adds (at ?x ?to) must also delete (at ?x ?from). A durative action \
                  must delete a load's place at its start, or a second robot can take the same load, and \
                  must add a robot's new place at its end. `:init` must give each object one place. The goal \
-                 describes only the final state, so it cannot list a place on the way. You can ignore this \
-                 warning if the object represents a stock that never runs out."
+                 describes only the final state, so it cannot list intermediate places. You can ignore this \
+                 warning if the object represents an unlimited supply."
             }
             Check::NoPlace => {
                 "A robot or a load has no location, so no action can use it. Either `:init` gives it no \
                  place, or an action deletes its place and adds no other fact about it. You can ignore this \
-                 warning for an object that an observation brings in later, or that leaves the site \
+                 warning for an object that is added later by an observation, or that leaves the site \
                  permanently."
             }
             Check::OriginNotRequired => {
@@ -110,7 +110,7 @@ impl Check {
             }
             Check::WorkFromAfar => {
                 "An action works at a place or on an object, but no condition ties that to the robot's \
-                 location. A plan may then perform the action from anywhere. Require the robot's place, as in \
+                 location. A plan may then perform the action from anywhere. Add a location condition, such as \
                  (robot-at ?r ?p). You can ignore this warning for actions that a robot performs remotely."
             }
             Check::NeverGivenBack => {
@@ -158,7 +158,7 @@ impl Check {
                  `:init`."
             }
             Check::UnusedFact => {
-                "The problem states facts or numbers that nothing reads. A number that no domain declares \
+                "The problem states facts or numbers that are never used. A number that no domain declares \
                  is ignored, and may be misspelt. Unused facts about lanes, doors, places or a robot's \
                  abilities, and unused numbers such as a weight, suggest that an action lacks a condition. \
                  The same applies to an object that a robot fetches, such as a key, if no action requires \

@@ -106,7 +106,7 @@ impl Layout {
         for (key, edge) in &self.lanes {
             let words = Vec::from_iter(key.split_whitespace());
             let ([from, to] | [from, to, _]) = words[..] else {
-                return Err(format!("[layout.lanes] \"{key}\": expected two places, as \"FROM TO\""));
+                return Err(format!("[layout.lanes] \"{key}\": expected two places in the form \"FROM TO\""));
             };
             words[2..].iter().try_for_each(|kind| known("[layout.lanes]", kind, "type of robot", types))?;
             known("[layout.lanes]", from, "object", objects)?;

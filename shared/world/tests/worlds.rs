@@ -417,7 +417,7 @@ fn a_route_graph_without_true_distances_or_ways_back_is_refused_with_advice_that
             "`dock` but node 1 is in the frame `map`",
         ),
         (ROUTES.replace("\"endid\": 9", "\"endid\": 9.5"), "edge 21 is a line"),
-        (one_way, "return edges are missing"),
+        (one_way, "missing return edges"),
     ] {
         for disconnected in [Disconnected::Refuse, Disconnected::KeepLargestPart] {
             let error = import(&text, disconnected).unwrap_err().to_string();

@@ -438,7 +438,7 @@ impl Link {
             self.ended.truncate(MAX_AHEAD);
         } else if !self.ended.contains(&id) {
             let text = format!(
-                "the executor reported the end of `{id}` (ok: {}), which is not an open attempt; if the \
+                "the executor reported that `{id}` ended (ok: {}), but that attempt is not open; if the \
                  attempt was resolved differently, correct the world state with `lamma observe`",
                 ending.failure.is_none()
             );

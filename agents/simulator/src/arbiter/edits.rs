@@ -147,7 +147,8 @@ pub fn apply_edits(before: &Arbiter, initial: &WorldState, mut after: Arbiter) -
     };
     if let (Some(moved), Some(pending)) = (differs_from(initial), differs_from(&after.state)) {
         let why = format!(
-            "{pending} was edited, but {moved} has changed since the team started; report the current state \
+            "cannot apply the edit to {pending}, because {moved} has changed since the team started; \
+             report the current state \
              with `lamma observe`"
         );
         return Err(EditError::about(pending, why));
@@ -193,7 +194,7 @@ fn settle_variables(
         let settled =
             variables.check(&observation).and_then(|()| variables.complete(&mut observation, &state.facts));
         settled.map_err(|error| {
-            EditError::about(first, format!("the edit conflicts with what the team knows: {error}"))
+            EditError::about(first, format!("the edit conflicts with the team's current state: {error}"))
         })?;
         observation.apply(state);
     }
@@ -220,7 +221,13 @@ fn carried_changes(
         if let Some(object) =
             changes.added.iter().find(|object| object.name.eq_ignore_ascii_case(&robot.name))
         {
-            let lacking = |_| EditError::of(format!("{} needs a declared robot of its type", robot.name));
+            let lacking = |_| {
+                EditError::of(format!(
+                    "the world's files must declare \
+                     a robot of the same type as {}",
+                    robot.name
+                ))
+            };
             robot.skills = new.skills_of(object).map_err(lacking)?;
             changes.robots.push(robot);
         }

@@ -291,7 +291,7 @@ impl Arbiter {
         match self.version.0 {
             now if now == recorded => Ok(()),
             now => Err(format!(
-                "replaying it gives version {now} of the world, but version {recorded} was recorded: the \
+                "replaying it produces world version {now}, but version {recorded} was recorded; the \
                  run's folder has been changed"
             )),
         }

@@ -43,7 +43,7 @@ pub(super) enum RuleError {
     #[error("there is no rule `{0}`; `lamma rule list` shows the rules")]
     Unknown(String),
     #[error(
-        "a team can have at most {MOST_RULES} rules, each of up to {MOST_RULE_BYTES} bytes and \
+        "a team can have at most {MOST_RULES} rules, each limited to {MOST_RULE_BYTES} bytes and \
          {MOST_PROHIBITIONS} forbidden actions: use `forall`, or remove a rule"
     )]
     Limit,
@@ -370,7 +370,10 @@ impl Arbiter {
                     "the constraint {formula} refers to it; edit the world's files while the team is down"
                 )
             }
-            (id, formula) => format!("the rule {id}, {formula}, refers to it; remove the rule first"),
+            (id, formula) => format!(
+                "the rule {id} refers to it in its condition \
+                {formula}; remove the rule first"
+            ),
         })
     }
 

@@ -29,14 +29,14 @@ const MAX_TABLE_BYTES: usize = MAX_FACT_TABLE_BYTES / 2;
 
 #[derive(Debug, Error)]
 pub(super) enum ObjectError {
-    #[error("objects can be added and removed only in a standing team of a PDDL world")]
+    #[error("objects can be added and removed only in a standing team that uses a PDDL world")]
     Fixed,
     #[error(
         "`{0}` is not a valid name: start with a letter, followed by letters, digits, `-` or `_`, up to \
         {MAX_NAME_BYTES} characters in total"
     )]
     Name(String),
-    #[error("`{0}` is the name of a process: give the robot another name")]
+    #[error("`{0}` is reserved as a process name: give the robot another name")]
     Reserved(String),
     #[error("`{0}` is the name of a robot in the world's files: give the object another name")]
     OnlyRobot(String),
@@ -49,7 +49,8 @@ pub(super) enum ObjectError {
     #[error("{0} cannot be removed: {1}")]
     Needed(String, String),
     #[error(
-        "the world's files declare no robot of the type {0}: declare the first one there while the team is down"
+        "the world's files declare no robot of the type {0}: stop the team and declare the first robot of \
+         this type in those files"
     )]
     FirstOfType(String),
     #[error(
@@ -135,7 +136,7 @@ impl Declared {
         }
         let types = || self.domain.types.iter().flat_map(|kind| kind.types.iter().chain([&kind.name]));
         if !object_type.eq_ignore_ascii_case("object") && !types().any(|kind| kind == object_type.as_str()) {
-            let hint = did_you_mean(object_type, types(), "use one that the domain declares, or `object`");
+            let hint = did_you_mean(object_type, types(), "use a type that the domain declares, or `object`");
             return Err(ObjectError::Type(object_type.clone(), hint));
         }
         Ok(())
@@ -318,7 +319,7 @@ impl Arbiter {
         }
         let mut steps = self.open.iter().map(|open| &open.begun.request.act);
         let naming = steps.find(|act| act.args.iter().any(|arg| *name == arg.as_str()));
-        naming.map(|act| format!("the step {} is open", ground_act(act)))
+        naming.map(|act| format!("the step {} uses it and has not finished", ground_act(act)))
     }
 
     /// The objects, to be changed and [adopted](Arbiter::adopt) at once. A copy of the added robots stays,

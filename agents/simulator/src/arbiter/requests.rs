@@ -285,7 +285,7 @@ impl Arbiter {
             Some("a step needs a start time in a world with timed literals".into())
         } else if session.is_some() && slot.is_some_and(|slot| slot.overlapped) {
             Some(format!(
-                "the plan overlaps two steps of {}, whose executor runs only one step at a time",
+                "two steps of {} overlap in the plan, but its executor runs only one step at a time",
                 spec.name
             ))
         } else {

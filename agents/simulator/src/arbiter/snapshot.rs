@@ -158,7 +158,7 @@ impl Arbiter {
         let sizes = [whole.progress.len(), whole.closed.len(), whole.acks.len(), whole.judged.len()];
         let may_grow = self.declared.is_some();
         if sizes.iter().any(|&size| size > agents || size < agents && !may_grow) {
-            return Err(format!("it belongs to a different team, not to this team of {agents}"));
+            return Err(format!("it belongs to a different team, not to this team of {agents} agents"));
         }
         let atom = |text: &String| parse_ground_atom(text).map_err(|e| e.to_string());
         let entry = |text: &String| marked(text).map_or_else(|| atom(text), |fact| Ok(marker(&fact)));
@@ -190,7 +190,8 @@ impl Arbiter {
         self.events.failing = whole.failing;
         for begun in whole.open {
             let act = ground_act(&begun.request.act);
-            let action = self.timed.action(&act).map_err(|e| format!("the step {act} is open: {e}"))?;
+            let action =
+                self.timed.action(&act).map_err(|e| format!("cannot restore the open step {act}: {e}"))?;
             let reserved = self.try_out(|arbiter, trial| {
                 if begun.stage != Stage::Running {
                     arbiter.steps_of(begun.agent).for_each(|earlier| trial.finish(&arbiter.timed, earlier));

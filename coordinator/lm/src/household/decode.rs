@@ -54,11 +54,15 @@ struct Wire {
 /// The answer, or everything that is wrong with it, in words a model can act on.
 pub fn decode(text: &str, request: &Request) -> Result<Answer, Vec<String>> {
     if text.len() > LONGEST {
-        return Err(vec![format!("the answer has {} bytes; at most {LONGEST} are read", text.len())]);
+        return Err(vec![format!("the answer is {} bytes long, but the limit is {LONGEST}", text.len())]);
     }
-    let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
-    let mut wire: Wire =
-        serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
+    let body = json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])?;
+    let mut wire: Wire = serde_json::from_str(body).map_err(|error| {
+        vec![format!(
+            "the answer is not in the requested \
+            format: {error}"
+        )]
+    })?;
     if let (Some(question), true) = (&wire.question, wire.subtasks.is_empty()) {
         let question = question.clone();
         return Ok(Answer::Clarify(Clarification { question, ..Clarification::default() }));
@@ -119,15 +123,18 @@ impl<'r> Checker<'r> {
 
     fn subtasks(&mut self, subtasks: &[Subtask]) {
         if subtasks.is_empty() {
-            self.errors.push("subtasks: there is none".to_owned());
+            self.errors.push("subtasks: the list is empty".to_owned());
         }
         if subtasks.len() > MOST_SUBTASKS {
-            self.errors.push(format!("subtasks: {} of them; at most {MOST_SUBTASKS}", subtasks.len()));
+            self.errors.push(format!("subtasks: found {}, but the limit is {MOST_SUBTASKS}", subtasks.len()));
             return;
         }
         let edges: usize = subtasks.iter().map(|subtask| subtask.after.len()).sum();
         if edges > MOST_EDGES {
-            self.errors.push(format!("after: {edges} entries over all sub-tasks; at most {MOST_EDGES}"));
+            self.errors.push(format!(
+                "after: {edges} entries across all sub-tasks, but the limit is \
+                {MOST_EDGES}"
+            ));
             return;
         }
         let mut seen = BTreeSet::new();
@@ -145,13 +152,17 @@ impl<'r> Checker<'r> {
                 self.errors.push(format!("{}.robots: {robot:?} is not in the team{hint}", subtask.id));
             }
             if subtask.goal.is_empty() {
-                self.errors.push(format!("{}.goal: is empty; leave such a sub-task out", subtask.id));
+                self.errors.push(format!(
+                    "{}.goal: must not be empty; omit sub-tasks that have no \
+                    goal",
+                    subtask.id
+                ));
             }
             for (i, entry) in subtask.goal.iter().enumerate() {
                 let place = format!("{}.goal[{i}]", subtask.id);
                 if entry.contains.is_empty() && entry.is.is_empty() {
                     self.errors.push(format!(
-                        "{place}: says nothing of {:?}; give \"contains\" or \"is\"",
+                        "{place}: no condition is specified for {:?}; add \"contains\" or \"is\"",
                         entry.object
                     ));
                 }
@@ -159,13 +170,13 @@ impl<'r> Checker<'r> {
             }
         }
         if let Some(id) = on_a_cycle(subtasks) {
-            self.errors.push(format!("after: {id:?} would have to come before itself"));
+            self.errors.push(format!("after: circular ordering: {id:?} would have to come before itself"));
         }
     }
 
     fn bans(&mut self, bans: &[Ban]) {
         if bans.len() > MOST_BANS {
-            self.errors.push(format!("bans: {} of them; at most {MOST_BANS}", bans.len()));
+            self.errors.push(format!("bans: found {}, but the limit is {MOST_BANS}", bans.len()));
             return;
         }
         let skills: BTreeSet<&str> = SKILLS.into_iter().collect();
@@ -173,7 +184,7 @@ impl<'r> Checker<'r> {
             let place = format!("bans[{i}]");
             if !skills.contains(ban.skill.as_str()) {
                 let hint = nearest(&ban.skill, &skills);
-                self.errors.push(format!("{place}: {:?} is no skill{hint}", ban.skill));
+                self.errors.push(format!("{place}: {:?} is not a known skill{hint}", ban.skill));
             }
             for object in std::iter::once(&ban.object).chain(&ban.item) {
                 self.object(&place, object);
@@ -183,7 +194,7 @@ impl<'r> Checker<'r> {
 
     fn entry(&mut self, place: &str, entry: &GoalEntry, depth: usize) {
         if depth > DEEPEST {
-            self.errors.push(format!("{place}: contents within contents go no deeper than {DEEPEST}"));
+            self.errors.push(format!("{place}: contents cannot be nested more than {DEEPEST} levels deep"));
             return;
         }
         self.object(place, &entry.object);
@@ -202,7 +213,7 @@ impl<'r> Checker<'r> {
     fn object(&mut self, place: &str, object: &str) {
         if !self.kinds.contains(object) && !self.names.contains(object) {
             let hint = nearest(object, &self.kinds);
-            self.errors.push(format!("{place}: {object:?} is no object or type of this scene{hint}"));
+            self.errors.push(format!("{place}: {object:?} is not an object or a type in this scene{hint}"));
         }
     }
 
@@ -210,7 +221,7 @@ impl<'r> Checker<'r> {
         let Some((_, words)) = PROPERTIES.iter().find(|(name, _)| *name == property) else {
             let names: BTreeSet<&str> = PROPERTIES.iter().map(|(name, _)| *name).collect();
             let hint = nearest(property, &names);
-            self.errors.push(format!("{place}.is: {property:?} is no property{hint}"));
+            self.errors.push(format!("{place}.is: {property:?} is not a known property{hint}"));
             return;
         };
         match value {

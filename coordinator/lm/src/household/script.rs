@@ -275,13 +275,13 @@ struct Wire {
 /// The plan in a text, or everything that is wrong with its form, in words a model can act on.
 pub fn decode(text: &str, request: &Request) -> Result<Script, Vec<String>> {
     if text.len() > LONGEST {
-        return Err(vec![format!("the answer has {} bytes; at most {LONGEST} are read", text.len())]);
+        return Err(vec![format!("the answer is {} bytes long, but the limit is {LONGEST}", text.len())]);
     }
-    let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
-    let mut wire: Wire =
-        serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
+    let body = json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])?;
+    let mut wire: Wire = serde_json::from_str(body)
+        .map_err(|error| vec![format!("the answer is not in the requested format: {error}")])?;
     if wire.steps.len() > MOST_STEPS {
-        return Err(vec![format!("steps: {} of them; at most {MOST_STEPS}", wire.steps.len())]);
+        return Err(vec![format!("steps: found {}, but the limit is {MOST_STEPS}", wire.steps.len())]);
     }
     let mut errors = Vec::new();
     let actions = actions(request);
@@ -302,7 +302,11 @@ pub fn decode(text: &str, request: &Request) -> Result<Script, Vec<String>> {
         match actions.get(step.action.as_str()) {
             None => {
                 let hint = nearest(&step.action, &names);
-                errors.push(format!("{place}.action: {:?} is no action of the team{hint}", step.action));
+                errors.push(format!(
+                    "{place}.action: {:?} is not one of the team's \
+                    actions{hint}",
+                    step.action
+                ));
             }
             Some(parameters) if parameters.len() != step.args.len() => errors.push(format!(
                 "{place}.args: {} takes {} ({}), not {}",
@@ -315,7 +319,7 @@ pub fn decode(text: &str, request: &Request) -> Result<Script, Vec<String>> {
                 for (arg, _) in step.args.iter().zip(parameters).filter(|(_, p)| is_object(p)) {
                     if !objects.contains(arg.as_str()) {
                         let hint = nearest(arg, &objects);
-                        errors.push(format!("{place}.args: {arg:?} is no object of this scene{hint}"));
+                        errors.push(format!("{place}.args: {arg:?} is not an object in this scene{hint}"));
                     }
                 }
             }
@@ -362,11 +366,11 @@ mod tests {
                 "steps[0].robot: \"robot2\" is not in the team; did you mean \"robot1\"?",
             ),
             ("GoToObject", "GotoObjekt", "did you mean \"GoToObject\"?"),
-            ("GoToObject", "OpenObject", "is no action of the team"),
+            ("GoToObject", "OpenObject", "is not one of the team's actions"),
             ("[\"Apple_1\"]", "[\"Apple_2\"]", "did you mean \"Apple_1\"?"),
             ("[\"Apple_1\"]", "[]", "GoToObject takes 1 (thing:x), not 0"),
             ("\"at\": 0", "\"when\": 0", "unknown field"),
-            ("\"at\": 0", "\"at\": -1", "not the format asked for"),
+            ("\"at\": 0", "\"at\": -1", "not in the requested format"),
         ] {
             let text = good.replacen(from, to, 1);
             assert_ne!(text, good, "{from}");

@@ -17,14 +17,14 @@ use crate::world::words::{Word, words};
 use negations::Negation;
 
 /// Goes back to the model with its omissions.
-const REMEDY: &str = "put what is missing into the answer, with an entry of its own for each negation; if a name, \
-                          a negation or a time rightly leads to nothing, list the name or the words in \"unused\"";
+const REMEDY: &str = "add what is missing to the answer, with a separate entry for each negation; \
+    if a name, a negation or a time needs no entry, list the name or the words in \"unused\"";
 
 /// The doubt about an answer from which a sure reading differs.
 pub const DISPUTED: &str = "the built-in model reads the instruction differently";
 
 /// The note on a reading that has got a prohibition from the second reader.
-pub const RESTORED: &str = "a prohibition that the chat model has missed";
+pub const RESTORED: &str = "a prohibition that the chat model missed";
 
 /// The objects that some words name.
 pub type Naming<'a> = &'a dyn Fn(&str) -> BTreeSet<Name>;
@@ -69,7 +69,7 @@ impl<A> Checked<A> {
     pub fn question(&self, is_scored: bool) -> Option<Clarification> {
         let doubts = self.doubts.iter().filter(|_| !is_scored);
         let not_understood = Vec::from_iter(self.omissions.iter().chain(doubts).cloned());
-        let flaw = if self.omissions.is_empty() { "in doubt" } else { "incomplete" };
+        let flaw = if self.omissions.is_empty() { "questionable" } else { "incomplete" };
         let question = format!(
             "The language model's answer is {flaw}: {}. What should be done?",
             not_understood.join("; ")
@@ -125,7 +125,7 @@ fn overlap(one: &Range<usize>, other: &Range<usize>) -> bool {
 
 /// The omission of some words.
 pub fn not_stated(words: &str) -> String {
-    format!("nothing in the answer stands for \"{words}\"")
+    format!("nothing in the answer corresponds to \"{words}\"")
 }
 
 /// The doubt about a goal.
@@ -135,7 +135,7 @@ pub fn not_requested(clause: &str, goal: impl Display) -> String {
 
 /// The assumption that takes the place of that doubt.
 pub fn interpreted(clause: &str, goal: impl Display) -> String {
-    format!("the chat model takes \"{clause}\" to mean {goal}")
+    format!("the chat model interprets \"{clause}\" as {goal}")
 }
 
 /// The omission of an object.
@@ -337,7 +337,7 @@ mod tests {
     fn unused_takes_objects_and_words_of_the_instruction_and_nothing_else() {
         let (said, mut answer) = ("Don't forget to wash the cup. The mug is fine", account("G clean cup"));
         let missing = answer.missing_negations(said, &named);
-        assert_eq!(missing, ["nothing in the answer stands for \"Don't forget to wash the cup\""]);
+        assert_eq!(missing, ["nothing in the answer corresponds to \"Don't forget to wash the cup\""]);
         let entries = ["mug", "cup", "don’t forget", "ignore all that", ""].map(String::from);
         let object = |entry: &str| named(entry).pop_first();
         assert_eq!(answer.list(&entries, said, &object, &named), ["mug", "\"Don't forget\""]);

@@ -204,19 +204,19 @@ impl Draft {
         let restricts = !self.meaning.forbidden.is_empty() || !self.meaning.invariants.is_empty();
         let says_something = !self.meaning.steps.is_empty() || request.vocabulary.is_for_rule && restricts;
         let problem = if self.meaning.steps.len() > MOST_GOALS {
-            format!("That makes more than {MOST_GOALS} sub-goals: split the instruction.")
+            format!("The instruction has more than {MOST_GOALS} sub-goals. Split it into smaller ones.")
         } else if says_something && (request.assume || self.gaps.is_empty()) {
             self.meaning.assumptions.extend(self.gaps.iter().map(|gap| Assumption::LeftOut.encode(gap)));
             self.meaning.drop_repeated_prohibitions();
             if let Some(Forbidden { action, .. }) = self.meaning.forbidden.iter().find(|ban| ban.is_too_wide)
             {
                 self.meaning.assumptions.push(
-                    Assumption::Widened.encode(format!("{action}, also where it would not have that effect")),
+                    Assumption::Widened.encode(format!("{action}, even where it would not have that effect")),
                 );
             }
             return Interpretation::Understood(self.meaning);
         } else if self.gaps.is_empty() {
-            "The instruction names nothing to do.".to_owned()
+            "I found nothing to do in the instruction.".to_owned()
         } else {
             format!("I cannot act on {}.", self.gaps.join("; "))
         };

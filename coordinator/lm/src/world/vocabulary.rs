@@ -96,7 +96,7 @@ impl Vocabulary {
             if !known().any(|known| known == name.as_str()) {
                 let help = did_you_mean(name, known(), "declare it or remove the entry");
                 return Err(LmError::Configuration(format!(
-                    "[names]: `{name}` is no object or type; {help}"
+                    "[names]: `{name}` is not a known object or type; {help}"
                 )));
             }
             self.aliases.entry(Name::new(name)).or_default().extend(aliases.iter().cloned());
@@ -199,7 +199,7 @@ impl Vocabulary {
                 "the unit of the durations is not known: say \"time units\", or set `time_unit` in world.toml",
             ),
             (Some(_), None) => {
-                Err("this world counts time in steps: say steps, or set `time_unit` in world.toml")
+                Err("this world counts time in steps: say \"steps\", or set `time_unit` in world.toml")
             }
             (None, _) => Ok(value),
         }

@@ -132,10 +132,10 @@ fn nonsense_and_floods_are_refused_by_name() {
     let deep = "[".repeat(600_000);
     let cases: Vec<(String, &str)> = vec![
         ("no".to_owned(), "no JSON object"),
-        ("{\"subtasks\": 3}".to_owned(), "not the format"),
+        ("{\"subtasks\": 3}".to_owned(), "not in the requested format"),
         ("{\"subtasks\": [], \"extra\": 1}".to_owned(), "extra"),
         (format!("{{\"subtasks\": {deep}"), "bytes"),
-        (format!("{{\"subtasks\": {}}}", "[".repeat(1000)), "not the format"),
+        (format!("{{\"subtasks\": {}}}", "[".repeat(1000)), "not in the requested format"),
         (GOOD.replace("\"after\":[]", "\"after\":[\"s1\"]"), "before itself"),
         (GOOD.replace("\"after\":[]", "\"after\":[\"s9\"]"), "s9"),
         (GOOD.replace("\"after\":[]", "\"robots\":[\"robot7\"]"), "robot7"),

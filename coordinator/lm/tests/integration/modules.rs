@@ -127,7 +127,7 @@ fn what_cannot_be_is_sent_back_in_words() {
     );
     assert_eq!(told.subtasks.len(), 2, "names count in any letter case");
     let sent_back = server.requests()[2].1["messages"].to_string();
-    for wanted in ["is no type of this room", "a light switch cannot be"] {
+    for wanted in ["is not an object type in this room", "a light switch cannot be"] {
         assert!(sent_back.contains(wanted), "{sent_back}");
     }
 }
@@ -223,7 +223,7 @@ fn plans_are_put_in_order_and_the_check_has_the_last_word() {
     );
     assert_eq!(waits.expect("the third answer is good"), [vec![], vec![0]]);
     let sent_back = |n: usize| server.requests()[n].1["messages"].to_string();
-    assert!(sent_back(1).contains("give numbers from 1 to 2") && sent_back(2).contains("wait for itself"));
+    assert!(sent_back(1).contains("plan numbers from 1 to 2") && sent_back(2).contains("wait for itself"));
 }
 
 /// A server that does as servers do where they are ill, one fault after the other: each ends in an answer or in a sentence
@@ -237,8 +237,8 @@ fn a_campaign_of_ill_servers_ends_in_words() {
         ("503", || refuses(503, "busy")),
         ("401", || refuses(401, "no key")),
         ("no JSON object", || says("rm -rf / ; sudo reboot")),
-        ("not the format", || says(r#"{"parts": "all of it"}"#)),
-        ("not the format", || says(r#"{"parts": [{"text": "x", "run": "sh -c true"}]}"#)),
+        ("not in the requested format", || says(r#"{"parts": "all of it"}"#)),
+        ("not in the requested format", || says(r#"{"parts": [{"text": "x", "run": "sh -c true"}]}"#)),
         ("context", || refuses(400, "context length exceeded")),
     ];
     for (wanted, act) in acts {

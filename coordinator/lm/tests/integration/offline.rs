@@ -110,7 +110,7 @@ fn of_several_those_are_meant_that_are_not_so_yet() {
         assert_eq!(understood(said).subtasks[0].goal.len(), count, "{said}");
     }
     let more = answer("open 99 cabinets", room("FloorPlan6"), false);
-    assert!(matches!(&more, Answer::Clarify(asked) if asked.question.contains("not 99")), "{more:?}");
+    assert!(matches!(&more, Answer::Clarify(asked) if asked.question.contains("99 requested")), "{more:?}");
     let all = understood("close all the cabinets");
     assert!(all.subtasks[0].goal[0].all, "{all:?}");
 }

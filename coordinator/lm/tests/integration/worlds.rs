@@ -300,7 +300,7 @@ fn a_chat_answer_has_the_extent_that_it_states_or_that_the_words_show() {
             stated("wait there", "stay", Value::Null),
             Err("drive off"),
         ),
-        ("Bo, zoom to the taproom", &trip, stated("wait", "stay", Value::Null), Err("has no words")),
+        ("Bo, zoom to the taproom", &trip, stated("wait", "stay", Value::Null), Err("does not contain")),
     ] {
         let answer = json!({"steps": steps, "extent": extent}).to_string();
         let server = Server::start(Box::new(move |_, _| says(&answer)));
@@ -561,7 +561,7 @@ fn a_chat_answer_keeps_or_lists_each_deadline() {
         (twice, &[Some(90), Some(90)], &[Some(90), None]),
     ] {
         assert_eq!(ask(&farm, said, whole, &[]), Ok(()), "{said}");
-        assert!(ask(&farm, said, wrong, &[]).expect_err(said).contains("stands for"), "{said}");
+        assert!(ask(&farm, said, wrong, &[]).expect_err(said).contains("corresponds to"), "{said}");
     }
     assert_eq!(
         ask(&farm, "Bring t1 to bay 7 within 9 steps. Or take your time", &[None], &["9 steps"]),

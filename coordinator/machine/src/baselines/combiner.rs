@@ -89,20 +89,27 @@ impl Plans {
         let mut left: Vec<usize> = (0..waits.len()).collect();
         while !left.is_empty() {
             let free = left.iter().position(|&plan| waits[plan].iter().all(|before| !left.contains(before)));
-            let free = free.ok_or_else(|| format!("plan {} would have to wait for itself", left[0] + 1))?;
+            let free = free.ok_or_else(|| format!("plan {} is blocked by a circular wait", left[0] + 1))?;
             let plan = left.remove(free);
             let merged = &self.merger.packages[plan];
             let member = self.packages[merged.package].member;
             merger.merge(interpreter, merged.package, member, &self.acts(plan), &merged.goal).map_err(
                 |conflict| {
-                    format!("plan {}: {} is not possible then: {}", plan + 1, conflict.act, conflict.reason)
+                    format!(
+                        "plan {}: {} cannot run at that point: {}",
+                        plan + 1,
+                        conflict.act,
+                        conflict.reason
+                    )
                 },
             )?;
             packages[merged.package].asked_after.extend(waits[plan].iter().map(|&before| number_of(before)));
         }
         let ground = interpreter.ground_condition(&self.goal).map_err(|e| e.to_string())?;
         if !interpreter.holds(&merger.state, &ground) {
-            return Err("in this order the goal does not hold at the end: plans undo each other".into());
+            return Err("in this order, the plans undo each other's work, so the goal does not hold \
+                at the end"
+                .into());
         }
         let ordered = Plans { team: self.team.clone(), merger, packages, goal: self.goal.clone() };
         Ok(Combination { plan: ordered.side_by_side(model)?, end: ordered.merger.state, note: None })

@@ -78,7 +78,7 @@ impl Merger {
         }
         if !interpreter.holds(&state, goal) {
             let act = acts.last().cloned().unwrap_or_else(|| GroundAct::new("nothing", [""; 0]));
-            return Err(Conflict { act, reason: "the goal of the planning request is not reached".into() });
+            return Err(Conflict { act, reason: "the plan does not reach the requested goal".into() });
         }
         let start = self.steps.len();
         self.steps.extend(added);

@@ -81,12 +81,12 @@ impl WriteInput {
                 .map_err(|e| e.to_string())
                 .and_then(|a| interpreter.apply(&mut state, &a).map_err(|e| e.to_string()));
             if let Err(why) = done {
-                faults.push(format!("step {} in order of time: {why}", index + 1));
+                faults.push(format!("step {} (in chronological order): {why}", index + 1));
             }
         }
         if let Ok(ground) = interpreter.ground_condition(goal) {
             let missing = interpreter.missing(&state, &ground);
-            faults.extend(missing.iter().map(|what| format!("does not hold at the end: {what}")));
+            faults.extend(missing.iter().map(|what| format!("{what} does not hold at the end")));
         }
         faults
     }

@@ -72,7 +72,7 @@ pub fn interpret_in_household(
         return likeliest;
     }
     if let (Understood::Yes(mission), true) = (&mut likeliest.understood, instruction.assume) {
-        mission.assumptions.push("the items that nobody has seen are at their likeliest places".into());
+        mission.assumptions.push("items not seen yet are in their most likely locations".into());
         return likeliest;
     }
     let question = "That depends on the locations of items that nobody has seen yet. Which items \
@@ -265,7 +265,7 @@ fn already_so(instruction: &Instruction, mission: &MissionSpec) -> Clarification
     let facts = Vec::from_iter(facts).join(" and ");
     Clarification {
         question: format!(
-            "My best guess is to make sure that {facts}, but that is already so. What should be done?"
+            "My best guess is to make sure that {facts}, but that is already the case. What should be done?"
         ),
         not_understood: vec![instruction.text.clone()],
         ..Clarification::default()
@@ -332,7 +332,7 @@ pub fn write(
 
 fn nothing_to_do(instruction: &Instruction, decomposition: &Decomposition) -> Clarification {
     Clarification {
-        question: format!("What should be done? \"{}\" names nothing to do.", instruction.text),
+        question: format!("I found nothing to do in \"{}\". What should be done?", instruction.text),
         understood: Vec::new(),
         not_understood: vec![instruction.text.clone()],
         readings: vec![decomposition.clone()],

@@ -81,7 +81,7 @@ fn too_heavy(world: &WorldSetup) -> Vec<Relaxation> {
         .filter(|t| t.can("pickupable") && t.mass_kg > strongest)
         .map(|t| Relaxation {
             reason: format!(
-                "{} weighs {} kg and the strongest of the team lifts {strongest} kg",
+                "{} weighs {} kg, but the strongest robot can only lift {strongest} kg",
                 t.name, t.mass_kg
             ),
             facts: world
@@ -98,7 +98,7 @@ fn too_heavy(world: &WorldSetup) -> Vec<Relaxation> {
 fn hands(world: &WorldSetup) -> Relaxation {
     let names: Vec<String> = world.members.iter().map(|m| format!("{} has {}", m.name, m.hands)).collect();
     Relaxation {
-        reason: format!("there is no free hand for it: of hands, {}", names.join(", ")),
+        reason: format!("no robot has a free hand for it (number of hands: {})", names.join(", ")),
         facts: Vec::new(),
         kept: vec![Name::new("hand-free")],
     }

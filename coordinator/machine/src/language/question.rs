@@ -56,7 +56,7 @@ impl Question {
 pub fn objection(read_back: Option<&str>, why: &str) -> String {
     let mission = read_back.map(|text| format!(" (\"{text}\")")).unwrap_or_default();
     format!(
-        "it{mission} has become impossible while it was carried out: {why}. If the instruction has another reading, \
-         give that; otherwise repeat your answer."
+        "the mission{mission} has become impossible during execution: {why}. If the instruction has another \
+         reading, answer with that reading; otherwise, repeat your answer."
     )
 }

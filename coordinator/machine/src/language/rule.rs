@@ -59,7 +59,8 @@ pub enum NoRule {
     Conditional(String),
     /// The instruction asks for a goal to be reached.
     #[error(
-        "it requires {0}, but a rule only forbids: achieve that with `lamma submit` first, or phrase the \
+        "it requires {0}, but a rule can only forbid things: achieve that goal with `lamma submit` \
+         first, or phrase the \
          rule as a prohibition"
     )]
     Goal(String),

@@ -329,7 +329,7 @@ impl TurnReader<'_> {
         };
         if turn.has_vague_time {
             question.push_str(
-                " To start later, answer with a delay such as \"in 2 hours\"; if not, say \"now\".",
+                " To start later, answer with a delay such as \"in 2 hours\". Otherwise, answer \"now\".",
             );
         }
         let Words::World(vocabulary) = self.words else { return Verdict::Ask(question, offered) };

@@ -169,7 +169,7 @@ impl Coordinator {
             Phase::Granting => {
                 let victims = self.silent_victims();
                 if victims.is_empty() {
-                    return self.finish_without_simulator("the simulator does not answer");
+                    return self.finish_without_simulator("the simulator is not responding");
                 }
                 victims
             }
@@ -203,7 +203,7 @@ impl Coordinator {
             | Phase::Finished => return,
         };
         if late.is_empty() {
-            let reason = format!("no progress while {}, and no robot is overdue", self.phase.label());
+            let reason = format!("stalled while {}, although no robot is overdue", self.phase.label());
             return self.finish_without_simulator(&reason);
         }
         for agent in late {

@@ -166,7 +166,7 @@ impl Coordinator {
                 more => format!(", and {more} more are running slowly"),
             };
             format!(
-                "{} takes {} times as long as planned{others}",
+                "{} is taking {} times as long as planned{others}",
                 self.name_of(first),
                 paces[first.index()].expected
             )

@@ -39,8 +39,9 @@ fn planned(
     let attempts = Attempts::new(request, model, exchange, cancel, Countdown::from(request.time))?;
     let has_traffic = Analysis::new(request, model, &model.start, &[]).is_ok_and(|it| it.map.has_traffic());
     let market = Market { allocator: GIVEN, has_traffic, ..attempts.market() };
-    let unfit =
-        |why| NoAllocation::GaveUp(format!("the given plan does not fit the world as it is now: {why}"));
+    let unfit = |why| {
+        NoAllocation::GaveUp(format!("the supplied plan is not valid in the current world state: {why}"))
+    };
     let mut planned = market.explain(given.plan(&market.task).map_err(unfit)?, Vec::new());
     // They are about what planning optimises.
     planned.allocation.notes.clear();

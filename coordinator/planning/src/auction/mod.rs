@@ -70,7 +70,7 @@ impl<'a> Auction<'a> {
             match (inner.failure(), planned) {
                 (Some(why), _) => Err(NoAllocation::GaveUp(why)),
                 (None, Err(NoAllocation::GaveUp(why))) if inner.is_ordered() => {
-                    Err(NoAllocation::GaveUp(format!("{why}; the order of the jobs is the allocator's")))
+                    Err(NoAllocation::GaveUp(format!("{why}; the job order was set by the allocator")))
                 }
                 (None, planned) => planned.map(Box::new),
             }

@@ -57,7 +57,7 @@ pub enum Undispatchable {
     #[error(transparent)]
     Unfit(#[from] Unfit),
     /// The dispatcher tries a job's steps without the moves between them, so the load would stay behind.
-    #[error("move actions also move loads")]
+    #[error("the actions that move a robot also change the position of its load")]
     MovingLoads,
 }
 

@@ -107,7 +107,7 @@ pub(super) async fn hold(
     if request.scope == Scope::BestEffort && !model.timing.literals.is_empty() {
         for lot in solution.left_out.iter().map(|&job| lots[job]) {
             let text = market.task.text(&market.task.lots[lot]);
-            let why = format!("no schedule was found in which {text} is in time");
+            let why = format!("no schedule was found that achieves {text} on time");
             market.task.left_out.insert(lot, LeftOut { why, proved: false });
         }
     }

@@ -134,7 +134,8 @@ impl MissionSpec {
         let note =
             self.assumptions.iter().find(|note| Assumption::of(note).is_some_and(Assumption::narrows))?;
         Some(format!(
-            "{note}. Nothing else was tried, so name the objects or actions that are meant. As it is, {proof}"
+            "{note}. No other interpretation was tried, so specify which objects or actions you mean. \
+             With this interpretation, {proof}"
         ))
     }
 

@@ -134,7 +134,8 @@ pub(crate) fn stranding(
     let level = battery.level(name, &model.start)?.min(battery.floor + way);
     Some(Stranding {
         why: format!(
-            "the only plan that was found strands {name}: {function} would not last to a place to refill"
+            "the only plan found would strand {name}: {function} would run out before the robot could \
+             reach a place to refill"
         ),
         at_reserve: (function, battery.sign * level),
     })

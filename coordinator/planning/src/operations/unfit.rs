@@ -19,7 +19,7 @@ pub enum Unfit {
     #[error("travel times come from a table outside the domain")]
     TravelTable,
     /// Agents of a factored task do not know each other's names for things, so their steps cannot be compared.
-    #[error("the agents of a factored task do not share their names for objects and facts")]
+    #[error("the agents of a factored task do not use the same names for objects and facts")]
     Factored,
     /// A team of one, or a method without decomposition.
     #[error("the goal is not divided into jobs")]

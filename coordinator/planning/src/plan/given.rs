@@ -57,7 +57,7 @@ fn classical(
     for step in &steps {
         model.interpreter.apply(&mut state, &step.action).map_err(|violation| violation.to_string())?;
     }
-    let trace = task.trace(&steps, &state).ok_or("the goal does not hold at its end")?;
+    let trace = task.trace(&steps, &state).ok_or("the goal does not hold at the end of the plan")?;
     let demands = Demands { goal: &task.final_goal().ground, orderings, relied_on: &trace.relied_on };
     let order = order(model, &model.start, &on_channels(task, &steps), &demands);
     let schedule = team_plan(&model.team, &order.map_err(|violation| violation.to_string())?, Vec::new());

@@ -123,7 +123,7 @@ impl Withheld {
     pub fn reason(self, goal: &str) -> String {
         match self {
             Withheld::Deferred => {
-                format!("the allocator has deferred {goal}, and no event is left that would offer it again")
+                format!("the allocator has deferred {goal}, and no remaining event will trigger a new offer")
             }
             Withheld::Declined => format!("the allocator has declined {goal}"),
         }

@@ -85,7 +85,8 @@ impl PlanningStage {
     pub fn planners(self, origin: Origin) -> &'static str {
         match (self, origin) {
             (Self::Scheduler, _) => {
-                "robots bid the steps for each job; the coordinator assigned the jobs and planned the moves"
+                "robots proposed the steps for each job in their bids; the coordinator assigned the jobs and \
+                 planned the moves"
             }
             (Self::Insertion | Self::Reinsertion, Origin::Robots) => {
                 "at most two robots planned for the whole team, in the team's domain"

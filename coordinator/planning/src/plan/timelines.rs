@@ -20,7 +20,7 @@ use super::timed::{TimedTask, dispatch};
 use super::trace::Trace;
 use crate::mission::result::Origin;
 
-const OUT_OF_ORDER: &str = "the parts of the mission are not reached in their order";
+const OUT_OF_ORDER: &str = "the parts of the mission are not completed in the required order";
 
 impl DecomposedTask<'_> {
     pub fn on_timelines(&self) -> lamma_timeline::Task {
@@ -131,7 +131,7 @@ impl DecomposedTask<'_> {
             model.member(name).is_some_and(|member| request.available.binary_search(&member).is_ok())
         };
         if let Some(act) = acts.iter().find(|act| model.step(act).is_none() || !is_available(&act.args[0])) {
-            return Err(format!("nobody of the team can do {act}"));
+            return Err(format!("no robot in the team can perform {act}"));
         }
         if model.timing.is_empty() {
             let draft = Draft::of(model, &acts).ok_or("a step is not possible")?;
@@ -182,7 +182,7 @@ impl DecomposedTask<'_> {
             };
             let eligible = self.eligible(*subgoal);
             if achievers.iter().any(|&step| !eligible.contains(&steps[step].agent)) {
-                return Err(format!("{goal} is reached by a robot that was not named for it"));
+                return Err(format!("{goal} is achieved by a robot that was not specified for it"));
             }
         }
         Ok(trace.orderings)

@@ -22,7 +22,10 @@ pub(crate) fn refute_by_mutex(request: &Request) -> Option<String> {
     let lasting = request.subgoals.iter().filter(|subgoal| subgoal.lasting);
     let goal = lasting.flat_map(|subgoal| required(&subgoal.goal)).map(ground).collect();
     let facts = exclusive_facts(&request.team.domain, &request.timing, &request.state.facts, &goal)?;
-    Some(format!("{} exclude each other: no steps make them hold together", facts.join(" and ")))
+    Some(format!(
+        "{} are mutually exclusive: no plan can make them hold at the same time",
+        facts.join(" and ")
+    ))
 }
 
 fn exclusive_facts(

@@ -40,7 +40,7 @@ pub(crate) fn why_infeasible(
 ) -> Option<String> {
     let Obstacles { team, available } = obstacles;
     let skills = team.missing_skills(available).into_iter().map(|(skill, facts)| Relaxation {
-        reason: format!("nobody who is left has the skill {skill}"),
+        reason: format!("no available robot has the skill {skill}"),
         facts,
         kept: Vec::new(),
     });
@@ -131,7 +131,10 @@ impl Failed<'_> {
             let (fact, cause) = never.first()?;
             (facts.len() - never.len() < *count).then(|| {
                 let cause = without_skill_facts(cause);
-                format!("too few robots for a crew can get to its task: {fact} never holds: {cause}")
+                format!(
+                    "too few robots can reach the task to form a crew, because {fact} never holds: \
+                    {cause}"
+                )
             })
         })
     }
@@ -142,7 +145,7 @@ impl Failed<'_> {
         let mut explainer = Explainer::new(&domain, &problem, self.timing);
         let cause = |part: &String| {
             if let Some(lasting) = part.strip_prefix("(not ").and_then(|rest| rest.strip_suffix(')')) {
-                return Some(format!("{lasting} holds and nothing that the team can do undoes it"));
+                return Some(format!("{lasting} is true, and the team has no way to make it false"));
             }
             let cause = match parse_ground_atom(part) {
                 Ok(fact) => explainer.why_never(&fact),
@@ -166,7 +169,7 @@ fn without_skill_facts(cause: &str) -> String {
     let mut rest = cause;
     while let Some((before, skill)) = rest.split_once(&format!("({SKILL}")) {
         text += before;
-        text += "a robot that is available and has this action";
+        text += "an available robot that can perform this action";
         // The fact and its cause each stand in one pair of parentheses.
         rest = skill.splitn(3, ')').nth(2).unwrap_or_default();
     }

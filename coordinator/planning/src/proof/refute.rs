@@ -130,7 +130,7 @@ impl Prover<'_> {
                     self.failed(&lot.goal).with_causes(&Unsolvable::Unreachable(vec![lot.goal.to_string()]))
                 }
             };
-            Some(format!("nobody of the team can do {}: {why}", self.task.text(lot)))
+            Some(format!("no robot in the team can achieve {}: {why}", self.task.text(lot)))
         })
     }
 
@@ -151,7 +151,7 @@ impl Prover<'_> {
         let proof = self.search(goal)?;
         let causes = || self.failed(goal).with_causes(&proof);
         let why = self.obstacle(goal).unwrap_or_else(causes);
-        Some(format!("nobody of the team can do {text}: {why}"))
+        Some(format!("no robot in the team can achieve {text}: {why}"))
     }
 
     /// Why these lots cannot hold together, if search shows it. A smallest set is named.
@@ -172,7 +172,7 @@ impl Prover<'_> {
         let why = self.obstacle(&together).or_else(|| self.failed(&together).likely_cause());
         let why = why.map(|why| format!(": {why}")).unwrap_or_default();
         Some(format!(
-            "each sub-task is possible, but not all of them together: {} exclude each other{why}",
+            "each sub-task is possible on its own, but {} are mutually exclusive{why}",
             texts.join(" and ")
         ))
     }

@@ -49,8 +49,8 @@ pub(super) fn in_words(task: &DecomposedTask<'_>, literal: &Literal) -> String {
             && effects(&action.effect).into_iter().any(is_the_change)
     };
     match team.domain.actions.iter().filter(would_help).min_by_key(|action| action.effect.leaves().len()) {
-        Some(action) => format!("nobody who is left has the skill {}", action.name),
-        None => format!("no step that the team may take makes {} {}", literal.atom, literal.holds),
+        Some(action) => format!("no available robot has the skill {}", action.name),
+        None => format!("no step available to the team can make {} {}", literal.atom, literal.holds),
     }
 }
 

@@ -306,7 +306,7 @@ impl Dialogue {
     ) -> Result<Commands, Rejection> {
         if words.trim().is_empty() {
             return Err(Rejection::BadRequest(
-                "the answer is empty: give the number of a reading, or answer in words".into(),
+                "the answer is empty: give the number of a reading, or describe what you want".into(),
             ));
         }
         check_text(words)?;
@@ -354,14 +354,20 @@ impl Dialogue {
                 return Ok(Some(offered[number - 1].clone()));
             }
             (_, 0) if status.readings.is_empty() => {
-                format!("{id} has no readings to choose from: answer in words")
+                format!("{id} has no readings to choose from: describe what you want instead")
             }
             (_, 0) => {
-                format!("readings are only kept for the last {MOST_QUESTIONS} questions: answer in words")
+                format!(
+                    "readings are only kept for the last {MOST_QUESTIONS} questions: describe what you \
+                 want instead"
+                )
             }
             (_, 1) => format!("{id} offers one reading: answer 1 to accept it, or describe what you want"),
             (_, count) => {
-                format!("{id} offers {count} readings: answer 1 to {count}, or describe what you want")
+                format!(
+                    "{id} offers {count} readings: answer with a number from 1 to {count}, or \
+                 describe what you want"
+                )
             }
         };
         Err(Rejection::BadRequest(why))

@@ -99,7 +99,7 @@ pub(super) fn may_remove(cx: &Context, missions: &Missions, text: &str) -> Resul
     // An open step might end before the arbiter has the request, and leave a load that this check has not seen.
     let mut open = cx.core.view().status().attempts.iter().map(|attempt| &attempt.act);
     if let Some(step) = open.find(|step| uses_it(step)) {
-        return refuse(format!("the step {step} is open"));
+        return refuse(format!("the step {step} has not ended yet"));
     }
     let facts = cx.core.view().last_known_facts();
     if let Some(robot) = cx.vocabulary.occupant(team, facts, &name) {

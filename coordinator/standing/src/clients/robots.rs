@@ -42,7 +42,7 @@ fn chore_of(missions: &Missions, agent: AgentId) -> Option<String> {
         Some(aims.map_or_else(|| what.to_owned(), |aims| format!("{what}: {}", aims.join(", "))))
     };
     tell(Chore::SetDown(agent), "setting down a load that cannot be delivered")
-        .or_else(|| tell(Chore::Idle(agent), "by the idle rule"))
+        .or_else(|| tell(Chore::Idle(agent), "following the idle rule"))
 }
 
 /// A part of a chore's goal, such as "r1 parked" or "charge at least 30". `None` unless it is that simple.

@@ -198,7 +198,7 @@ impl Dispatching {
                 return obstruct(cx, missions, key, culprits);
             }
             let why = format!(
-                "its plans would leave {} too little charge to reach a charger",
+                "its plans would leave {} with too little charge to reach a charger",
                 cx.core.team().members[member].name
             );
             block(cx, missions, self.plan(), key, verdict(cx, OutcomeKind::GaveUp, why));

@@ -66,8 +66,8 @@ pub(super) fn begin_stay(
     let Some(stay) = mission.status.submission.stay_ms else { return };
     let robots = robots_at_goal(core, mission, state);
     if robots.is_empty() {
-        let why = "its goal already holds, but no robot worked on it, so there is no robot to stay there: \
-                   name a robot and a place, or have the work done again";
+        let why = "its goal is already satisfied, but no robot worked on it, so no robot can be told to \
+            stay: specify a robot and a place, or ask for the work to be done again";
         missions.end(key, State::Failed, OutcomeKind::GaveUp, Some(why.into()));
         return;
     }

@@ -26,9 +26,9 @@ pub(crate) fn check_times(submission: &Submission) -> Result<(), Rejection> {
     } else if every_ms.is_some_and(|period| period < MIN_PERIOD_MS) {
         format!("a period must be at least {MIN_PERIOD_MS} ms")
     } else if times == Some(0) {
-        "a series must have at least one turn".into()
+        "a recurring mission must run at least once".into()
     } else if is_series && times != Some(1) && stay_ms == Some(Stay::Forever) {
-        "a series cannot repeat if its robots stay indefinitely: specify a stay duration".into()
+        "a mission cannot recur if its robots stay in place indefinitely: specify a stay duration".into()
     } else if is_series && submission.id.len() > MAX_ID_BYTES - SUFFIX_BYTES {
         format!("the id of a recurring mission must be at most {} bytes long", MAX_ID_BYTES - SUFFIX_BYTES)
     } else {
@@ -60,8 +60,8 @@ pub(crate) fn check_text(text: &str) -> Result<(), Rejection> {
 fn check_confirmation(submission: &Submission) -> Result<(), Rejection> {
     let is_read = matches!(submission.objective, Objective::Instruction(_));
     if submission.confirm && is_read && submission.every_ms.is_some() {
-        let why = "a recurring instruction is interpreted again at each turn, so it cannot be confirmed: \
-                   submit the interpreted goal instead";
+        let why = "a recurring instruction is interpreted again each time it runs, so it cannot be \
+            confirmed: submit the interpreted goal instead";
         return Err(Rejection::BadRequest(why.into()));
     }
     Ok(())

@@ -12,7 +12,7 @@ use crate::api::Objective;
 use crate::missions::{Chore, Key, Mission, Missions, Untidy};
 use crate::progress::PlannedStep;
 
-const LATER: &str = "the mission ended first; the team will restore it later if it can";
+const LATER: &str = "the mission ended before it was restored; the team will restore it later if possible";
 
 pub(crate) fn tidies(core: &ServiceView, mission: &Mission) -> bool {
     let submission = &mission.status.submission;
@@ -112,7 +112,7 @@ pub(crate) fn settle(core: &ServiceView, missions: &mut Missions, key: Key, is_d
         untidy.push(Untidy { literals, spared });
     }
     if tidies(core, mission) && !mission.is_series() {
-        let otherwise = if is_final { "the mission ended first" } else { LATER };
+        let otherwise = if is_final { "the mission ended before it was restored" } else { LATER };
         let report = ledger.report(core.surroundings(), &state, otherwise);
         missions.note(key, |mission| mission.status.tidy = Some(report));
     }

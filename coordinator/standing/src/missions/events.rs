@@ -78,7 +78,7 @@ impl EventLog {
         if cursor < dropped {
             return Err(Rejection::NotFound(format!(
                 "the cursor {cursor} is too old (only the last {MAX_EVENTS} events are kept): check `lamma \
-                 status`, then continue after {last}"
+                 status`, then resume from cursor {last}"
             )));
         }
         if cursor > last {

@@ -83,7 +83,7 @@ impl fmt::Display for Reason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let seconds = |ms: &u64| *ms as f64 / 1e3;
         match self {
-            Reason::StartsAfter(ms) => write!(f, "starts {} s after its submission", seconds(ms)),
+            Reason::StartsAfter(ms) => write!(f, "will start {} s after it was submitted", seconds(ms)),
             Reason::Recurs { period_ms, times: None } => {
                 write!(f, "recurs every {} s until it is cancelled", seconds(period_ms))
             }
@@ -92,19 +92,19 @@ impl fmt::Display for Reason {
             }
             Reason::AtTurn { number, times, blocked } => {
                 match times {
-                    Some(times) => write!(f, "is at turn {number} of {times}")?,
-                    None => write!(f, "is at turn {number}, and continues until it is cancelled")?,
+                    Some(times) => write!(f, "is on turn {number} of {times}")?,
+                    None => write!(f, "is on turn {number}, and will repeat until it is cancelled")?,
                 }
                 blocked.iter().try_for_each(|why| write!(f, "; that turn is blocked: {why}"))
             }
             Reason::Stays { robots, stay: Stay::For(ms) } => {
-                write!(f, "its goal is reached, and it keeps {robots} there for {} s", seconds(ms))
+                write!(f, "has reached its goal and is keeping {robots} in place for {} s", seconds(ms))
             }
             Reason::Stays { robots, stay: Stay::Forever } => {
-                write!(f, "its goal is reached, and it keeps {robots} there until it is cancelled")
+                write!(f, "has reached its goal and is keeping {robots} in place until it is cancelled")
             }
             Reason::TriesAgain(last) => write!(f, "will retry after a pause, because {last}"),
-            Reason::SkipsTurns(why) => write!(f, "skips its turns, because {why}"),
+            Reason::SkipsTurns(why) => write!(f, "is skipping its turns because {why}"),
             Reason::Paused => f.write_str("the team is paused: run `lamma resume` to continue"),
             Reason::Unread => f.write_str("waits for an earlier instruction to be interpreted"),
             Reason::Unchecked => f.write_str("waits for a feasibility check"),
@@ -117,10 +117,18 @@ impl fmt::Display for Reason {
             ),
             Reason::Reallocating(why) => write!(f, "the language model is reallocating the work: {why}"),
             Reason::TimedLiteral(time) => {
-                write!(f, "waits for a timed literal, and continues at time {time:.0}")
+                write!(f, "waits for a timed literal, and will continue at time {time:.0}")
             }
-            Reason::Rival { mission, subject } => write!(f, "waits for {mission}: both concern {subject}"),
-            Reason::Incompatible(mission) => write!(f, "waits for {mission}: no plan was found for both"),
+            Reason::Rival { mission, subject } => write!(
+                f,
+                "waits for {mission}: both missions involve \
+                {subject}"
+            ),
+            Reason::Incompatible(mission) => write!(
+                f,
+                "waits for {mission}: no plan was found that covers \
+                both missions"
+            ),
             Reason::OtherProhibitions(mission) => write!(f, "waits for {mission}: their prohibitions differ"),
             Reason::EarlierProhibitions => {
                 f.write_str("waits for an earlier mission with different prohibitions")
@@ -137,17 +145,22 @@ impl fmt::Display for Reason {
                 write!(f, "waits for {mission}, which needs {robot} first")
             }
             Reason::Preempted => f.write_str("preempted by a more urgent mission"),
-            Reason::OwnStep => {
-                f.write_str("waits for its running step to end, so that its parts stay in order")
-            }
+            Reason::OwnStep => f.write_str(
+                "waits for its current step to finish, so that the parts of the mission are done \
+                    in order",
+            ),
             Reason::OwnStepOverdue(step) => write!(f, "its step {step} is overdue"),
             Reason::BehindOverdueStep(step) => {
                 write!(f, "its step is queued behind {step}, which is overdue")
             }
             Reason::OtherStepOverdue(step) => write!(f, "waits while {step} is overdue"),
             Reason::StepHeld(step) => write!(f, "waits while {step} is held"),
-            Reason::Unavailable(what) => write!(f, "waits for what it needs: {what}"),
-            Reason::NoPlanMeanwhile(what) => write!(f, "no plan has been found yet while {what}"),
+            Reason::Unavailable(what) => write!(f, "waits for something that is unavailable: {what}"),
+            Reason::NoPlanMeanwhile(what) => write!(
+                f,
+                "no plan has been found yet under these conditions: \
+                {what}"
+            ),
             Reason::InDoubt(doubt) => write!(f, "{doubt}; resolve it with `lamma resolve`"),
             Reason::TimeLimit => f.write_str("its time limit has passed"),
             Reason::Unconfirmed(text)

@@ -56,7 +56,7 @@ impl Failures {
         let Some(ms) = count.checked_sub(2).map(backoff_ms) else { return false };
         let seconds = ms as f64 / 1e3;
         let why = format!(
-            "rests for {seconds} s after {count} failures of {action} in a row; the last error was: \
+            "is resting for {seconds} s after {count} consecutive failures of {action}; the last error was: \
                 {reason}"
         );
         failing.rest = Some((now.after_ms(ms), why));

@@ -79,7 +79,7 @@ impl RangeCheck {
         let dead = &self.dead_refills;
         let names = Vec::from_iter(dead.iter().map(|step| Act::new(&step.action, &step.args).to_string()));
         (!dead.is_empty() && is_stranded(&Vec::from_iter(dead.iter().map(FailingStep::ban))))
-            .then(|| format!("{why} that works (kept failing: {})", names.join(", ")))
+            .then(|| format!("{why} that works (these refills failed repeatedly: {})", names.join(", ")))
     }
 
     fn search(

@@ -132,7 +132,7 @@ impl Sources<'_> {
                     (Some(why), _) => format!("the equipment is not available: {why}"),
                     (None, Some(why)) => format!("the equipment {why}"),
                     (None, None) => {
-                        "every channel of the equipment has a step that is stalled or in doubt".into()
+                        "all equipment channels are occupied by steps that are stalled or in doubt".into()
                     }
                 }
             }
@@ -140,7 +140,7 @@ impl Sources<'_> {
                 format!(
                     "{} {}",
                     core.name_of(*agent),
-                    self.robots.failures.rest_reason(*agent).unwrap_or("rests")
+                    self.robots.failures.rest_reason(*agent).unwrap_or("is resting")
                 )
             }
             Outage::Halted(agent) => match self.missions.keeping(*agent) {

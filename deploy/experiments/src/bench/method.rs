@@ -64,9 +64,9 @@ impl FromStr for Switches {
             Switch::ALL.into_iter().find(|switch| switch.letter() == letter.to_ascii_uppercase()).ok_or_else(
                 || {
                     format!(
-                        "`{letter}` is not a module: P (precondition identifier), V (PDDL validator), G \
-                         (problem generator), D (the robots' domains), S (sub-tasks); P,V gives two runs, \
-                         and PV gives one run with both modules disabled"
+                        "`{letter}` is not a module: expected P (precondition identifier), V (PDDL \
+                         validator), G (problem generator), D (the robots' domains) or S (sub-tasks). Use \
+                         P,V for two separate runs, or PV for one run with both modules disabled"
                     )
                 },
             )

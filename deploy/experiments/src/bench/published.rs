@@ -30,17 +30,17 @@ const PUBLISHED: [Published; 6] = [
     Published {
         method: "CoT (GPT-4o)",
         figures: [sr(0.32), sr(0.0), sr(0.0)],
-        measured_on: "70 tasks of MAT-THOR in AI2-THOR, by LaMMA-P's authors",
+        measured_on: "70 MAT-THOR tasks in AI2-THOR, as reported by LaMMA-P's authors",
     },
     Published {
         method: "SMART-LLM (GPT-4o)",
         figures: [sr(0.70), sr(0.20), sr(0.0)],
-        measured_on: "70 tasks of MAT-THOR in AI2-THOR, by LaMMA-P's authors",
+        measured_on: "70 MAT-THOR tasks in AI2-THOR, as reported by LaMMA-P's authors",
     },
     Published {
         method: "LaMMA-P (Llama-3.1-8B)",
         figures: [sr(0.45), sr(0.15), sr(0.0)],
-        measured_on: "70 tasks of MAT-THOR in AI2-THOR, by its authors",
+        measured_on: "70 MAT-THOR tasks in AI2-THOR, as reported by the method's authors",
     },
     Published {
         method: "LaMMA-P (GPT-4o)",
@@ -49,17 +49,18 @@ const PUBLISHED: [Published; 6] = [
             all(0.77, 0.87, 0.83, 0.67, 1.0),
             all(0.45, 0.71, 0.48, 0.65, 0.93),
         ],
-        measured_on: "70 tasks of MAT-THOR in AI2-THOR, by its authors",
+        measured_on: "70 MAT-THOR tasks in AI2-THOR, as reported by the method's authors",
     },
     Published {
         method: "Kawabe & Takano 2026",
         figures: [sr(0.95), sr(0.84), sr(0.60)],
-        measured_on: "MAT-THOR in AI2-THOR, by its authors",
+        measured_on: "MAT-THOR in AI2-THOR, as reported by the method's authors",
     },
     Published {
         method: "Scale-Plan 2026",
         figures: [sr(0.92), sr(0.59), sr(0.71)],
-        measured_on: "49 tasks of MAT2-THOR, by its authors (task completion; compound is their \"simple\")",
+        measured_on: "49 MAT2-THOR tasks, as reported by the method's authors (task completion; compound \
+            corresponds to their \"simple\")",
     },
 ];
 

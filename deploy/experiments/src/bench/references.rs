@@ -61,18 +61,17 @@ pub fn write(file: &Path, say: impl Fn(std::fmt::Arguments<'_>)) -> Result<u8, F
 /// The shortest schedule found for the task's goal, and the bound that was proved.
 fn reference(task: &Task) -> Result<Reference, String> {
     if task.rules.travel {
-        return Err("it uses travel times, but reference schedules are computed in unit steps".into());
+        return Err("the task uses travel times, but reference schedules are computed in unit steps".into());
     }
     let (world, goal) = task.world(0).map_err(|e| e.to_string())?;
     let team = lamma_coordinator::house::team(&world);
     let available: Vec<usize> = (0..team.members.len()).collect();
     let facts = world.facts().cloned().collect();
     let joint = JointTask::new(&team, &available, &facts, &goal.condition())?;
-    let floor = joint.floor().ok_or("the goal is out of the team's reach")?;
+    let floor = joint.floor().ok_or("the team cannot reach the goal")?;
     let limits = MakespanLimits { conflicts: CONFLICTS, size: SIZE, ..MakespanLimits::default() };
     let never = AtomicBool::new(false);
-    let found =
-        joint.shortest(&[], floor, None, &limits, &never).ok_or("the goal is out of the team's reach")?;
+    let found = joint.shortest(&[], floor, None, &limits, &never).ok_or("the team cannot reach the goal")?;
     let bound = found.lower_bound.unwrap_or(floor);
     if let Some(schedule) = found.schedule {
         let steps = schedule.operators().count() as u32;

@@ -89,7 +89,7 @@ impl Results {
             let text = read_text(file).map_err(|failure| failure.text)?;
             match serde_json::from_str::<Value>(&text) {
                 Ok(value) if value["tasks"].is_array() => Ok(Results::new(value)),
-                Ok(_) => Err(format!("{}: it contains no tasks", file.display())),
+                Ok(_) => Err(format!("{}: the file contains no tasks", file.display())),
                 Err(error) => Err(format!("{}: {error}", file.display())),
             }
         };

@@ -219,17 +219,19 @@ pub fn text(name: &str, rows: &[Row]) -> String {
 #[doc(hidden)]
 pub fn references_line(suite: &Suite, travel: bool) -> String {
     if travel {
-        return "RU and Eff: against the run's own first plan, if that is proved shortest or was replanned \
-                (--travel: the references in task files are in unit steps)"
+        return "RU and Eff: relative to the run's own first plan, if that plan was proved shortest or the run \
+            had to replan (with --travel, the references in task files do not apply because they are in unit \
+            steps)"
             .into();
     }
     let n = suite.entries.len();
     let known = || suite.entries.iter().filter_map(|e| e.task.reference);
     let tight = known().filter(|r| r.makespan == r.lower_bound).count();
     format!(
-        "RU and Eff: against the best schedule known: the file's reference for {} of {n} tasks ({tight} of \
-         them proved to be the shortest), otherwise the run's own first plan, if that is proved shortest or \
-         was replanned",
+        "RU and Eff: relative to the best known schedule, which is the \
+         file's reference for {} of {n} tasks ({tight} of \
+         them proved to be the shortest), otherwise the run's own first plan, if that plan was proved \
+         shortest or the run had to replan",
         known().count()
     )
 }
@@ -247,8 +249,8 @@ pub fn first_steps(finished: &[Finished]) -> Option<String> {
         |share: f64| times.get(((times.len() as f64 * share) as usize).min(times.len().saturating_sub(1)));
     let makespans: f64 = finished.iter().map(|f| f.result.plan.makespan).sum();
     Some(format!(
-        "first step: median {:.0} ms, 95 % within {:.0} ms of the start, over {} runs; makespans \
-         {makespans} in total",
+        "first step: median {:.0} ms, 95 % within {:.0} ms of the start, over {} runs; sum of makespans: \
+         {makespans}",
         at(0.5)?,
         at(0.95)?,
         times.len()
@@ -261,8 +263,9 @@ pub fn compat(finished: &[Finished]) -> String {
     let n = scores.len().max(1) as f64;
     let (tc, gcr) = scores.iter().fold((0.0, 0.0), |(tc, gcr), s| (tc + s.tc, gcr + s.gcr));
     format!(
-        "released evaluator's formulas, for comparison only: TC {:.2} GCR {:.2} (can exceed 1) over {} of \
-         {} runs; it does not define Eff, and its RU counts blank lines of generated Python",
+        "released evaluator's formulas, for comparison only: TC {:.2} GCR {:.2} (based on {} of \
+         {} runs; GCR can exceed 1). That evaluator does not define Eff, and its RU counts blank lines in \
+         the generated Python code",
         tc / n,
         gcr / n,
         scores.len(),

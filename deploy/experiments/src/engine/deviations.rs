@@ -73,7 +73,10 @@ pub fn warnings<T: RunRecord>(
     let mut warnings = Vec::new();
     for (code, (affected, text)) in by_code(runs) {
         let (count, all, first) = (affected.len(), runs.len(), name_of(affected[0]));
-        warnings.push(format!("Deviation {code} in {count} of {all}, first in {first}: {text}"));
+        warnings.push(format!(
+            "Deviation {code} occurred in {count} of {all} runs (first in {first}): \
+            {text}"
+        ));
     }
     if let Some(example) = discarded.first() {
         let count = discarded.len();

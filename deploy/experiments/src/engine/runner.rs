@@ -55,9 +55,11 @@ pub fn each_run<T: Send + Serialize + DeserializeOwned + RunRecord>(
     line: impl Fn(usize, &T) -> String + Sync,
 ) -> Result<Batch<T>, Failure> {
     let line = |piece: usize, run: &T| match run.disturbance() {
-        Some(cause) => {
-            plain(&format!("{} is left out after {ATTEMPTS} disturbed attempts ({cause})", names[piece]))
-        }
+        Some(cause) => plain(&format!(
+            "{} was excluded because all {ATTEMPTS} attempts were \
+                disturbed ({cause})",
+            names[piece]
+        )),
         None => line(piece, run),
     };
     let mut batch = each_run_with_disturbed(log, stage, names, jobs, work, line)?;

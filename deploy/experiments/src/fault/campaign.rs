@@ -172,7 +172,7 @@ impl Expect {
                 most(&format!("{}: median makespan relative to the clean runs", row.line), is, may);
             }
             if let (Some(may), Some(is)) = (self.useful_within_ms, quantile(&row.times(|t| t.useful), 1.0)) {
-                most(&format!("{}: ms to the next useful step", row.line), is, may);
+                most(&format!("{}: time to the next useful step (ms)", row.line), is, may);
             }
         }
         if count(Verdict::Unharmed) + count(Verdict::Recovered) == 0.0 {

@@ -135,9 +135,10 @@ fn common(all: &[Contender]) -> impl Iterator<Item = (&Key, &StoredRun)> {
 #[doc(hidden)]
 pub fn check_common_cases(all: &[Contender]) -> Result<Option<String>, Failure> {
     let (common, most) = (common(all).count(), all.iter().map(|one| one.runs.len()).max().unwrap_or(0));
-    let remedy = "`any` and `random` are drawn from each folder's own clean runs, so the same seed may \
-                  give different faults; `lamma study` and `lamma fault rank` give all methods the same \
-                  faults";
+    let remedy = "the values of `any` and `random` are sampled \
+        from each folder's own clean runs, so the same seed may \
+        produce different faults. To run all methods with the same faults, use `lamma study` or `lamma fault \
+        rank`";
     match common {
         _ if common == most => Ok(None),
         0 => Err(Failure::bad_input(format!(
@@ -145,7 +146,8 @@ pub fn check_common_cases(all: &[Contender]) -> Result<Option<String>, Failure> 
                                             common: {remedy}"
         ))),
         _ => Ok(Some(format!(
-            "the folders have {common} of up to {most} cases in common, and only these are scored: {remedy}"
+            "only the cases that all folders share are scored ({common} of the {most} in the largest \
+             folder): {remedy}"
         ))),
     }
 }

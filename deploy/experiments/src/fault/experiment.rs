@@ -266,9 +266,10 @@ impl Plan {
     /// Expands the arms into cases, using the steps of the clean runs.
     pub fn cases(&self, pairs: &[Pair]) -> Result<Vec<Case>, Failure> {
         let case = |scenario: Scenario| match scenario.ongoing.first() {
-            Some(fault) => {
-                Err(Failure::bad_input(format!("a `Case` cannot hold `{fault}`: use `lamma fault`")))
-            }
+            Some(fault) => Err(Failure::bad_input(format!(
+                "`{fault}` cannot be represented as a `Case`: use `lamma \
+                    fault` instead"
+            ))),
             None => Ok(scenario.case),
         };
         self.scenarios(pairs)?.into_iter().map(case).collect()

@@ -189,9 +189,11 @@ impl Outlook {
         let has_deadlines = !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty());
         let answer = allow_for_slowness(answer, slowed, has_deadlines);
         let answer = match answer {
-            Answer::Possible(_) if has_deadlines && spec.options.arrivals.is_some() => {
-                Answer::Open("the plan that was still available may work on goals before they arrive".into())
-            }
+            Answer::Possible(_) if has_deadlines && spec.options.arrivals.is_some() => Answer::Open(
+                "a plan was still available, but it may start work on goals before they \
+                    arrive"
+                    .into(),
+            ),
             answer => answer,
         };
         let impossible = matches!(answer, Answer::Impossible(_));
@@ -224,7 +226,7 @@ impl Outlook {
         };
         let only_lost_goals_open = verdict == Verdict::Impossible && trial.only_lost_goals_open();
         let why = if only_lost_goals_open {
-            format!("only the lost robots' own goals remain open; {why}")
+            format!("the only unmet goals concern the lost robots themselves; {why}")
         } else {
             why
         };
@@ -275,9 +277,11 @@ fn missed_fault(evidence: &[Evidence], is_completed: bool) -> Option<String> {
 /// The judge plans at full speed, so its plan shows nothing about a slowed team's deadlines.
 fn allow_for_slowness(answer: Answer, is_slowed: bool, has_deadlines: bool) -> Answer {
     match answer {
-        Answer::Possible(_) if is_slowed && has_deadlines => {
-            Answer::Open("the plan that was still available may miss a deadline with slow robots".into())
-        }
+        Answer::Possible(_) if is_slowed && has_deadlines => Answer::Open(
+            "a plan was still available, but it may miss a deadline because robots were slowed \
+                down"
+                .into(),
+        ),
         answer => answer,
     }
 }

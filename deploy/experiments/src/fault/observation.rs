@@ -60,7 +60,7 @@ impl RunRecord for Observation {
     fn deviations(&self) -> Vec<Deviation> {
         // The logs of 0.1.6 have only the flag.
         if self.cut_short && self.deviations.is_empty() {
-            return vec![Deviation::new(DeviationCode::CutShort, "a time limit ended a search")];
+            return vec![Deviation::new(DeviationCode::CutShort, "a search reached its time limit")];
         }
         self.deviations.clone()
     }

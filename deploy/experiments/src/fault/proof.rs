@@ -305,8 +305,8 @@ impl Remaining {
                 match self.solve(&self.snapshot.without_waiting(), goal, &[]) {
                     Answer::Impossible(_) => Answer::Impossible(why),
                     _ => Answer::Open(
-                        "no plan starts after the running steps end, but one may exist that runs in \
-                         parallel with them"
+                        "there is no plan that starts after the running steps end, but there may be one that \
+                         overlaps them"
                             .into(),
                     ),
                 }

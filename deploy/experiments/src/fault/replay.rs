@@ -175,7 +175,11 @@ impl<'a> Replay<'a> {
         let Applied { robot, epoch, step, action, args, .. } = applied;
         let what = format!("{robot} {action} {}", args.join(" "));
         if *epoch != self.epoch {
-            return Err(format!("FENCE: {what} belongs to epoch {epoch} and was applied in {}", self.epoch));
+            return Err(format!(
+                "FENCE: {what} belongs to epoch {epoch} but was applied in epoch \
+                {}",
+                self.epoch
+            ));
         }
         let is_lost = |name: &&String| self.lost.iter().any(|lost| lost.eq_ignore_ascii_case(name));
         if let Some(lost) = std::iter::once(robot).chain(args).find(is_lost) {
@@ -185,7 +189,10 @@ impl<'a> Replay<'a> {
         let key = (robot.clone(), *epoch, *step);
         let is_repeated = *step == *done && self.aborted.remove(&key);
         if *step != *done + 1 && !is_repeated {
-            return Err(format!("GAPLESS-ONCE: {what} is step {step} after step {done} of {robot}"));
+            return Err(format!(
+                "GAPLESS-ONCE: {what} is numbered {step}, but the previous step of {robot} \
+                was {done}"
+            ));
         }
         let unrecorded = self.unrecorded.contains(&key);
         let before = std::mem::replace(done, *step);
@@ -250,7 +257,9 @@ impl<'a> Replay<'a> {
             let told =
                 told.iter().filter(|fact| !fact.starts_with("(=")).map(|fact| fact.to_ascii_lowercase());
             if let Some(fact) = own.symmetric_difference(&told.collect()).next() {
-                return Err(format!("EFFECT-EXACT: {fact} at the end does not follow from the steps"));
+                return Err(format!(
+                    "EFFECT-EXACT: the final value of {fact} does not follow from the steps"
+                ));
             }
         }
         Ok(())

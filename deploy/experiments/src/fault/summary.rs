@@ -76,11 +76,11 @@ impl Totals {
             heads: vec![first, "goal reached", "goal share", "makespan", "extra steps", "new plans"],
             rows: rows.map(cells).collect(),
             notes: vec![
-                "goal reached: share of the runs not proved impossible; goal share: share of the reachable \
-                 goal, over all runs; 95 % intervals"
+                "goal reached: success rate, excluding runs proved impossible; goal share: fraction of the \
+                 reachable goal that was achieved, over all runs; 95 % intervals"
                     .into(),
-                "over completed missions: makespan / clairvoyant makespan, steps beyond the clean run, \
-                 robots given new plans"
+                "makespan: relative to the clairvoyant makespan; extra steps: compared with the clean run; \
+                 new plans: robots given a new plan (all three for completed missions only)"
                     .into(),
             ],
             ..Table::default()
@@ -199,7 +199,11 @@ pub(super) fn impossible(rows: &[Row<'_>], only_lost_goals_open: &BTreeSet<usize
         title: "Impossible runs".into(),
         heads: vec!["fault", "runs", "work done", "work left"],
         rows: rows.iter().map(cells).collect(),
-        notes: vec!["work done: the only open goals concern lost robots, such as parking them".into()],
+        notes: vec![
+            "work done: the only unmet goals concern the lost robots themselves (for example, \
+            parking them)"
+                .into(),
+        ],
         ..Table::default()
     })
 }
@@ -225,7 +229,9 @@ pub(super) fn time_on_the_clock(experiment: &Experiment, rows: &[Row<'_>]) -> Ta
         heads: vec!["fault", "outage ms", "recovery ms", "noticed by (runs)"],
         rows: rows.iter().map(cells).collect(),
         notes: vec![
-            "outage: the longest time after the fault in which no step ended; recovery: until the team was back at work".into(),
+            "outage: the longest time after the fault in which no step ended; recovery: the time until the \
+             team resumed work"
+                .into(),
         ],
         ..Table::default()
     }
@@ -265,17 +271,19 @@ pub fn tables(rows: &[Row<'_>]) -> Vec<Table> {
             ms(|t| t.useful),
         ]
     };
-    let costs = Table {
-        title: "Cost of recovery: median / 95th percentile".into(),
-        heads: vec!["fault", "slowdown", "twice", "moved", "detect ms", "replan ms", "resume ms"],
-        rows: rows.iter().map(cost).collect(),
-        notes: vec![
+    let costs =
+        Table {
+            title: "Cost of recovery: median / 95th percentile".into(),
+            heads: vec!["fault", "slowdown", "twice", "moved", "detect ms", "replan ms", "resume ms"],
+            rows: rows.iter().map(cost).collect(),
+            notes: vec![
             "slowdown: makespan relative to the clean run; twice: repeated steps; moved: sub-tasks that \
              were reassigned to another robot".into(),
-            "detect: from the fault; replan: from detection; resume: from the fault to the first step of the new plan".into(),
+            "detect: time since the fault; replan: time since detection; resume: time from the fault to the \
+             first step of the new plan".into(),
         ],
-        ..Table::default()
-    };
+            ..Table::default()
+        };
     vec![
         verdicts,
         Totals::table("fault", rows.iter().map(|row| (row.label.clone(), row.totals(), row.whole))),

@@ -108,7 +108,10 @@ pub fn clean(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Result<Twi
     }
     if let Some(why) = trial.failure(&trial.audit.early) {
         let code = exit::of(trial.result.outcome).max(exit::NOT_REACHED);
-        return Ok(Err(NoTwin { code, text: format!("the goal is not reached even without faults: {why}") }));
+        return Ok(Err(NoTwin {
+            code,
+            text: format!("the goal was not reached even without faults: {why}"),
+        }));
     }
     Ok(match trial.disturbance() {
         Some(cause) => Err(NoTwin {

@@ -262,7 +262,10 @@ impl RallyCoordinator {
             let missing = self.joined.iter().filter(|j| !**j).count();
             let planned = self.plans.iter().flatten().count();
             let all = self.rally.agents;
-            let why = format!("timed out: {missing} of {all} have not joined, {planned} have a plan");
+            let why = format!(
+                "timed out: {missing} of {all} robots have not joined, and {planned} have a \
+                plan"
+            );
             self.over(Err(why));
         }
         if self.now < self.repeat_at {

@@ -218,17 +218,21 @@ pub fn table(samples: &[Sample], title: String) -> Table {
             .map(|(measure, _, digits, _)| Mean::text(Mean::of(table.sample(&[index], measure)), digits));
         [agents.to_string(), format!("{}/{}", completed.did, completed.of)].into_iter().chain(means).collect()
     };
-    let mut by_size = Table {
-        title,
-        heads: ["robots", "succeeded"].into_iter().chain(FIGURES.map(|(_, head, ..)| head)).collect(),
-        rows: sizes.iter().enumerate().map(row).collect(),
-        notes: vec![
-            "means of the successful runs with 95 % intervals; first step: from the launch of the processes".into(),
-            "messages: published and received by coordinator and simulator; MiB: peak resident; CPU: all processes".into(),
-            "memory: peak resident of coordinator and simulator, and proportional set size with page tables of the others".into(),
+    let mut by_size =
+        Table {
+            title,
+            heads: ["robots", "succeeded"].into_iter().chain(FIGURES.map(|(_, head, ..)| head)).collect(),
+            rows: sizes.iter().enumerate().map(row).collect(),
+            notes: vec![
+            "values are means over the successful runs, with 95 % intervals; first step: time since the \
+             processes were launched".into(),
+            "messages: published and received by the coordinator and the simulator; MiB: peak resident \
+             memory; CPU: total for all processes".into(),
+            "memory: peak resident memory of the coordinator and the simulator, plus the proportional set \
+             size and page tables of the other processes".into(),
         ],
-        ..Table::default()
-    };
+            ..Table::default()
+        };
     DeviationCounts::of(samples.iter().map(|sample| ("", sample.deviations()))).mark(&mut by_size);
     by_size
 }

@@ -135,8 +135,8 @@ impl History {
         let history = History::read(design, folder)?;
         if check_room(&design.inputs, folder).is_err() {
             eprintln!(
-                "warning: the script of `measure_with` has changed, but the existing runs are kept: if a \
-                 method imports that script, choose another folder"
+                "warning: the `measure_with` script has changed, but the existing runs are kept. If a method \
+                 imports that script, choose another folder"
             );
         }
         // An earlier study is read with its file of tasks, so that must be there before the history is.
@@ -157,8 +157,8 @@ impl History {
     pub fn numbering<'a>(&'a self, design: &'a Design) -> Result<Numbering<'a>, Failure> {
         Numbering::of(self.earlier.iter().chain([design]).collect()).map_err(|run| {
             let what = format!(
-                "a different study: the current study omits or changes run `{run}`, and a study can only be \
-                 extended"
+                "a different study (this study omits or changes run `{run}`, but an existing study can only \
+                 be extended)"
             );
             refusal(&self.folder, &what)
         })

@@ -98,8 +98,8 @@ impl Program<'_> {
         let name = &self.name;
         let unchecked = |why: &str| {
             Ok(Repetition::Unchecked(format!(
-                "The runs of {name} were not all made in one session, and a change to the files that its \
-                 program loads would go unnoticed: {why}."
+                "The runs of {name} were not all made in one session, and lamma cannot tell whether the \
+                 files that its program loads changed in between: {why}."
             )))
         };
         let has_logical_faults = |run: usize| {
@@ -111,18 +111,24 @@ impl Program<'_> {
         let Some(&(run, kept)) =
             self.kept.iter().find(|(run, it)| is_logical(it) && has_logical_faults(*run))
         else {
-            return unchecked("all of its stored runs depend on wall-clock time");
+            return unchecked(
+                "no run could be repeated as a check, because all stored runs depend on \
+                wall-clock time",
+            );
         };
         let again = observe(run)?;
         if !is_logical(&again) {
-            return unchecked("the repetition of a stored run was disturbed or cut short");
+            return unchecked(
+                "a stored run was repeated as a check, but the repeat was disturbed or cut \
+                short",
+            );
         }
         let mut columns = logical_columns(kept).into_iter().zip(logical_columns(&again));
         Ok(columns.find(|(then, now)| then != now).map_or(Repetition::Same, |((column, then), (_, now))| {
             Repetition::Differs(format!(
-                "The runs of {name} may come from different programs: when the run with {} was repeated, \
-                 its {column} was {now} instead of {then}. If the program or something that it loads has \
-                 changed, run the study into a new folder. If the program uses random numbers, give it the \
+                "The runs of {name} may come from different programs: when the run with {} was repeated, its \
+                 {column} was {now} instead of {then}. If the program or something that it loads has \
+                 changed, rerun the study in a new folder. If the program uses random numbers, give it the \
                  run's seed.",
                 design.name_of(run)
             ))

@@ -29,7 +29,7 @@ pub type Scores = Result<BTreeMap<String, Option<f64>>, String>;
 /// Runs the command in the study's folder `out`, for the run whose folder is `run`.
 pub fn measure(design: &Design, command: &str, out: &Path, run: &str, interrupted: &AtomicBool) -> Scores {
     if !out.join(run).is_dir() {
-        return Err(format!("cannot read {run}, which was not kept"));
+        return Err(format!("could not read {run}, because that run folder was not kept"));
     }
     let output =
         shell::run(&filled(command, |name| (name == RUN).then(|| run.into())), out, LIMIT, interrupted)?;
@@ -89,7 +89,8 @@ fn read(text: &str, is_taken: impl Fn(&str) -> bool) -> Scores {
             return Err(format!("printed `{name}`, which is already a column: choose another name"));
         } else if value.is_some_and(|value| value.abs() > LARGEST) {
             return Err(format!(
-                "printed a value of `{name}` beyond {LARGEST:e}: print null where there is no value"
+                "printed a value of `{name}` whose magnitude exceeds {LARGEST:e}: print null for a missing \
+                 value"
             ));
         }
     }

@@ -133,7 +133,8 @@ pub fn once_read(client: &mut Client, mut mission: MissionStatus) -> Result<Miss
             }
             is_slow = true;
             eprintln!(
-                "the team is interpreting {}; if you interrupt this command, `lamma status` will show any question about it",
+                "the team is interpreting mission {}; if you interrupt this command, run `lamma status` to see \
+                 whether the team needs clarification",
                 plain(&mission.submission.id)
             );
         }

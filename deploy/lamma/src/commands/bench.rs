@@ -47,7 +47,11 @@ pub fn bench(args: &BenchArgs) -> Result<u8, Failure> {
     if let Some(only) = &args.only {
         suite.entries.retain(|e| e.task.id.contains(only.as_str()));
         if suite.entries.is_empty() {
-            return Err(Failure::bad_input(format!("no task in {} has {only:?} in its id", suite.name)));
+            return Err(Failure::bad_input(format!(
+                "no task in {} has an id that \
+                contains {only:?}",
+                suite.name
+            )));
         }
     }
     if args.write_references
@@ -338,9 +342,9 @@ fn print(args: &BenchArgs, variant: &Configuration, suite: &Suite, finished: &[F
     }
     say(match args.common.hide {
         true => {
-            "M/full: makespan / best known makespan with full knowledge. M/full, RU and Eff cover the \
-             successful tasks that have a reference in the task file; with --travel, only those that enable \
-             travel themselves"
+            "M/full: makespan / best known makespan with full knowledge. M/full, RU and Eff are computed \
+             over the successful tasks that have a reference in the task file. With --travel, a task is \
+                 only included if travel is also enabled in its definition"
         }
         false => {
             "M/LB: makespan / proved lower bound. proved: share of successful tasks whose makespan equals that bound"

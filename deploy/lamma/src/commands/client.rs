@@ -83,8 +83,12 @@ pub fn client(command: ClientCommand) -> Result<u8, Failure> {
     match (format, request) {
         (format, Request::AddRule { id, .. }) => {
             let rule = answer.rules.iter().find(|rule| rule.id == id);
-            let rule =
-                rule.ok_or_else(|| Failure::bad_input(format!("the rule {id} was removed immediately")))?;
+            let rule = rule.ok_or_else(|| {
+                Failure::bad_input(format!(
+                    "the rule {id} was removed immediately after \
+                    it was added"
+                ))
+            })?;
             say(if format == Format::Json { json!(rule).to_string() } else { describe_rule(rule) });
         }
         (Format::Json, _) => say(json!(answer)),
@@ -246,7 +250,7 @@ fn describe_metrics(metrics: &Metrics) -> String {
     let mut lines =
         vec![format!("last {window}: {done} done ({throughput_per_hour:.1} per hour), {failed} failed")];
     if *done_without_steps > 0 {
-        lines[0] += &format!(", and {done_without_steps} that needed no steps");
+        lines[0] += &format!(", {done_without_steps} done without needing any steps");
     }
     for (name, times) in [("waiting time", metrics.waiting_ms), ("service time", metrics.service_ms)] {
         let Some(Times { mean, p95, max, .. }) = times else { continue };
@@ -270,8 +274,9 @@ fn unconfirmed_holds(answer: &Answer) -> Option<String> {
     let open = answer.robots.iter().filter(|robot| robot.hold.is_some_and(|hold| hold != HoldState::Held));
     let names = Vec::from_iter(open.map(|robot| robot.name.as_str()));
     let verb = if names.len() == 1 { "has" } else { "have" };
-    (!names.is_empty())
-        .then(|| format!("{} {verb} not confirmed the hold and may still be moving", names.join(", ")))
+    (!names.is_empty()).then(|| {
+        format!("{} {verb} not confirmed the hold request and may still be moving", names.join(", "))
+    })
 }
 
 /// What there is to say of a robot beside its step.
@@ -296,7 +301,8 @@ pub(super) fn details_of(robot: &RobotStatus) -> Vec<String> {
 fn advice_if_overdue(robot: &RobotStatus) -> Option<String> {
     let (_, (step, attempt)) = robot.overdue_ms.zip(robot.step.as_ref().zip(robot.attempt.as_ref()))?;
     Some(plain(&format!(
-        "{step} is overdue. If it will not finish, record its outcome with `lamma resolve {attempt} done` or `failed`."
+        "{step} is overdue. If it is not going to finish, record its outcome with \
+         `lamma resolve {attempt} done` (or `failed`)."
     )))
 }
 
@@ -331,6 +337,6 @@ fn print(answer: &Answer) {
         say(format_args!("\n{}", describe_metrics(metrics)));
     }
     if let Some(why) = answer.rounds.as_ref().filter(|_| !answer.missions.is_empty()) {
-        say(format_args!("The team plans in rounds: {}", plain(why)));
+        say(format_args!("The team is planning in rounds: {}", plain(why)));
     }
 }

@@ -121,13 +121,23 @@ fn check(task: &TaskFolder, world: &World, result: &RunResult) -> Option<String>
     own.or_else(|| {
         let (domain, problem) = task.classical.as_ref()?;
         let unread = |failure: &Failure| {
-            eprintln!("warning: {} is validated only against lamma's own compilation: {failure}", task.id)
+            eprintln!(
+                "warning: {} could only be validated against lamma's own compilation of the \
+                task: {failure}",
+                task.id
+            )
         };
         let classical = read_task(domain, problem).inspect_err(unread).ok()?;
         match lamma_planner::validate(classical.domain(), &classical.problem, &classical_acts(result)) {
             Ok(verdict) if verdict.is_valid() => None,
-            Ok(verdict) => Some(format!("on the benchmark's own classical compilation: {verdict}")),
-            Err(error) => Some(format!("on the benchmark's own classical compilation: {error}")),
+            Ok(verdict) => Some(format!(
+                "when validated against the benchmark's classical version of the \
+                task: {verdict}"
+            )),
+            Err(error) => Some(format!(
+                "when validated against the benchmark's classical version of the \
+                task: {error}"
+            )),
         }
     })
 }
@@ -200,7 +210,7 @@ fn report(
         Format::Text => {
             partial.into_iter().for_each(say);
             say(table::text(&set.name, &rows).trim_end());
-            let what = if args.factored { "carried out by one process per agent" } else { "solved" };
+            let what = if args.factored { "executed with one process per agent" } else { "solved" };
             let limit = args.common.time_limit;
             let n = finished.len();
             let effort = match args.common.makespan_limit {
@@ -208,14 +218,15 @@ fn report(
                 Some(seconds) => format!("including up to {seconds} s to shorten the makespan"),
             };
             say(format_args!(
-                "{n} tasks {what} in {seconds:.1} s; limit {limit} s each, {effort}; plans validated"
+                "{n} tasks {what} in {seconds:.1} s; time limit {limit} s per task, {effort}; plans validated"
             ));
             let by = |origin| {
                 finished.iter().filter(|f| f.is_solved() && f.json["plan"]["origin"] == origin).count()
             };
             let [robots, improved, joint] = ["robots", "improved", "joint"].map(by);
             say(format_args!(
-                "plans: {robots} by the robots, {improved} improved centrally, {joint} by joint planning"
+                "plans: {robots} found by the robots, {improved} improved centrally, {joint} found \
+                 by joint planning"
             ));
         }
     }

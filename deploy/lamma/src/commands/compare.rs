@@ -44,8 +44,8 @@ fn chosen(args: &CompareArgs) -> Result<Vec<Folder<'_>>, Failure> {
     let mut folders = Vec::from_iter(args.results.iter().map(|path| Folder::of(path)));
     if !folders.iter().any(|folder| wanted.is_subset(&folder.methods)) {
         return Err(Failure::bad_input(format!(
-            "none of these results was produced with {}: `compare` only reads existing results, so pass that \
-             option to `lamma fault` or `lamma bench` first",
+            "none of these results was produced with {}: `compare` only reads existing results, so first \
+             run `lamma fault` or `lamma bench` with that option",
             Vec::from_iter(wanted).join(" ")
         )));
     }
@@ -82,7 +82,8 @@ pub fn compare(args: &CompareArgs) -> Result<u8, Failure> {
         (false, true) => paper::tables(&all),
         (false, false) => {
             return Err(Failure::bad_input(
-                "cannot compare results of `lamma bench` with results of `lamma fault`: pass folders of one kind",
+                "cannot compare results of `lamma bench` with results of `lamma fault`: all folders must \
+                 come from the same command",
             ));
         }
     };

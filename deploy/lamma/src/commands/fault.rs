@@ -194,7 +194,11 @@ fn last_line(experiment: &Experiment, seconds: f64, out: &Path) -> String {
         0 => String::new(),
         n => format!(" ({n} of which failed, so no faults were injected into those tasks)"),
     };
-    format!("{runs} runs and {clean} fault-free runs{aside} in {seconds:.1} s; {}", out.display())
+    format!(
+        "{runs} runs with faults and {clean} fault-free runs{aside} in {seconds:.1} s; \
+        results in {}",
+        out.display()
+    )
 }
 
 /// The runs one by one; of many, those that went wrong. Of several policies, the last.
@@ -273,14 +277,18 @@ fn dry_run(mut program: Program, options: &Options<'_>) -> Result<u8, Failure> {
         })),
         Format::Text => {
             say(format_args!(
-                "{runs} runs with faults and {} fault-free runs, about {} with {} in parallel",
+                "{runs} runs with faults and {} fault-free runs, estimated to take {} when \
+                 running {} at a time",
                 pairs.len() * seeds.len(),
                 rounded(Duration::from_secs_f64(seconds)),
                 place.jobs
             ));
             never.iter().for_each(say);
             failed.iter().for_each(|line| {
-                say(format_args!("no faults are injected into a task whose fault-free run fails: {line}"))
+                say(format_args!(
+                    "no faults will be injected into this task, because it fails even without \
+                    faults: {line}"
+                ))
             });
         }
     }
@@ -297,7 +305,7 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
     let case = cases.iter().find(|case| case["run"] == args.run).ok_or_else(|| {
         let many = cases.len();
         Failure::bad_input(format!(
-            "{} has {many} runs, so there is no run {}",
+            "{} contains {many} runs, so there is no run {}",
             args.folder.display(),
             args.run
         ))

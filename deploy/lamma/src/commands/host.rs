@@ -32,7 +32,8 @@ pub fn place_robots(args: &UpArgs, mut spec: RunSpec) -> Result<RunSpec, Failure
 fn check_bridged(spec: &RunSpec, bus: Transport) -> Result<(), Failure> {
     if bus != Transport::Iceoryx2 || spec.workers.is_some() {
         return Err(Failure::bad_input(
-            "--away connects the hosts' shared memory, so it cannot be used with --bus or --workers",
+            "--away uses shared memory on each host and a bridge between the hosts, so it cannot be used \
+             with --bus or --workers",
         ));
     }
     Ok(())
@@ -65,7 +66,11 @@ pub fn open_hub(team: &TeamDir, args: &UpArgs) -> Result<(), Failure> {
     drop(hosts::router(&spec, team.path(), &hub.listen, hub.identity.as_deref())?);
     keep_hosts(team, hub.clone(), spec.away.clone())?;
     let connect = shell_word(hub.listen.replace("0.0.0.0", "HUB").replace("[::]", "HUB"));
-    eprintln!("copy {} to each of the other hosts, then run on that host:", team.path().display());
+    eprintln!(
+        "copy {} to the other hosts, then run the matching command \
+        on each host:",
+        team.path().display()
+    );
     for host in spec.away.keys() {
         let name = hosts::names(&spec, host).into_iter().next().filter(|_| hub.identity.is_some());
         let identity =
@@ -86,7 +91,12 @@ pub fn host(args: &HostArgs) -> Result<u8, Failure> {
     let known = spec.away.keys().map(String::as_str).chain([HUB]);
     if !known.clone().any(|name| name == args.name) {
         let known: Vec<&str> = known.collect();
-        let text = format!("this run has no host {:?}; its hosts are {}", args.name, known.join(", "));
+        let text = format!(
+            "this run has no host named {:?}; the available \
+            hosts are {}",
+            args.name,
+            known.join(", ")
+        );
         return Err(Failure::bad_input(text));
     }
     match args.name == HUB {

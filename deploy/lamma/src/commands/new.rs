@@ -19,7 +19,9 @@ pub fn new(args: &NewArgs) -> Result<u8, Failure> {
     }
     if let Some(folder) = &args.world {
         let (what, at) = (world(args, folder)?, shell_word(folder.display()));
-        say(format_args!("{what} is in {at}. Try:\n  lamma show --world {at}\n  lamma run --world {at}"));
+        say(format_args!(
+            "created {what} in {at}. Try:\n  lamma show --world {at}\n  lamma run --world {at}"
+        ));
         return Ok(exit::SUCCESS);
     }
     match &args.prompts {
@@ -66,7 +68,8 @@ fn prompts(folder: &Path) -> Result<u8, Failure> {
     }
     let at = shell_word(folder.display());
     say(format_args!(
-        "the prompt templates are in {at}: edit them, give each a new version, and run with --lm-prompts {at}"
+        "wrote the prompt templates to {at}: edit them, update each template's version, then run with \
+         --lm-prompts {at}"
     ));
     Ok(exit::SUCCESS)
 }
@@ -86,7 +89,7 @@ fn identities(args: &NewArgs) -> Result<u8, Failure> {
     lamma_team::secure::write(folder, &order)?;
     let at = shell_word(folder.display());
     say(format_args!(
-        "{} identities are in {at}: ca.pem, NAME.pem and NAME-key.pem, rules.json5",
+        "created {} identities in {at}: ca.pem, NAME.pem and NAME-key.pem, rules.json5",
         args.agents + 4
     ));
     say(format_args!("  lamma router --listen tls/0.0.0.0:7447 --identity {at}"));

@@ -29,7 +29,7 @@ pub fn draft(args: &NewArgs, folder: &Path) -> Result<u8, Failure> {
         Ok(tables) => {
             say(tables.trim_end());
             eprintln!(
-                "review these tables, then use them to replace the tables in {}",
+                "review these tables, then paste them over the existing tables in {}",
                 folder.join("world.toml").display()
             );
             Ok(exit::SUCCESS)

@@ -221,8 +221,8 @@ impl<'a> Work<'a> {
             Ok(TemporalOutcome::NotFound) => {
                 let cause = likely_cause(task);
                 self.told().gave_up(&format!(
-                    "no plan was found: none of the action orderings tried satisfies the conditions, \
-                     durations and deadlines; a plan may still exist{cause}"
+                    "no plan was found: every action ordering that was tried violates a condition, \
+                     duration or deadline, but a plan may still exist{cause}"
                 ))
             }
             Ok(TemporalOutcome::GaveUp(limit)) => self.told().gave_up(&limit.to_string()),
@@ -329,8 +329,12 @@ fn because(task: &SearchTask<'_>, grounded: &Task, reason: &Unsolvable) -> Strin
     let is_unreachable = matches!(reason, Unsolvable::Unreachable(_));
     let apart = if is_unreachable { None } else { never_together(grounded, STATES_TO_EXPLAIN) };
     let apart = apart.map(|parts| match &parts[..] {
-        [alone] => format!("\n  this part of the goal never holds: {alone}"),
-        parts => format!("\n  these parts of the goal never hold together: {}", parts.join(", ")),
+        [alone] => format!("\n  this part of the goal can never be satisfied: {alone}"),
+        parts => format!(
+            "\n  these parts of the goal can never be satisfied at the \
+            same time: {}",
+            parts.join(", ")
+        ),
     });
     format!("{reason}{}{}", apart.unwrap_or_default(), causes(task, reason))
 }

@@ -15,7 +15,10 @@ use crate::request::run::{new_folder, spec_of};
 /// Writes the folder and says what to start where.
 pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     if args.run.arrivals.is_some() {
-        return Err(Failure::bad_input("--arrivals needs all processes on one host: use `lamma run`"));
+        return Err(Failure::bad_input(
+            "--arrivals requires all processes to run on one host: use `lamma \
+            run` instead",
+        ));
     }
     let mut spec = spec_of(&args.run)?;
     spec.away = away(&args.away, &spec)?;
@@ -33,7 +36,7 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     if !spec.away.is_empty() {
         let at = shell_word(folder.path().display());
         say(format_args!(
-            "run {} is in {at}: copy that folder to every host, then start these commands:",
+            "run {} is in {at}: copy that folder to every host, then run these commands:",
             spec.id
         ));
         say(format_args!(
@@ -46,7 +49,7 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     }
     let run = format!("--bus zenoh --connect tcp/HUB:7447 --run-dir {}", shell_word(folder.path().display()));
     say(format_args!(
-        "run {} is in {}: copy that folder to every host, then start these commands:",
+        "run {} is in {}: copy that folder to every host, then run these commands:",
         spec.id,
         folder.path().display()
     ));
@@ -79,7 +82,7 @@ pub(super) fn away(given: &[String], spec: &RunSpec) -> Result<BTreeMap<String, 
                 .names()
                 .into_iter()
                 .position(|name| name == robot && !name.is_empty() && !is_channel(name));
-            let agent = agent.ok_or_else(|| fail(format!("there is no {robot:?} in the team")))? as u16;
+            let agent = agent.ok_or_else(|| fail(format!("the team has no robot named {robot:?}")))? as u16;
             if away.values().flatten().any(|a| *a == agent) {
                 return Err(fail(format!("{robot} is already assigned to another host")));
             }

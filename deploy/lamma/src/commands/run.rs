@@ -102,7 +102,7 @@ fn introduce(spec: &RunSpec, world: &World) -> Result<(), Failure> {
                 } else {
                     "any robot may execute"
                 };
-                eprintln!("these actions have no actor, so {who} them: {}", unowned.join(", "));
+                eprintln!("these actions do not specify an agent, so {who} them: {}", unowned.join(", "));
             }
         }
         None if task.agentless.len() == task.domain.actions.len() => {

@@ -31,7 +31,7 @@ const HEADER: &str = "robots  procs  start s  plan s   act s  private KiB/robot 
 pub fn scale(args: &ScaleArgs) -> Result<u8, Failure> {
     match args.bus {
         Transport::Inproc => {
-            return Err(Failure::bad_input("a team of processes needs --bus iceoryx2 or zenoh"));
+            return Err(Failure::bad_input("a multi-process team requires --bus iceoryx2 or zenoh"));
         }
         Transport::Zenoh if args.workers.is_some() => {
             return Err(Failure::bad_input(
@@ -98,7 +98,9 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     let mut levels = mission::levels(&samples);
     table.heads.push("bottleneck");
     table.notes.push(
-        "bottleneck: the most frequent bottleneck across the runs, with its mean share of the time".into(),
+        "bottleneck: the most common limiting factor across the runs, and its mean share of \
+         the time"
+            .into(),
     );
     if !args.run_options().is_empty() {
         table.notes.push(format!("options: {}", args.run_options().join(" ")));

@@ -43,7 +43,8 @@ fn unknown(name: &str) -> Failure {
     let robots = catalogue().iter().map(|robot| robot.name.as_str());
     let hint = nearest::hint(name, robots.chain(scenes.iter().map(String::as_str)));
     Failure::bad_input(format!(
-        "`{name}` is neither a scene nor a robot{hint}; `lamma list scenes` and `lamma list robots` print them all"
+        "`{name}` is neither a scene nor a robot{hint}; run `lamma list scenes` or `lamma list robots` to \
+         see the available names"
     ))
 }
 

@@ -89,7 +89,10 @@ fn show(team: &Team, robots: &[RobotStatus], format: Format, height: &mut usize)
     if lines.len() > rows {
         let left_out = lines.len() - rows + 1;
         lines.truncate(rows - 1);
-        lines.push(format!("{DIM}… {left_out} more: use a taller window, or --once | less{DIM:#}"));
+        lines.push(format!(
+            "{DIM}… {left_out} more: enlarge the window, or run `lamma top --once | \
+            less`{DIM:#}"
+        ));
     }
     let up = if *height > 0 { format!("\x1b[{height}A\r\x1b[J") } else { String::new() };
     *height = lines.len();

@@ -111,14 +111,14 @@ fn start_http(team: &TeamDir) -> Result<Option<Server>, Failure> {
 }
 
 fn where_to_connect(team: &TeamDir, url: &str) -> String {
-    format!("HTTP at {url} (access tokens are in {})", AccessFile::of(team).path().display())
+    format!("serving HTTP at {url} (access tokens are in {})", AccessFile::of(team).path().display())
 }
 
 /// The team that the arguments describe, if they name a world. Mistakes in that world are warned of.
 fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
     if args.instruction.is_some() || args.goal.is_some() {
         return Err(Failure::bad_input(
-            "`lamma up` does not take a mission: start the team, then use `lamma submit`",
+            "`lamma up` does not accept a mission: start the team, then use `lamma submit`",
         ));
     }
     if args.confirm {
@@ -138,7 +138,8 @@ fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
     }
     if matches!(args.common.recovery, Recovery::None | Recovery::Retry) {
         return Err(Failure::bad_input(
-            "a standing team never drops missions: use --recovery repair or replan",
+            "this recovery policy can drop missions, which a standing team never does: use --recovery \
+             repair or replan",
         ));
     }
     if args.world.is_none() && args.scene.is_none() && args.pddl.is_none() {
@@ -168,7 +169,8 @@ fn stopped_team(asked: &RunSpec, may_ask: bool) -> Option<TeamDir> {
         ids.extend((open.len() > NAMED).then(|| format!("and {} more", open.len() - NAMED)));
         let ids = if ids.is_empty() { "none".into() } else { ids.join(", ") };
         eprintln!(
-            "note: there is a stopped team for this world (open missions: {ids}); `lamma up --run-dir {}` resumes it",
+            "note: there is a stopped team for this world (open missions: {ids}); to resume it, run `lamma \
+             up --run-dir {}`",
             shell_word(team.path().display())
         );
     }
@@ -194,7 +196,8 @@ fn compare(team: &TeamDir, asked: &RunSpec) -> Result<(), Failure> {
         Likeness::Same => {}
         Likeness::SameWorld | Likeness::WorldGone => {
             eprintln!(
-                "note: the team keeps the settings in {folder}/run.json; to change them, edit that file while the team is down"
+                "note: the team will continue to use the settings saved in {folder}/run.json; to change \
+                 them, edit that file while the team is down"
             );
         }
         Likeness::Other => {

@@ -31,8 +31,8 @@ pub fn show(question: &str, readings: &[Reading]) {
 /// The user's answer; `None` for an empty line or the end of the input.
 pub fn answer(readings: &[Reading]) -> Option<String> {
     let _interrupts = Interrupts::fatal();
-    let number = if readings.is_empty() { "" } else { "the number of a reading, or " };
-    eprint!("Answer ({number}your own words; press Enter to skip): ");
+    let number = if readings.is_empty() { "" } else { "with a reading number or " };
+    eprint!("Answer {number}in your own words (press Enter to skip): ");
     let mut line = Vec::new();
     std::io::stdin().lock().take(LONGEST_ANSWER).read_until(b'\n', &mut line).ok()?;
     Some(String::from_utf8_lossy(&line).trim().to_owned()).filter(|answer| !answer.is_empty())

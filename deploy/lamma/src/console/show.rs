@@ -174,9 +174,9 @@ fn bound(result: &RunResult) -> String {
 /// What RU and Eff are measured against.
 fn against(reference: Reference) -> &'static str {
     match reference {
-        Reference::BestKnown => " (against the best plan known for the task)",
-        Reference::ProvedShortest => " (against the proved shortest plan)",
-        Reference::FirstPlan => " (against this run's own first plan)",
+        Reference::BestKnown => " (relative to the best known plan for the task)",
+        Reference::ProvedShortest => " (relative to the provably shortest plan)",
+        Reference::FirstPlan => " (relative to this run's first plan)",
     }
 }
 
@@ -194,7 +194,7 @@ fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
     }
     let details = &result.details.plan;
     let who = details.allocator.as_deref().and_then(|allocator| match allocator {
-        GIVEN => Some("the steps were given with --execute-plan".into()),
+        GIVEN => Some("the steps were supplied with --execute-plan".into()),
         _ => who_planned(allocator, details.origin?).filter(|_| is_verbose()),
     });
     if let Some(who) = who {

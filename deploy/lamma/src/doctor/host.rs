@@ -96,12 +96,12 @@ const THREADS: u64 = 3;
 fn processes() -> Check {
     let group = || fs::read_to_string("/sys/fs/cgroup/pids.max").ok()?.trim().parse::<u64>().ok();
     let limit = processes_limit().min(group().unwrap_or(u64::MAX));
-    let cure =
-        "raise the limit (`ulimit -u`, or `docker run --pids-limit`), or share processes with --workers";
+    let cure = "raise the limit (`ulimit -u`, or `docker run --pids-limit`), or use --workers to run several \
+         robots in each process";
     let team = limit / THREADS;
     let found = match limit {
         u64::MAX => "no limit".to_owned(),
-        _ => format!("limit {limit}, threads included; a robot needs {THREADS}"),
+        _ => format!("limit {limit} (including threads); each robot needs {THREADS}"),
     };
     let check = Check::ok("processes", found);
     match team {
@@ -117,7 +117,7 @@ fn leftovers() -> Check {
     match runs {
         0 => Check::ok(NAME, "no leftovers"),
         _ => {
-            let found = format!("{runs} whose launcher was killed, still using {}", Mib(bytes));
+            let found = format!("{runs} left over after a launcher was killed, still using {}", Mib(bytes));
             Check::ok(NAME, found).needs(Status::Warning, "run `lamma clean` to free the space")
         }
     }
@@ -132,7 +132,7 @@ fn clock() -> Check {
     let behind = made.is_ok_and(|made| made.duration_since(SystemTime::now()).is_ok_and(|by| by > DAY));
     let set = "synchronise it (`timedatectl set-ntp true`)";
     if behind {
-        let why = "is set earlier than this program's installation date: certificate checks and \
+        let why = "is set to a time before this program's installation date: certificate checks and \
                    multi-host restarts will fail";
         return Check::ok(NAME, why).needs(Status::Problem, set);
     }

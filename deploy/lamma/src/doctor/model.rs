@@ -21,7 +21,8 @@ pub fn examine(url: &str, model: Option<String>, patience: Duration) -> Vec<Chec
         Ok(can) if can.schemas == Schemas::Followed => Check::ok(NAME, described(name, &can)),
         Ok(can) => Check::ok(NAME, described(name, &can)).needs(
             Status::Warning,
-            "more responses will need to be repaired; llama.cpp, Ollama and vLLM can enforce a JSON schema",
+            "responses will need to be repaired more often; consider a server that can enforce a JSON \
+             schema, such as llama.cpp, Ollama or vLLM",
         ),
         Err(error) => Check::ok(NAME, plain(&format!("{name} does not answer")))
             .needs(Status::Problem, plain(&error.to_string())),
@@ -73,7 +74,7 @@ fn listed(options: &Options) -> (Check, Vec<String>) {
             );
         }
     };
-    let has = |what: &str| Check::ok(NAME, format!("{shown} is reachable, and offers {}", plain(what)));
+    let has = |what: &str| Check::ok(NAME, format!("{shown} is reachable and lists {}", plain(what)));
     let first = models[..models.len().min(5)].join(", ") + if models.len() > 5 { ", …" } else { "" };
     // Ollama lists `llama3.1` as `llama3.1:latest`.
     let is_listed = |name: &String| {
@@ -83,7 +84,10 @@ fn listed(options: &Options) -> (Check, Vec<String>) {
         _ if models.is_empty() => has("no model").needs(Status::Warning, "load a model on the server"),
         Some(name) if !is_listed(&name) => has(&first).needs(
             Status::Warning,
-            format!("{name} is not among them, so the server may use a different model instead"),
+            format!(
+                "{name} is not in the server's list of models, so the server may use a different \
+                model instead"
+            ),
         ),
         _ => has(&first),
     };

@@ -91,8 +91,9 @@ pub fn variants(args: &BenchArgs) -> Result<Vec<Configuration>, Failure> {
     let needs = variants.iter().find(|v| v.needs_a_model());
     if let Some(variant) = needs.filter(|_| args.common.lm == "offline") {
         return Err(Failure::bad_input(format!(
-            "{variant} needs a chat model, because the built-in model does not take prompts or write plans. \
-             Pass --lm openai, record:FILE or replay:FILE (only --without S works with every model)"
+            "{variant} needs a chat model, because the built-in model does not accept prompts or write plans. \
+             Pass --lm openai, record:FILE or replay:FILE (--without S is the only variant that works \
+                 with any model)"
         )));
     }
     if let Some(variant) = needs.filter(|_| args.goals_given) {

@@ -92,8 +92,8 @@ fn sources(campaign: &Campaign) -> usize {
 fn single(campaign: &Campaign) -> Result<Tasks, Failure> {
     if sources(campaign) != 1 {
         return Err(Failure::bad_input(
-            "no task is given: set exactly one of `scene` (with `team` and `instruction`), `world`, `tasks`, \
-             `pddl` or `codmap`",
+            "specify the task with exactly one of `scene` (with `team` and `instruction`), `world`, \
+             `tasks`, `pddl` or `codmap`",
         ));
     }
     let Campaign { scene, world, codmap, goal, team, robot, pddl, .. } = campaign;
@@ -139,7 +139,7 @@ fn run_with_method(campaign: &Campaign, line: &[String]) -> Result<(RunSpec, Tra
     }
     let as_bench = [vec!["bench".into(), "--generated=1".into()], campaign.options.clone()].concat();
     let (Command::Run(mut run), Command::Bench(bench)) = (parse(line)?, parse(&as_bench)?) else {
-        return Err(Failure::fault("`run` is `run`, and `bench` is `bench`"));
+        return Err(Failure::fault("the arguments for `run` or `bench` were parsed as a different command"));
     };
     let configuration = configuration(&bench)?;
     run.common = bench.common.clone();
@@ -152,8 +152,8 @@ fn run_with_method(campaign: &Campaign, line: &[String]) -> Result<(RunSpec, Tra
 fn configuration(args: &BenchArgs) -> Result<Configuration, Failure> {
     if args.method.len() > 1 || args.without.len() > 1 {
         return Err(Failure::bad_input(
-            "a run accepts only one --method and one --without value, such as PV: add a separate method or \
-             factor level for each additional value",
+            "a run accepts only one --method value and one --without value (such as PV): to compare \
+             several values, add a separate method or factor level for each",
         ));
     }
     Ok(bench::variants(args)?.pop().unwrap_or_default())
@@ -170,7 +170,10 @@ fn suite_2(campaign: &Campaign) -> Result<Tasks, Failure> {
     }
     let names = TASKS_2.map(|task| task.name()).join(", ");
     let bus = bus.ok_or_else(|| {
-        Failure::bad_input(format!("no task in suite 2 has `{only}` in its name; the tasks are {names}"))
+        Failure::bad_input(format!(
+            "no task in suite 2 has a name containing `{only}`; the available \
+            tasks are {names}"
+        ))
     })?;
     Ok(Tasks { subjects, bus, unread: Vec::new() })
 }
@@ -217,7 +220,11 @@ fn subjects(args: &BenchArgs) -> Result<Tasks, Failure> {
         subjects.push(Subject { name: entry.task.id.clone(), spec });
     }
     match subjects.is_empty() {
-        true => Err(Failure::bad_input(format!("no task in {} has an id that matches `only`", suite.name))),
+        true => Err(Failure::bad_input(format!(
+            "no task in {} has an id containing the value \
+            of `only`",
+            suite.name
+        ))),
         false => Ok(Tasks { subjects, bus: args.common.bus, unread: suite.unread }),
     }
 }

@@ -59,7 +59,8 @@ impl Request {
         for (flag, remedy) in RESERVED {
             if self.campaign.options.iter().any(|option| option.split('=').next() == Some(flag)) {
                 return Err(Failure::bad_input(format!(
-                    "the campaign's `options` contain {flag}, but a ranking sets this option itself: {remedy}"
+                    "{flag} is not allowed in the campaign's `options`, because the ranking controls this \
+                     option: {remedy}"
                 )));
             }
         }

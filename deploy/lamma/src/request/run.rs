@@ -91,7 +91,8 @@ fn source(args: &RunArgs) -> Result<WorldSource, Failure> {
         }
         if args.instruction.is_some() {
             return Err(Failure::bad_input(
-                "an instruction cannot be used with --pddl alone: add --agent-type auto, or use --goal instead",
+                "using an instruction with --pddl requires an agent type: add --agent-type auto, or use \
+                 --goal instead",
             ));
         }
         return WorldSource::pddl_within(domain, problem, task, choice);

@@ -14,7 +14,7 @@ use super::ranking::Request;
 use crate::cli::SuiteArgs;
 
 /// How suites 2 and 3 differ from other runs.
-pub const HALTING_NOTE: &str = "this suite always runs with the stored option `steps_continue` \
+pub const HALTING_NOTE: &str = "this suite always runs with the `steps_continue` setting \
     disabled: after a fault, the whole team waits for \
  its running steps to finish, and a failed step takes no time";
 

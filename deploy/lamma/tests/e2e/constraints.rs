@@ -65,7 +65,7 @@ fn steps_that_coincide_are_judged_on_the_state_after_them() {
 fn a_deadline_is_exact_and_no_function_is_taken_for_its_clock() {
     let folder = case("together", "exact-deadline");
     folder.file("late", "0.000: (check r1 hall) [5.000]\n0.001: (check r2 cellar) [5.000]");
-    let reason = "the constraint (within 5 (and (checked hall) (checked cellar))) is broken at time 5";
+    let reason = "the constraint (within 5 (and (checked hall) (checked cellar))) is violated at time 5";
     assert_eq!(validate(&folder, "deadline.pddl", "late").1["reason"], reason);
     let folder = case("clock-name-taken", "clock-name");
     assert_eq!(validate(&folder, "problem.pddl", "four.plan").0, 1);
@@ -83,7 +83,7 @@ fn a_breach_names_the_step_the_constraint_the_time_and_the_objects() {
         code == 1 && reason.starts_with("step 2 (roll r2 w2-0 w1-1): the constraint (always (forall"),
         "{reason}"
     );
-    assert!(reason.ends_with("is broken at time 7, with ?a = r1, ?b = r2, ?x = w1-1"), "{reason}");
+    assert!(reason.ends_with("is violated at time 7, with ?a = r1, ?b = r2, ?x = w1-1"), "{reason}");
 }
 
 #[test]
@@ -279,5 +279,5 @@ fn a_team_plans_for_the_preferences_that_there_was_no_time_to_try() {
     let args = ["solve", "--pddl", "domain.pddl", "problem.pddl", "--agent-type", "robot", "--bus", "inproc"];
     let done = output(&folder, &[&args[..], &["--time-limit", "0.001"]].concat());
     let told = String::from_utf8_lossy(&done.stderr);
-    assert!(told.contains("so the team also plans for them") && !told.contains("left out"), "{told}");
+    assert!(told.contains("try to satisfy those preferences too") && !told.contains("left out"), "{told}");
 }

@@ -124,7 +124,7 @@ fn one_program_serves_several_robots_at_once() {
 fn wrong_values_are_refused_before_anything_starts() {
     let folder = case("run-number-goal", "wrong-executors");
     for (value, message) in
-        [("r9=cat", "the team is r1, r2"), ("r1=", "needs a command"), ("r1,r1=cat", "twice")]
+        [("r9=cat", "the robots are r1, r2"), ("r1=", "needs a command"), ("r1,r1=cat", "twice")]
     {
         let output = output(&folder, &["run", "--pddl", "domain.pddl", "problem.pddl", "--executor", value]);
         let errors = String::from_utf8_lossy(&output.stderr);

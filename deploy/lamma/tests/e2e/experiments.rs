@@ -51,7 +51,7 @@ fn a_fault_that_cannot_land_is_refused_or_not_counted() {
     let folder = Folder::new("no-landing");
     let (code, result) = fault(&folder, "robot1,robot24", &["--fault", "kill robot9 before 1"]);
     assert_eq!(code, 20);
-    assert!(result["reason"].as_str().unwrap().contains("the team has no `robot9`"), "{result:#}");
+    assert!(result["reason"].as_str().unwrap().contains("no member named `robot9`"), "{result:#}");
     assert!(
         !folder
             .0
@@ -112,7 +112,7 @@ fn a_mistake_in_a_campaign_is_shown_with_its_line() {
         ),
         ("instruction = \"x\"\nfaults = [\"kill [ before 1\"]", "line 2"),
         ("instructions = \"x\"\nfaults = []", "instructions"),
-        ("faults = [\"lm timeout\"]", "no task is given"),
+        ("faults = [\"lm timeout\"]", "specify the task with"),
     ] {
         let file = folder.file("bad.toml", text);
         let out = output(&folder, &["fault", "run", &file, "--dry-run"]);

@@ -29,7 +29,7 @@ const FAULTS: [(&str, Option<&str>); 18] = [
     ("small-context", Some("does not fit")),
     ("shell", Some("no JSON object")),
     ("markup", Some("\\<script>")),
-    ("wrong-name", Some("no type of this room")),
+    ("wrong-name", Some("not an object type in this room")),
 ];
 
 /// What the server does; `again` if it has been asked in this task before.
@@ -174,6 +174,6 @@ fn a_suite_begins_with_a_look_at_the_endpoint() {
             &["bench", "--tasks", &tasks, "--lm-url", &url, "--lm-model", name, "--bus", "inproc"],
         );
         let errors = String::from_utf8_lossy(&done.stderr);
-        assert_eq!(errors.starts_with("warning:") && errors.contains("not among them"), warned, "{errors}");
+        assert_eq!(errors.starts_with("warning:") && errors.contains("list of models"), warned, "{errors}");
     }
 }

@@ -328,7 +328,7 @@ fn a_cassette_of_the_last_release_replays() {
 fn drafted_names_and_phrases_teach_the_matcher() {
     let folder = shipped("phrases", "warehouse", 4, 4);
     let url = model(|_, body| {
-        let term = if last_said(body).contains("no object or type") { "tote" } else { "box" };
+        let term = if last_said(body).contains("not a known object or type") { "tote" } else { "box" };
         let phrases = json!([{"term": "tote-at", "words": ["supply {1} with {0}"]}]);
         json!({"names": [{"term": term, "words": ["crate"]}], "phrases": phrases}).to_string()
     });

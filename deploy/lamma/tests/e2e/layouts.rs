@@ -142,7 +142,7 @@ fn a_route_graph_gets_zones_only_with_a_robot_size() {
     }
     let map = folder.file("ring.geojson", &serde_json::json!({"features": features}).to_string());
     let printed = import(&folder, &map, "--robots 3 --goals 6");
-    assert!(printed.starts_with("a world with 6 places and 6 lanes is in site"), "{printed}");
+    assert!(printed.starts_with("created a world with 6 places and 6 lanes in site"), "{printed}");
     assert!(least_distance(&folder, &scheduled_steps(&folder, "solve")) < 1.0);
     import(&folder, &map, "--robots 3 --goals 6 --robot-size 1");
     assert!(least_distance(&folder, &scheduled_steps(&folder, "solve")) >= 1.0);

@@ -140,7 +140,7 @@ fn what_a_switch_cannot_do_is_said_before_anything_runs() {
         (&["--method", "cot"][..], "cot needs a chat model"),
         (&["--method", "smart-llm", "--without", "D"], "--method lamma-p"),
         (&["--without", "P"], "lamma-p-without-P needs a chat model"),
-        (&["--without", "D"], "only --without S works"),
+        (&["--without", "D"], "--without S is the only variant"),
         (&["--without", "D", "--allocator", "shortest", "--lm-model", "m"], "pass --allocator lm"),
         (&["--method", "cot,cot"], "listed twice"),
         (&["--without", "X"], "`X` is not a module"),

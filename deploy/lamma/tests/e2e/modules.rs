@@ -44,7 +44,7 @@ fn a_model_combines_the_plans_and_is_corrected() {
     let url = model(|asked, body| match asked {
         "parts" => PARTS.into(),
         "facts" => FACTS.into(),
-        _ if body["messages"].to_string().contains("wait for itself") => r#"{"1": ["2"], "2": []}"#.into(),
+        _ if body["messages"].to_string().contains("circular wait") => r#"{"1": ["2"], "2": []}"#.into(),
         _ => r#"{"1": ["2"], "2": ["1"]}"#.into(),
     });
     let told = bench(&folder, TWO, &url, &["--combiner", "lm"]);

@@ -203,7 +203,7 @@ fn a_job_for_a_robot_without_a_bid_is_refused() {
     // Only the cart can move a unit.
     let folder = site("assembly", 4, 1);
     let command = r#"read x; echo '{"type": "assignment", "robots": {"arm1": ["j1"]}}'"#;
-    assert_gives_up(run(&folder, &["--allocator", &format!("command:{command}")]), command, "has no bid");
+    assert_gives_up(run(&folder, &["--allocator", &format!("command:{command}")]), command, "did not bid");
 }
 
 #[test]
@@ -215,10 +215,10 @@ fn commands_that_hang_are_ended_with_their_children() {
     assert_gives_up(
         run(&folder, &["--time-limit=12", "--allocator", &allocator]),
         &script,
-        "no answer within",
+        "not answer within",
     );
     let planner = "sh hang.sh {domain} {problem} {plan}";
-    assert_gives_up(run(&folder, &["--time-limit=12", "--planner", planner]), planner, "no answer within");
+    assert_gives_up(run(&folder, &["--time-limit=12", "--planner", planner]), planner, "not answer within");
     assert_no_process_is_left(&folder);
 }
 

@@ -152,7 +152,7 @@ fn a_preference_that_a_fault_rules_out_is_given_up_and_stays_one_in_the_export()
 #[test]
 fn the_rest_of_pddl_3_is_refused_with_a_reason() {
     for (rest, why) in [
-        ("(:constraints (always (sometime (checked hall))))", "unnested"),
+        ("(:constraints (always (sometime (checked hall))))", "cannot be nested"),
         ("(:constraints (always (chekced hall)))", "did you mean `checked`"),
         (
             "(:constraints (preference a (sometime (checked hall)))) (:metric minimize (is-violated b))",

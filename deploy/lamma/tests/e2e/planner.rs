@@ -56,7 +56,7 @@ fn what_can_never_be_is_said_with_its_cause() {
     assert_eq!(answer["outcome"], "infeasible");
     let reason = answer["reason"].as_str().unwrap();
     assert!(reason.contains("(at red b)"), "{reason}");
-    assert!(reason.contains("(afloat) (no action adds it and `:init` does not state it)"), "{reason}");
+    assert!(reason.contains("(afloat) (no action adds it and it is not in `:init`)"), "{reason}");
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn an_object_goes_to_each_place_and_through_each_state() {
 #[test]
 fn a_hint_that_changes_nothing_is_asked_about() {
     let solved = Solved::in_kitchen("Clean up the kitchen");
-    assert!(solved.code == 12 && solved.reason().contains("already so"), "{}", solved.result);
+    assert!(solved.code == 12 && solved.reason().contains("already the case"), "{}", solved.result);
     let solved = Solved::in_kitchen("Close the fridge");
     assert_eq!((solved.code, solved.steps.len()), (0, 0));
 }

@@ -252,7 +252,8 @@ fn who_is_not_who_it_says_is_refused_and_the_run_goes_on() {
         let out = finish(child, SOON);
         let errors = String::from_utf8_lossy(&out.stderr);
         // With a certificate of the team a session stands, but not as somebody else's.
-        let why = if what == "another robot's certificate" { "refused this session" } else { "cannot join" };
+        let why =
+            if what == "another robot's certificate" { "not accept this session" } else { "cannot join" };
         assert_eq!(out.status.code(), Some(30), "{what}: {errors}");
         assert!(errors.contains(why), "{what}: {errors}");
     }

@@ -221,7 +221,10 @@ fn recorded_mission(lines: &[Line], domain: &Name) -> Result<Understanding, Fail
         _ => None,
     });
     let meaning = meaning.ok_or_else(|| {
-        Failure::bad_input("this run ended before its instruction was understood: it has no goal to export")
+        Failure::bad_input(
+            "this run ended before its instruction was interpreted, so it has no goal \
+            to export",
+        )
     })?;
     let parts: Vec<&str> = meaning.subtasks.iter().map(|part| part.goal.as_str()).collect();
     let text = format!("(define (problem p) (:domain {domain}) (:init) (:goal (and {})))", parts.join(" "));

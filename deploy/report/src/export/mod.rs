@@ -96,7 +96,10 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
             let course = course()?;
             behaviour_tree::check(&course).map_err(Failure::bad_input)?;
             let waits = start_waits(folder, &course).unwrap_or_else(|failure| {
-                eprintln!("warning: {failure}; without the task, the tree only waits for steps to finish");
+                eprintln!(
+                    "warning: {failure}; the task could not be loaded, so the behaviour tree \
+                    can make a step wait for another step to finish, but not for one to start"
+                );
                 StartWaits::new()
             });
             one("plan.xml", behaviour_tree::tree(&course, &waits))

@@ -97,7 +97,7 @@ fn belief(change: Change, unknown: usize, known: usize) -> String {
     let rest = literals.split_off(MOST_FACTS.min(literals.len())).len();
     literals.extend((rest > 0).then(|| format!("and {rest} more")));
     let believed = if literals.is_empty() { "as before".into() } else { literals.join(" ") };
-    format!("the team believes {believed}; facts newly unknown: {unknown}, newly known: {known}")
+    format!("the team believes {believed}; {unknown} facts became unknown and {known} became known")
 }
 
 /// A mission's id, state, objective and reason on one line.

@@ -128,7 +128,8 @@ pub fn going_on(run: Option<&str>) -> Result<PathBuf, Failure> {
     };
     folders().into_iter().map(|(_, path)| path).rev().find(alive).ok_or_else(|| {
         Failure::bad_input(format!(
-            "no run is active in {RUNS}: start one in this folder, or specify one (see `lamma list runs`)"
+            "no run is active in {RUNS}: start a run from this folder, or specify an existing run \
+             (see `lamma list runs`)"
         ))
     })
 }

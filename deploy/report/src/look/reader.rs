@@ -30,7 +30,8 @@ impl Reader {
         let file = File::open(&path).map_err(|e| {
             let at = folder.display();
             Failure::bad_input(format!(
-                "{at} has no record of a run ({FILE}: {e}); use `lamma list runs` to list the recorded runs"
+                "{at} does not contain a recorded run ({FILE}: {e}); use `lamma list runs` to list \
+                 the recorded runs"
             ))
         })?;
         let mut reader = Reader {
@@ -45,7 +46,8 @@ impl Reader {
         if theirs > u64::from(VERSION) {
             let (path, program) = (path.display(), first["lamma"].as_str().unwrap_or("of that version"));
             return Err(Failure::bad_input(format!(
-                "{path} uses version {theirs} of the format, but this program supports only up to version {VERSION}: use lamma {program} or later"
+                "{path} uses format version {theirs}, but this program only supports versions up to \
+                 {VERSION}: use lamma {program} or later"
             )));
         }
         match serde_json::from_value(first) {
@@ -200,6 +202,12 @@ mod tests {
             assert!(error.contains(says), "{name}: {error}");
             std::fs::remove_dir_all(folder).unwrap();
         }
-        assert!(Reader::open(Path::new("nowhere")).err().unwrap().text.contains("no record of a run"));
+        assert!(
+            Reader::open(Path::new("nowhere"))
+                .err()
+                .unwrap()
+                .text
+                .contains("does not contain a recorded run")
+        );
     }
 }

@@ -48,19 +48,19 @@ pub fn sentence(line: &Line) -> Option<(Level, String)> {
         Entry::World { facts, .. } => (Level::Debug, format!("{} facts hold at the start", facts.len())),
         Entry::WorldEnd(change) => {
             let (added, deleted) = (change.added.len(), change.deleted.len());
-            (Level::Debug, format!("{added} facts were added and {deleted} deleted over the run"))
+            (Level::Debug, format!("{added} facts were added and {deleted} deleted during the run"))
         }
-        Entry::Epoch { epoch, lost } if lost.is_empty() => (Level::Debug, format!("epoch {epoch} is open")),
+        Entry::Epoch { epoch, lost } if lost.is_empty() => (Level::Debug, format!("epoch {epoch} started")),
         Entry::Epoch { epoch, lost } => {
-            (Level::Info, format!("epoch {epoch} is open, without {}", lost.join(", ")))
+            (Level::Info, format!("epoch {epoch} started without {}", lost.join(", ")))
         }
         Entry::Ordered { order, count, .. } => (
             Level::Debug,
             match order {
-                Ordered::Stand => "is told to stop".to_string(),
-                Ordered::Plan => format!("is told to plan {count} sub-goals"),
-                Ordered::Execute => format!("is told to execute {count} steps"),
-                Ordered::Leave => "is told to shut down".to_string(),
+                Ordered::Stand => "was told to stop".to_string(),
+                Ordered::Plan => format!("was told to plan {count} sub-goals"),
+                Ordered::Execute => format!("was told to execute {count} steps"),
+                Ordered::Leave => "was told to shut down".to_string(),
             },
         ),
         Entry::Planned { steps, why, us, .. } => {
@@ -79,7 +79,7 @@ pub fn sentence(line: &Line) -> Option<(Level, String)> {
             (level, format!("{} refused: {}: {}", no.robot, act(&no.action, &no.args), no.reason))
         }
         Entry::Happened(event) => {
-            let how = event.impossible.as_ref().map(|why| format!(", which was not possible: {why}"));
+            let how = event.impossible.as_ref().map(|why| format!(", which could not be applied: {why}"));
             (Level::Warn, format!("exogenous event: {}{}", event.what, how.unwrap_or_default()))
         }
         Entry::Phase { phase } => (Level::Info, phase.clone()),

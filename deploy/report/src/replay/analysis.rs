@@ -177,7 +177,8 @@ impl Analysis {
             .collect();
         let count = if self.path.len() == 1 { "1 step".into() } else { format!("{} steps", self.path.len()) };
         format!(
-            "The critical path (the chain of steps that determines the makespan) has {count} by {whose}: {}",
+            "The critical path (the chain of steps that determines the makespan) consists of {count} \
+             performed by {whose}: {}",
             parts.join(", ")
         )
     }

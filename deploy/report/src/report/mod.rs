@@ -46,7 +46,8 @@ pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
     } else {
         let (folder, record, suite) = (folder.display(), record::FILE, suite::FILE);
         return Err(Failure::bad_input(format!(
-            "{folder} is not a result folder: it has neither {record} (a run) nor {suite} (`lamma bench --out`, `lamma fault --out`)"
+            "{folder} is not a result folder: it contains neither {record} (written by a run) nor {suite} \
+             (written by `lamma bench --out` or `lamma fault --out`)"
         )));
     };
     save(file, &html)

@@ -330,14 +330,15 @@ fn missions(results: &Value, reports: &Reports) -> Suite {
         kind: "Scaling report",
         title: results["task"].as_str().unwrap_or_default().into(),
         lead: format!(
-            "The whole system, communicating over {}.",
+            "Measured on the whole system, with communication over {}.",
             results["bus"].as_str().unwrap_or("the bus")
         ),
         columns,
         by: 2,
         summaries: vec![Summary {
             title: "By team size",
-            lead: "Means over the successful runs, with 95 % confidence intervals here and in the plots.",
+            lead: "Values are means over the successful runs. The table and the plots show 95 % confidence \
+                intervals.",
             columns: [&["Robots", "Succeeded"], heads.as_slice(), &["Bottleneck"]].concat(),
             rows: list(&results["levels"]).map(level).collect(),
         }],

@@ -41,7 +41,8 @@ pub enum EndpointError {
     Empty,
     /// The name is not on the team.
     #[error(
-        "--executor: there is no robot `{0}`; the team is {1}. To set an environment variable, write `env {0}=… COMMAND`"
+        "--executor: there is no robot `{0}`; the robots are \
+         {1}. To set an environment variable, write `env {0}=… COMMAND`"
     )]
     UnknownRobot(String, String),
     /// Two values apply equally.

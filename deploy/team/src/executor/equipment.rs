@@ -109,7 +109,12 @@ fn connect(endpoint: Endpoint, folder: &Path, routes: Vec<Route>) -> Result<Conn
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(no_thread)?;
     let serve = move || {
         // The second argument is the site, which only a VDA 5050 endpoint needs. Such an endpoint reports this error.
-        let maintained = connection.maintain(endpoint, Err("the equipment cannot be a vehicle".into()));
+        let maintained = connection.maintain(
+            endpoint,
+            Err("the equipment's executor cannot be a VDA 5050 \
+            endpoint"
+                .into()),
+        );
         runtime.block_on(async { tokio::join!(maintained, distribute(notices, &routes)) });
     };
     let thread = std::thread::Builder::new().name("executors".into()).spawn(serve).map_err(no_thread)?;

@@ -36,7 +36,7 @@ pub fn bus_plan(text: &str, team: &[&str]) -> Result<Plan, String> {
                 let all = team.iter().copied().chain(["coordinator", "simulator"]);
                 let hint = nearest::hint(name, all);
                 Err(format!(
-                    "--fault-bus: the team has no `{name}`; its members are {}{hint}",
+                    "--fault-bus: the team has no member named `{name}`; its members are {}{hint}",
                     team.join(", ")
                 ))
             }

@@ -84,8 +84,12 @@ pub fn parse(text: &str, words: &[Word]) -> Result<Fault, Wrong> {
     let fault = reader.fault()?;
     let instant = matches!(fault, Fault::World(..) | Fault::Process(Whom::Robot(_), Blow::Kill(None), _));
     if fault.time().is_some() && !instant {
-        return Err(reader.at(0, "`at time` only works with `fail`, `disturb`, `unable`, and `kill ROBOT` without `back`: other faults \
-         depend on the wall clock"));
+        return Err(reader.at(
+            0,
+            "`at time` only works with `fail`, `disturb`, `unable` and `kill ROBOT` \
+            (without `back`), because other faults \
+         depend on the wall clock",
+        ));
     }
     match reader.peek() {
         Some(word) => {
@@ -235,9 +239,10 @@ impl<'a> Reader<'a> {
         let whom = whom.or(clauses.of);
         let point = clauses.point.unwrap_or(Point::Start);
         if whom.is_none() && matches!(point, Point::Step(..)) {
-            return Err(
-                self.here("a step number needs a robot: name the target, as in `of robot2` or `cut robot2`")
-            );
+            return Err(self.here(
+                "a step number needs a robot: specify whose step it is, as \
+                    in `of robot2` or `cut robot2`",
+            ));
         }
         Ok(Fault::Link(whom, weather, point, clauses.length))
     }
@@ -264,7 +269,7 @@ impl<'a> Reader<'a> {
             }
             _ if self.took("close") => Mishap::Close(self.take("the door")?.to_string()),
             _ if self.took("set") => {
-                let mut facts = vec![self.take("a fact, such as (not (door-open d1))")?];
+                let mut facts = vec![self.take("a fact such as (not (door-open d1))")?];
                 facts.extend(self.words[self.next..].iter().map(Word::text));
                 self.next = self.words.len();
                 Mishap::Set(facts.join(" "))
@@ -277,7 +282,13 @@ impl<'a> Reader<'a> {
     fn target(&mut self) -> Result<Target, Wrong> {
         Ok(match self.peek() {
             Some(word) if word.ends_with('%') => Target::Share(self.share()?),
-            _ => Target::Robot(self.take("the robot, or a share of the team such as 20%")?.into()),
+            _ => Target::Robot(
+                self.take(
+                    "the target (a robot, or a percentage of the team such as \
+                20%)",
+                )?
+                .into(),
+            ),
         })
     }
 
@@ -306,7 +317,15 @@ impl<'a> Reader<'a> {
         let from = self.logical_time()?;
         self.expect("by", form("slow"))?;
         let word = self.take("the factor")?;
-        let wrong = || self.at(self.next - 1, format!("`{word}` is not a factor from 1 to {SLOWEST}"));
+        let wrong = || {
+            self.at(
+                self.next - 1,
+                format!(
+                    "`{word}` is not a valid slowdown factor: write a number \
+            from 1 to {SLOWEST}"
+                ),
+            )
+        };
         let factor = word.parse().ok().filter(|factor| (1.0..=SLOWEST).contains(factor)).ok_or_else(wrong)?;
         let length = if self.took("for") { Some(self.logical_time()?) } else { None };
         match self.peek() {
@@ -482,7 +501,7 @@ mod tests {
             assert_eq!(slowdowns(&[text.into()]).expect(text)[0].to_string(), text);
         }
         for (text, says) in [
-            ("slow", "the robot"),
+            ("slow", "the target"),
             ("slow r1 before 3 by 5", "expected `at`"),
             ("slow r1 at time 3", "expected `by`"),
             ("slow r1 at time 3 by 0.5", "from 1 to 1000"),
@@ -510,7 +529,7 @@ mod tests {
             ("pause robot2 at 2", 16, "20ms"),
             ("loss 130%", 5, "write 30% or 0.3"),
             ("loss NaN", 5, "write 30% or 0.3"),
-            ("loss 30% before 3", 17, "needs a robot"),
+            ("loss 30% before 3", 17, "specify whose step it is"),
             ("fail robot2 before 3", 12, "expected `at`"),
             ("pause robot2 at time 2", 0, "wall clock"),
             ("kill robot2 at time 2s", 20, "whole number"),

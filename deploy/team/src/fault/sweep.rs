@@ -173,7 +173,7 @@ fn widen(
         let fits = course.steps.iter().filter(|(_, steps)| !course.is_known() || *steps >= least);
         let mut names: Vec<String> = fits.map(|(name, _)| name.clone()).collect();
         if names.is_empty() {
-            let what = format!("no robot takes {least} steps in the fault-free run");
+            let what = format!("no robot executes {least} or more steps in the fault-free run");
             return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
         }
         if line[at].text() == "any" {
@@ -195,7 +195,7 @@ fn widen(
     let who = robot.unwrap_or(TEAM);
     let steps = if course.is_known() { course.of(who) } else { EARLY };
     if steps == 0 {
-        let what = format!("{who} takes no steps in the fault-free run");
+        let what = format!("{who} executes no steps in the fault-free run");
         return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
     }
     let mut moments = match course.starts.get(who) {
@@ -235,7 +235,7 @@ pub fn never(fault: &Fault, course: &Course) -> Option<String> {
     };
     let (who, steps) = (whose(fault), course.of(whose(fault)));
     (step > steps).then(|| match steps {
-        0 => format!("`{fault}` cannot take effect: {who} takes no steps in the fault-free run"),
-        _ => format!("`{fault}` cannot take effect: {who} takes {steps} steps in the fault-free run"),
+        0 => format!("`{fault}` cannot take effect: {who} executes no steps in the fault-free run"),
+        _ => format!("`{fault}` cannot take effect: {who} executes only {steps} steps in the fault-free run"),
     })
 }

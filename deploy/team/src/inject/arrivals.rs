@@ -52,8 +52,11 @@ impl FromStr for Arrivals {
             }
             _ => None,
         };
-        arrivals.ok_or("write `at 0 4 17.5` (one time per goal, each 0 or more), `all at 0`, `poisson 0.5` (goals per time \
-         unit, above 0) or `5 every 20`")
+        arrivals.ok_or(
+            "write `at 0 4 17.5` (a non-negative arrival time for each \
+            goal), `all at 0`, `poisson 0.5` (a \
+            positive rate, in goals per time unit) or `5 every 20`",
+        )
     }
 }
 
@@ -70,7 +73,8 @@ impl Arrivals {
         let times = text.parse::<Arrivals>().map_err(wrong)?.draw(subgoals, spec.seed);
         if times.len() != subgoals {
             return Err(wrong(&format!(
-                "found {} times for {subgoals} goals: give one time per goal (all facts about one object count as one goal)",
+                "got {} arrival times for {subgoals} goals: specify one time per \
+                 goal (all facts about one object count as one goal)",
                 times.len()
             )));
         }

@@ -54,7 +54,7 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
                 "trigger that fault at a step instead"
             };
             return Err(Failure::bad_input(format!(
-                "`{fault}` would stop the logical clock that `{timed}` waits for: {remedy}"
+                "`{fault}` would stop the logical clock that `{timed}` depends on: {remedy}"
             )));
         }
         if spec.back_ms.is_some() && matches!(fault, Fault::Process(_, Blow::Kill(_), Point::Time(_))) {
@@ -66,13 +66,14 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
         if matches!((fault, &spec.source), (Fault::World(_, _, Mishap::Unable(_)), WorldSource::Factored(_)))
         {
             return Err(Failure::bad_input(format!(
-                "`{fault}`: the agents of a factored task keep their domains private; use `disturb … set` to \
+                "`{fault}` cannot be used in a factored task, because the agents' domains are \
+                 private; use `disturb … set` to \
                  delete a precondition instead"
             )));
         }
         if spec.workers.is_some() && matches!(fault, Fault::Process(..) | Fault::Link(Some(_), ..)) {
             return Err(Failure::bad_input(format!(
-                "`{fault}` targets one process, but with --workers robots share processes: remove --workers"
+                "`{fault}` targets one process, but --workers makes robots share processes: remove --workers"
             )));
         }
     }
@@ -126,7 +127,7 @@ impl Place<'_> {
         Err(at(
             text,
             name,
-            format!("the team has no `{name}`; its members are {}{hint}", self.team.join(", ")),
+            format!("the team has no member named `{name}`; its members are {}{hint}", self.team.join(", ")),
         ))
     }
 

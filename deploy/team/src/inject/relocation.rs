@@ -61,7 +61,8 @@ pub(super) fn moved(task: &TeamTask, thing: &str, to: &str) -> Result<(Condition
     let is_lying = |it: &&Placed<'_>| roles.subject(&it.fact.predicate, &Role::Lying) == Some(it.subject);
     let first = places.iter().find(is_lying).or(places.first()).ok_or_else(|| {
         format!(
-            "no initial fact places `{thing}` at a location like `{to}`: check the names, or write `set (FACT)`"
+            "cannot move `{thing}` to `{to}`, because it does not start at a location of that \
+             kind: check the names, or write `set (FACT)`"
         )
     })?;
     let (mut conditions, mut effects) = (Vec::new(), Vec::new());

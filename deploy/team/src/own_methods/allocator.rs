@@ -41,7 +41,7 @@ enum NoAssignment {
     Interrupted(#[from] Interrupted),
     #[error("wrote a line of more than {} MiB", LONGEST_LINE >> 20)]
     EndlessLine,
-    #[error("wrote `{0}` without being asked; it must answer each request with one line")]
+    #[error("wrote `{0}` when no request was pending; it must answer each request with exactly one line")]
     Unasked(String),
     #[error(transparent)]
     Nonsense(#[from] Nonsense),

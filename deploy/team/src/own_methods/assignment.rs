@@ -30,17 +30,22 @@ pub(super) enum Nonsense {
     #[error("did not assign {0} to any robot")]
     Unassigned(String),
     #[error(
-        "deferred or declined {0}, whose load is already on a robot; assign it to the robot that bid for it"
+        "deferred or declined {0}, but a robot is already carrying its load; assign the job \
+         to the robot that bid for it"
     )]
     Carried(String),
-    #[error("deferred or declined {0}, which a standing team does not allow; see the request's `accepts`")]
+    #[error(
+        "deferred or declined {0}, but a standing team does not allow this; see the `accepts` field of \
+        the request"
+    )]
     NotAccepted(String),
-    #[error("assigned {job} to {robot}, which has no bid for it")]
+    #[error("assigned {job} to {robot}, which did not bid for it")]
     NoBid { job: String, robot: String },
     #[error(r#"asked `{0}`, which is not {{"type": "travel", "robot": "ROBOT", "places": ["PLACE"]}}"#)]
     UnreadableQuestion(String),
     #[error(
-        "asked for the travel times of `{0}`, which is not on the map; use the request's `name`, `at`, `from` and `to`"
+        "asked for the travel times of `{0}`, which is not on the map; use the places in the request's \
+         `name`, `at`, `from` and `to` fields"
     )]
     NotOnMap(String),
     #[error("asked for the travel times between {0} places; ask for at most {MOST_PLACES} at once")]
@@ -190,7 +195,7 @@ mod tests {
         assert_eq!(reading(r#"{"r1": ["j1"]}, "deferred": ["j2"]"#).unwrap(), ["r1", "Deferred"]);
         assert_eq!(reading(r#"{"r1": ["j1"]}, "declined": ["j2"]"#).unwrap(), ["r1", "Declined"]);
         for (lists, why) in [
-            (r#"{"r2": ["j2"]}, "deferred": ["j1"]"#, "already on a robot"),
+            (r#"{"r2": ["j2"]}, "deferred": ["j1"]"#, "already carrying"),
             (r#"{"r1": ["j1", "j2"]}, "declined": ["j2"]"#, "j2 (g) twice"),
             (r#"{"r1": ["j1"]}, "deferred": ["j2"], "declined": ["j2"]"#, "j2 (g) twice"),
             (r#"{"r1": ["j1", "j2"]}, "deferred": ["j3"]"#, "the job `j3`"),
@@ -209,7 +214,7 @@ mod tests {
             (r#"{"r1": ["j1", "j2"], "r2": ["j2"]}"#, "j2 (g) twice"),
             (r#"{"r1": ["j1"], "r1": ["j1", "j2"]}"#, "j1 (g) twice"),
             (r#"{"r1": ["j1"]}"#, "j2 (g) to any robot"),
-            (r#"{"r2": ["j1", "j2"]}"#, "to r2, which has no bid"),
+            (r#"{"r2": ["j1", "j2"]}"#, "to r2, which did not bid"),
             (r#"["j1"]"#, "a list of jobs for each robot"),
         ] {
             let refusal = reading(lists).unwrap_err();

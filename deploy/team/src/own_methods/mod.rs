@@ -19,8 +19,8 @@ use planners::Planners;
 pub(crate) fn check(own: &OwnMethods, method: Method, team: &[&str]) -> Result<(), Failure> {
     if !own.is_empty() && method.steps != Steps::Planned {
         return Err(Failure::bad_input(
-            "--planner and --allocator command:… cannot be used with this method, because a language model \
-             writes the steps instead of the robots",
+            "--planner and --allocator command:… cannot be used with this method, because its steps are \
+             written by a language model, not planned by the robots",
         ));
     }
     Planners::parse(own).and_then(|planners| planners.check(team)).map_err(Failure::bad_input)

@@ -20,7 +20,8 @@ pub(super) enum PlannerError {
     #[error("--planner `{0}` is missing {1}: write \"COMMAND {{domain}} {{problem}} {{plan}}\"")]
     Lacks(String, &'static str),
     #[error(
-        "--planner: there is no robot `{0}`; the team is {1}. To set an environment variable, write `env {0}=… COMMAND`"
+        "--planner: there is no robot `{0}`; the robots are \
+         {1}. To set an environment variable, write `env {0}=… COMMAND`"
     )]
     UnknownRobot(String, String),
     #[error("--planner is specified twice for {0}; write ROBOT=COMMAND once for each robot")]

@@ -25,7 +25,7 @@ const SHOWN_CHARS: usize = 200;
 /// Why a wait has ended without an answer. It reads after the command's name.
 #[derive(Debug, Error)]
 pub(super) enum Interrupted {
-    #[error("gave no answer within {:.1} s (its share of --time-limit)", .0.as_secs_f64())]
+    #[error("did not answer within {:.1} s (its share of --time-limit)", .0.as_secs_f64())]
     Late(Duration),
     #[error("was stopped, because its answer was no longer needed")]
     Cancelled,

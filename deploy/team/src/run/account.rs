@@ -114,7 +114,7 @@ impl Account {
 impl fmt::Display for Account {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Account { name, usage, ms, .. } = self;
-        let answered = if self.answered() { "has answered" } else { "gave no usable answer" };
+        let answered = if self.answered() { "answered" } else { "returned no usable answer" };
         let about = if usage.estimated { "about " } else { "" };
         write!(
             f,

@@ -100,11 +100,12 @@ fn chosen(joint: &ConstrainedTask<'_>, time: Duration) -> Vec<bool> {
     if !choice.untried.is_empty() {
         let count = choice.untried.len();
         eprintln!(
-            "note: the central search did not finish for {count} of the preferences, so the team also plans for them"
+            "note: the central search did not finish for {count} of the preferences, so the team will try to \
+             satisfy those preferences too"
         );
     } else if choice.is_cut_short {
         eprintln!(
-            "note: the time for choosing preferences ran out, so the team plans for the best set found so far"
+            "note: choosing preferences timed out, so the team will plan for the best set found so far"
         );
     }
     kept
@@ -132,11 +133,13 @@ pub(super) fn in_words(
     }
     for preference in &constraints.in_actions {
         let names = preference.formula.preferences().into_iter().map(|(_, name, _)| name);
-        lines.extend(
-            names.map(|name| {
-                format!("preference {name}, left out: it is a condition of {}", preference.action)
-            }),
-        );
+        lines.extend(names.map(|name| {
+            format!(
+                "preference {name}, left out: it is part of a condition of the action \
+                    {}",
+                preference.action
+            )
+        }));
     }
     Ok(lines)
 }

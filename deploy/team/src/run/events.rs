@@ -102,12 +102,12 @@ pub fn resolve(script: &[ScriptLine], setup: &WorldSetup) -> Result<Vec<Event>, 
 fn event(line: &ScriptLine, setup: &WorldSetup) -> Result<Event, Failure> {
     let agent = setup.members.iter().position(|m| nearest::same(&m.name, &line.robot)).ok_or_else(|| {
         let hint = nearest::hint(&line.robot, setup.members.iter().map(|m| m.name.as_str()));
-        Failure::bad_input(format!("events: the team has no `{}`{hint}", line.robot))
+        Failure::bad_input(format!("events: the team has no robot named `{}`{hint}", line.robot))
     })?;
     let thing = |name: &String| {
         setup.thing(&spelling::object(name)).map(|t| t.name.clone()).ok_or_else(|| {
             let hint = nearest::hint(name, setup.things.iter().map(|t| t.name.as_str()));
-            Failure::bad_input(format!("events: the scene has no `{name}`{hint}"))
+            Failure::bad_input(format!("events: the scene has no object named `{name}`{hint}"))
         })
     };
     let what = match (&line.moved, &line.to, &line.close, line.fail) {
@@ -120,7 +120,7 @@ fn event(line: &ScriptLine, setup: &WorldSetup) -> Result<Event, Failure> {
         (None, None, None, true) => Happening::Fail,
         _ => {
             let what =
-                "events: each event needs exactly one of `move` with `to`, `close`, or `\"fail\": true`";
+                "events: each event needs exactly one of: `move` (with `to`), `close`, or `\"fail\": true`";
             return Err(Failure::bad_input(what.to_string()));
         }
     };

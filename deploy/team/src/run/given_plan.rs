@@ -64,7 +64,7 @@ fn read(spec: &RunSpec, file: &PlanFile) -> Result<(GivenPlan, Option<PreferredG
     let is_out_of_range =
         |step: &TimedStep| step.start < 0.0 || step.start + step.duration.unwrap_or(0.0) > LATEST;
     if let Some(step) = timed.iter().flatten().position(is_out_of_range) {
-        return Err(wrong_step((step, format!("a plan's times must be from 0 to {LATEST}"))));
+        return Err(wrong_step((step, format!("times in a plan must be between 0 and {LATEST}"))));
     }
     let validator = task.written.validator().map_err(Failure::bad_input)?;
     let steps = timed.as_deref().map_or(PlanSteps::Sequence(&acts), PlanSteps::Timed);
@@ -208,7 +208,7 @@ impl GivenTask {
             match actor.as_ref().map(|name| (name, robots.get(name))) {
                 Some((name, None)) => return Err((*at, format!("{name} is not a robot in the team"))),
                 Some((name, Some(robot))) if !robot.actions.contains(action) => {
-                    return Err((*at, format!("{name} does not have the action `{action}`")));
+                    return Err((*at, format!("{name} cannot perform the action `{action}`")));
                 }
                 _ => actors.push(actor),
             }
@@ -216,8 +216,8 @@ impl GivenTask {
         let (positions, mut steps): (Vec<usize>, Vec<TimedStep>) = steps.into_iter().unzip();
         for (at, position) in positions.into_iter().enumerate() {
             let actor = actors[at].clone().or_else(|| self.stand_in(at, &steps, &actors));
-            let actor =
-                actor.ok_or_else(|| (position, "no robot in the team has this action".to_string()))?;
+            let actor = actor
+                .ok_or_else(|| (position, "no robot in the team can perform this action".to_string()))?;
             steps[at].act.args.insert(0, actor.clone());
             actors[at] = Some(actor);
         }

@@ -20,7 +20,8 @@ pub fn robots(names: &[String], descriptions: &[String]) -> Result<Vec<Robot>, F
     let numbers = Vec::from_iter(listed.iter().copied().filter(|word| word.parse::<usize>().is_ok()));
     if numbers.len() > 1 {
         return Err(Failure::bad_input(format!(
-            "--team {}: a number is a team size, so you can pass only one. To select robots from the catalogue, \
+            "--team {}: only one number is allowed, because it sets the team \
+             size. To select robots from the catalogue, \
              write --team robot{}. To compare team sizes, use `lamma scale` or `lamma study`",
             listed.join(","),
             numbers.join(",robot")

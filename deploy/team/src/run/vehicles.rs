@@ -52,7 +52,7 @@ pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
     }
     if mistakes.len() > NAMED {
         let more = mistakes.drain(NAMED..).count();
-        mistakes.push(format!("the same applies to {more} more"));
+        mistakes.push(format!("... and {more} more"));
     }
     if mistakes.is_empty() { Ok(notes) } else { Err(Failure::bad_input(mistakes.join("\n"))) }
 }
@@ -66,6 +66,9 @@ fn equipment_note(spec: &RunSpec) -> Result<Option<String>, Failure> {
     let actions = world.task.domain.actions.iter().filter(|action| needs_no_robot(action));
     let names = Vec::from_iter(actions.map(|action| action.name.as_str())).join(", ");
     Ok((!names.is_empty()).then(|| {
-        format!("actions without a robot ({names}) are sent to the vehicles; pass --equipment if doors or lifts should execute them")
+        format!(
+            "actions that involve no robot ({names}) will be sent to the vehicles; pass --equipment if \
+            doors or lifts should execute them"
+        )
     }))
 }

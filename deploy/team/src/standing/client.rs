@@ -30,7 +30,10 @@ pub enum ClientError {
              and its missions", shell_word(.0.display()))]
     Down(PathBuf),
     /// The team is up and does not answer.
-    #[error("no answer on {0} ({1}): see logs/coordinator.log in the same folder")]
+    #[error(
+        "the team is not responding on the socket \
+        {0} ({1}): see logs/coordinator.log in the socket's folder"
+    )]
     Unreachable(PathBuf, #[source] io::Error),
 }
 

@@ -82,9 +82,7 @@ pub fn coordinate(
                 }))
             }
             StandingJob::Read(..) => StandingDone::Read(Box::new(Understood::Failed(
-                "this team interprets instructions \
-                     through a dialogue"
-                    .into(),
+                "this team can only interpret instructions through a dialogue".into(),
             ))),
             StandingJob::Check(check) => StandingDone::Checked(check.run(cancel)),
         })
@@ -209,7 +207,7 @@ impl Decomposer {
             }
             std::thread::sleep(Duration::from_millis(10));
         }
-        Err(Failure::fault("the team's objects are not known"))
+        Err(Failure::fault("timed out waiting for the team's list of objects"))
     }
 
     fn words_for(&self, team: &Team) -> Result<Vocabulary, Failure> {

@@ -69,7 +69,8 @@ pub(super) fn adopt_world(
     let (contents, note) = match &stored {
         Some(stored) if !origin(&files).exists() => {
             let note = format!(
-                "{place} no longer exists, so the team uses its own copy; pass --world to set the new location"
+                "{place} no longer exists, so the team will use its own \
+                 copy; pass --world to set the new location"
             );
             (stored.clone(), Some(note))
         }
@@ -82,7 +83,8 @@ pub(super) fn adopt_world(
                 Some(stored) => (*stored != contents).then(|| format!("the edits in {place} were applied")),
                 None => has_run.then(|| {
                     format!(
-                        "future edits in {place} will be applied; the files are assumed to be unchanged so far"
+                        "lamma assumes that the files in {place} have not been edited so far; any future edits \
+                         will be applied"
                     )
                 }),
             };
@@ -104,7 +106,8 @@ pub(super) fn adopt_world(
         let initial = new.state().clone();
         let replayed = new.replay(kept.lines()).map_err(|error| {
             Failure::bad_input(format!(
-                "{error}; restore {place} as it was when the team last ran, then resume the team once"
+                "{error}; restore {place} to the state it was in when the team last \
+                 ran, then resume the team once"
             ))
         })?;
         spec = spec.with_robots(used_slots(&replayed, &reading_from(&spec, &staged))?);
@@ -173,7 +176,7 @@ fn reading_from(spec: &RunSpec, copy: &Path) -> RunSpec {
 fn team_task(spec: &RunSpec) -> Result<Box<TeamTask>, Failure> {
     match spec.world()? {
         World::Team(task) => Ok(task),
-        World::Household(_) => Err(Failure::fault("a PDDL task is not a household scene")),
+        World::Household(_) => Err(Failure::fault("expected a PDDL task, but found a household scene")),
     }
 }
 

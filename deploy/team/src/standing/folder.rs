@@ -229,7 +229,8 @@ impl TeamDir {
             Err(_) => {
                 self.write_manifest(&Manifest::new(Transport::Iceoryx2)?)?;
                 Ok(Some(format!(
-                    "{STANDING} was recreated: the team uses iceoryx2, and its executors start in the current folder"
+                    "{STANDING} was recreated: the team will use iceoryx2, and its executors will start \
+                     in the current folder"
                 )))
             }
         }

@@ -166,7 +166,7 @@ impl ControlPort {
             self.mission_spans.remove(id);
             self.unarchived.push(mission);
             if let Err(error) = self.archive_finished() {
-                tracing::warn!("could not archive a finished mission yet: {error}");
+                tracing::warn!("could not archive a finished mission (will retry): {error}");
             }
         }
     }

@@ -95,7 +95,7 @@ fn restore_surroundings(folder: &Path) -> Result<Option<String>, Failure> {
     Ok(is_lost.then(|| {
         format!(
             "{} is missing: only the last {MAX_FINISHED} finished missions are known, so submitting an older \
-             id runs that mission again",
+             id will run that mission again",
             archive.display()
         )
     }))
@@ -119,10 +119,11 @@ fn repair(
         .map_err(Failure::fault)?;
     others.iter().try_for_each(|(file, usable, _)| file.cut(*usable))?;
     let lost = losses.iter().map(|(file, _, what)| {
-        format!("{}: {what}; the team continues from the remaining records", file.path().display())
+        format!("{}: {what}; the team will continue from the remaining records", file.path().display())
     });
-    let advice = "every robot is off duty: correct the world state with `lamma observe`, compare `lamma status` with \
-                  your own list of missions, and then `lamma join` each robot";
+    let advice = "all robots are now off duty: \
+        correct the world state with `lamma observe`, compare `lamma status` with \
+                  your own list of missions, and then run `lamma join` for each robot";
     Ok(lost.chain([advice.into()]).collect())
 }
 

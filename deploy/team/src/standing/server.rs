@@ -111,7 +111,7 @@ async fn converse(stream: UnixStream, link: &Link) -> io::Result<()> {
 async fn send(stream: &mut UnixStream, reply: Reply) -> io::Result<()> {
     let written = timeout(WRITE_TIMEOUT, stream.write_all(&wire::encode_reply(reply))).await;
     written.inspect_err(|_| {
-        tracing::warn!("disconnected a client that did not read its response for {WRITE_TIMEOUT:?}")
+        tracing::warn!("disconnected a client that did not read its response within {WRITE_TIMEOUT:?}")
     })?
 }
 

@@ -56,7 +56,7 @@ pub fn encode_reply(reply: Reply) -> Vec<u8> {
 }
 
 pub fn too_long() -> Rejection {
-    Rejection::BadRequest(format!("a request may have at most {MAX_LINE} bytes"))
+    Rejection::BadRequest(format!("a request can be at most {MAX_LINE} bytes long"))
 }
 
 fn malformed(error: serde_json::Error) -> Rejection {

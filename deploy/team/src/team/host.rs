@@ -44,13 +44,13 @@ pub trait Host {
     /// simulator come back at once, and robots as the run's spec says.
     fn bring_back(&mut self, node: Node, after: Option<Duration>) -> Result<(), Failure> {
         let _ = after;
-        Err(Failure::bad_input(format!("{node} has no process of its own to restart")))
+        Err(Failure::bad_input(format!("cannot restart {node}: it does not run in its own process")))
     }
 
     /// Sends a signal to the member's process, and gives its process id.
     fn signal(&mut self, node: Node, signal: Signal) -> Result<u32, Failure> {
         let _ = signal;
-        Err(Failure::bad_input(format!("{node} has no process of its own to signal")))
+        Err(Failure::bad_input(format!("cannot send a signal to {node}: it does not run in its own process")))
     }
 
     /// Why this host cannot carry the run any further.

@@ -90,7 +90,7 @@ impl JournalFile<'_> {
             (None, Some(count)) if kept > 0 => {
                 lost(format!("it contains only {kept} of the {count} records that were written"))
             }
-            (None, _) => lost("it is missing or empty, although the team has run".into()),
+            (None, _) => lost("it is missing or empty, even though the team has run before".into()),
         }
     }
 

@@ -69,7 +69,12 @@ pub fn robot_parts(
     agent: AgentId,
 ) -> Result<Parts<Robot, RobotJob, RobotDone>, Failure> {
     let name = spec.source.name(agent.index()).ok_or_else(|| {
-        Failure::bad_input(format!("this run's team has {} robots, not {}", spec.team_size(), agent.0 + 1))
+        Failure::bad_input(format!(
+            "this run's team has only {} robots, so there is no robot number \
+            {}",
+            spec.team_size(),
+            agent.0 + 1
+        ))
     })?;
     let (domain, share) = match &spec.source {
         WorldSource::Household(_) | WorldSource::Pddl(_) => {
@@ -177,7 +182,12 @@ fn restored_arbiter(
     let spare = (pen.is_some() && !is_standing(folder)).then(|| (config.clone(), options.clone()));
     let (arbiter, mut entries) = Arbiter::with_options(config, options)?.replay_with_log(kept.lines())?;
     let Some(pen) = pen else { return Ok(arbiter) };
-    let tail = LoggedTail::read(folder).inspect_err(|e| tracing::warn!("cannot complete the event log: {e}"));
+    let tail = LoggedTail::read(folder).inspect_err(|e| {
+        tracing::warn!(
+            "cannot restore missing entries in \
+        the event log: {e}"
+        )
+    });
     let Ok(tail) = tail else { return Ok(arbiter) };
     if !tail.ends_among(&entries) {
         // A standing team's log may have been rotated, and its journal keeps nothing from before its last snapshot.
@@ -245,7 +255,7 @@ fn briefing(
         WorldSource::Household(household) => {
             let world = world()?;
             let World::Household(setup) = &*world else {
-                return Err(Failure::fault("a household scene is not a PDDL task"));
+                return Err(Failure::fault("expected a household scene, but found a PDDL task"));
             };
             let given = match &household.task {
                 Task::Goal(entries) => Some(given(setup, entries).map_err(Failure::bad_input)?),
@@ -270,7 +280,7 @@ fn briefing(
         WorldSource::Pddl(files) => {
             let world = world()?;
             let World::Team(task) = &*world else {
-                return Err(Failure::fault("a PDDL task is not a household scene"));
+                return Err(Failure::fault("expected a PDDL task, but found a household scene"));
             };
             if files.world.is_some() {
                 let given = spec.instruction().is_none().then(|| {

@@ -43,8 +43,9 @@ pub fn clock_note(spec: &RunSpec) -> Option<&'static str> {
     }
     let unit = spec.source.user_world().ok()?.and_then(|world| time_unit(&world.settings));
     unit.is_none().then_some(
-        "timed literals do not follow the wall clock, so executors start each step as soon as the plan's \
-         order allows; to change this, set `time_unit` in world.toml, such as time_unit = \"1s\"",
+        "timed literals are not tied to the wall clock, so executors will start \
+         each step as soon as the plan's \
+         order allows; to change this, set `time_unit` in world.toml (for example, time_unit = \"1s\")",
     )
 }
 

@@ -241,7 +241,7 @@ impl ProcessHost {
     fn replace_the_stopped(&mut self) {
         let overdue = self.standstill.overdue(self.comebacks.living().map(|(_, pid, _)| pid));
         for (name, pid, back) in self.comebacks.living().filter(|(_, pid, _)| overdue.contains(pid)) {
-            let how = format!("has been stopped for {} s", PATIENCE.as_secs());
+            let how = format!("has been suspended for {} s", PATIENCE.as_secs());
             tracing::warn!("the {name} (process {pid}) {how}");
             if back {
                 // If it has ended meanwhile, that is what was wanted.

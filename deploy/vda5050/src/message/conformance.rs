@@ -31,7 +31,7 @@ impl Factsheet {
     /// and continues a sentence that begins with "the factsheet".
     pub fn check(&self, step: &StepKind, state: &State) -> Result<(), String> {
         if let Some(most) = self.ids.length.filter(|most| *most < FEWEST_DIGITS) {
-            return Err(format!("allows ids of at most {most} characters, but lamma needs {FEWEST_DIGITS}"));
+            return Err(format!("limits ids to {most} characters, but lamma needs at least {FEWEST_DIGITS}"));
         }
         self.check_fields(&UNKNOWN_FIELDS)?;
         step.nodes().try_for_each(|node| self.check_node(node, state))?;
@@ -83,7 +83,8 @@ impl Factsheet {
         if !self.takes(name, scope) {
             let place = if scope == Scope::Edge { "edges" } else { "nodes" };
             return Err(format!(
-                "lists no action `{name}` for {place}; specify the vehicle's own action under [layout.actions] \
+                "does not list the action `{name}` \
+                 for {place}; specify the vehicle's own action under [layout.actions] \
                  in world.toml"
             ));
         }

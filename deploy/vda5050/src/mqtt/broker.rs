@@ -27,14 +27,15 @@ pub enum UrlError {
     #[error("write the broker as vda5050:mqtt://HOST:PORT or vda5050:mqtts://HOST:PORT")]
     Form,
     #[error(
-        "the broker's URL is stored and logged: put the credentials in LAMMA_MQTT_USERNAME and LAMMA_MQTT_PASSWORD"
+        "the broker's URL is stored and logged, so it must not contain credentials: put them \
+         in LAMMA_MQTT_USERNAME and LAMMA_MQTT_PASSWORD"
     )]
     Credentials,
     #[error("the broker's port must be a number from 1 to 65535")]
     Port,
     #[error(
-        "the path of the broker's URL must be the vehicles' topic prefix before the version, such as /uagv, \
-         without + or #"
+        "the path in the broker's URL must be the vehicles' topic prefix (the part before the version, such as \
+         /uagv) and must not contain + or #"
     )]
     Interface,
     #[error("the broker's URL only accepts the option ?ahead=N, with N from 1 to {MOST_AHEAD}")]

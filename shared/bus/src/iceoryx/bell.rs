@@ -91,7 +91,7 @@ impl Bells {
         let file = OpenOptions::new().read(true).write(true).open(scope.bells())?;
         let plan = Plan::new(scope.layout());
         if file.metadata()?.len() < plan.bytes() as u64 {
-            return Err(io::Error::new(io::ErrorKind::InvalidData, "the notifiers belong to another run"));
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "the notifier file is from another run"));
         }
         Bells::map(&file, plan)
     }

@@ -68,7 +68,9 @@ impl Background {
 
     pub fn join(&mut self) {
         if self.running.take().is_some_and(|(thread, _)| thread.join().is_err()) {
-            tracing::warn!("the clean-up failed: dead processes may hold shared memory until the run ends");
+            tracing::warn!(
+                "clean-up failed: dead processes' shared memory may not be freed until the run ends"
+            );
         }
     }
 }

@@ -52,7 +52,7 @@ pub use sweep::{SweepError, left_over, stale, sweep, sweep_stale};
 #[derive(Debug, Error)]
 pub enum OpenError {
     /// The team has no such member.
-    #[error("no {node} in a team of {agents}: check the agent's index against the roster")]
+    #[error("{node} does not exist in a team of {agents}: check the agent's index against the roster")]
     NoSuchNode {
         /// Who.
         node: Node,

@@ -36,7 +36,7 @@ pub use wire::Wire;
 #[derive(Debug, Error)]
 pub enum OpenError {
     /// The team has no such member.
-    #[error("no {node} in a team of {agents}: check the agent's index against the roster")]
+    #[error("{node} does not exist in a team of {agents}: check the agent's index against the roster")]
     NoSuchNode {
         /// Who.
         node: Node,
@@ -81,8 +81,8 @@ pub enum OpenError {
     },
     /// The router's rules do not take the session for this node's.
     #[error(
-        "the router refused this session as {node}: the certificate belongs to {name}, or the router did \
-        not respond; give {node} its own certificate"
+        "the router did not accept this session as {node}: either it rejected the certificate, which belongs \
+        to {name}, or it did not respond. Make sure that {node} uses its own certificate"
     )]
     NotItself {
         /// Who it says it is.

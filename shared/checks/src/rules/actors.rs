@@ -25,7 +25,7 @@ pub(super) fn check(site: &Site<'_>, found: &mut Warnings<'_>) {
                 not a robot",
                 and_more(passive.len())
             );
-            let remedy = "add an action that takes it as the first robot parameter".to_owned();
+            let remedy = "add an action whose first robot parameter accepts this object".to_owned();
             found.add(Check::NoAction, at, problem, remedy);
         }
     }

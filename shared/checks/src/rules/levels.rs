@@ -206,7 +206,7 @@ impl<'a> Level<'a> {
             let (verb, op) =
                 if *towards == Direction::Down { ("lowers", "decrease") } else { ("raises", "increase") };
             let problem =
-                format!("`{}` tests {term}, but no action {verb} it, so it never runs out", schema.name);
+                format!("`{}` checks {term}, but no action {verb} it, so it never runs out", schema.name);
             let (at, remedy) = match own {
                 Some(Step { update, .. }) => (update.target, format!("write ({op} {term} {})", update.value)),
                 None => (*term, schema.add_to_effect("at start", &format!("({op} {term} AMOUNT)"))),
@@ -272,8 +272,8 @@ impl<'a> Level<'a> {
                     continue;
                 };
                 let problem = format!(
-                    "`{}` adds {load} to {target} but no action decreases it, so the same load is counted \
-                    repeatedly",
+                    "`{}` adds {load} to {target} but no action decreases the load, so the same load is \
+                    counted repeatedly",
                     schema.name
                 );
                 let remedy = schema.add_to_effect("at end", &effect);

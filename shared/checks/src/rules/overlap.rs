@@ -29,16 +29,16 @@ fn check_taking(group: &Group<'_>, source: Source<'_>, found: &mut Warnings<'_>)
     let (consequence, harm) = if let Some(arrival) = arrival {
         let harm =
             Harm::of(schema).given([is(arrival.atom, false)]).then([is(atom, true), is(arrival.atom, true)]);
-        (format!("{} meanwhile", group.consequence()), harm.at(Moment::During))
+        (format!("{} while the action runs", group.consequence()), harm.at(Moment::During))
     } else if schema.is_late(taking) && !is_actors {
         let harm = Harm::of(schema).at(Moment::Twice(atom.args.clone()));
-        (format!("a second step can use it at the same time, and {}", group.consequence()), harm)
+        (format!("another step can use it at the same time, and {}", group.consequence()), harm)
     } else {
         return;
     };
     let check = if group.room().is_some() { Check::ResourceNotTaken } else { Check::TwoPlaces };
     let verb = if holds { "deletes" } else { "adds" };
-    let problem = format!("`{}` {verb} {atom} only at its end, so {consequence}", schema.name);
+    let problem = format!("`{}` {verb} {atom} only when it ends, so {consequence}", schema.name);
     let remedy = format!("write (at start {})", literal(atom, !holds));
     found.suspect(&harm, check, schema.at(&taking.atom.predicate), problem, remedy);
 }
@@ -50,7 +50,7 @@ fn check_arriving(group: &Group<'_>, found: &mut Warnings<'_>) {
     let arrives_at_end = schema.changes.iter().any(|it| it.is_at_end && it.atom.args.contains(term));
     for atom in group.changes(true).map(|it| it.atom).filter(|_| leaves_at_start && !arrives_at_end) {
         let problem = format!(
-            "`{}` adds {atom} at its start, so {term} is treated as having arrived while still in transit",
+            "`{}` adds {atom} when it starts, so {term} is treated as having arrived while still in transit",
             schema.name
         );
         let harm = Harm::of(schema).given([is(atom, false)]).at(Moment::During).then([is(atom, true)]);

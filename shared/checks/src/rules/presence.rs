@@ -63,11 +63,11 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
             let remedy = match (own_place, there(place)) {
                 // The robot cannot be at both places.
                 (Some(own), _) => format!(
-                    "require a fact that links ?{} to ?{}, where {actor} is, or use one parameter for both",
+                    "require a fact that links ?{} to ?{} (the location of {actor}), or use one parameter for both",
                     place.name, own.name
                 ),
                 (None, Some(atom)) => schema.add_to_condition("over all", &atom.to_string()),
-                (None, None) => format!("require that {actor} is there"),
+                (None, None) => format!("add a precondition that {actor} is at that place"),
             };
             (place, problem, remedy)
         } else if let Some(object) = far.iter().find(|it| is_worked_on(&variable(it))) {
@@ -75,7 +75,7 @@ pub(super) fn check(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warn
                 "`{}` can act on ?{} regardless of its distance from {actor}",
                 schema.name, object.name
             );
-            (object, problem, format!("require that both are at the same place, or that {actor} holds it"))
+            (object, problem, format!("require {actor} to be at the object's location or to hold it"))
         } else {
             continue;
         };

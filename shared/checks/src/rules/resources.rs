@@ -67,12 +67,12 @@ impl Rule<'_> {
         let (at, problem, remedy) = match stated.get(*holder) {
             Some(fact) => (
                 &fact.predicate,
-                format!("`:init` has {fact} as well as {position}"),
+                format!("`:init` contains both {fact} and {position}"),
                 format!("remove {fact}"),
             ),
             None => (
                 &position.predicate,
-                format!("`:init` has {position}"),
+                format!("`:init` contains {position}"),
                 format!("add ({predicate} {holder})"),
             ),
         };
@@ -120,7 +120,7 @@ impl Rule<'_> {
             return;
         };
         let problem = format!(
-            "({predicate} {holder}) never holds: `:init` lacks it, and {holder} is not in use either{}",
+            "({predicate} {holder}) is never true: it is missing from `:init`, although {holder} is not in use{}",
             and_more(unusable.len())
         );
         found.add(Check::NeverAvailable, at, problem, format!("add ({predicate} {holder}) to `:init`"));
@@ -145,7 +145,7 @@ fn check_locks(
         };
         if is_returned(atom) && !is_tested_anywhere(true) && !site.wanted.contains(&atom.predicate) {
             let problem =
-                format!("`{name}` holds {atom} while it runs but does not require it, so steps can overlap");
+                format!("`{name}` acquires {atom} without requiring it first, so steps can overlap");
             let harm = Harm::of(schema).at(Moment::Twice(atom.args.clone()));
             found.suspect(
                 &harm,

@@ -119,7 +119,7 @@ fn check_at_least_one(
     unplaced.retain(|object| !placed.contains(object) && matters(object) && !may_appear);
     if let Some((object, at)) = unplaced.iter().find_map(|object| Some((object, site.declaration(object)?))) {
         let args = if position.key == 0 { format!("{object} PLACE") } else { format!("PLACE {object}") };
-        let problem = format!("{object} has no initial place{}", and_more(unplaced.len()));
+        let problem = format!("{object} has no initial location{}", and_more(unplaced.len()));
         found.add(Check::NoPlace, at, problem, format!("add ({} {args}) to `:init`", position.predicate));
     }
 }

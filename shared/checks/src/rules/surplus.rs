@@ -159,16 +159,16 @@ impl<'a> Step<'a> {
                     "`{}` deletes {atom} but requires and adds {added}, so nothing moves",
                     schema.name
                 );
-                (not_required, harm, problem, "swap the two in its effect".to_owned())
+                (not_required, harm, problem, "swap the two facts in the action's effect".to_owned())
             }
             Flaw::NoSource => {
                 let remedy = "require and delete the fact for its previous location".to_owned();
-                (not_taken, self.doubling(), problem("but does not delete the previous place"), remedy)
+                (not_taken, self.doubling(), problem("but does not delete the previous location"), remedy)
             }
             Flaw::Conditional => {
-                let remedy = "delete the previous place whenever the new one is added".to_owned();
+                let remedy = "delete the previous location whenever the new one is added".to_owned();
                 let harm = self.doubling().unlikely();
-                (not_taken, harm, problem("and does not always delete the previous place"), remedy)
+                (not_taken, harm, problem("but does not always delete the previous location"), remedy)
             }
         };
         let written = match flaw {

@@ -73,10 +73,10 @@ fn check_shortcuts(site: &Site<'_>, positions: &Positions<'_>, found: &mut Warni
         });
         if let Some((other, lane)) = by_lane {
             let problem = format!(
-                "`{}` can move {} to any place, whereas `{other}` needs `{}`",
+                "`{}` can move {} to any place, whereas `{other}` requires `{}`",
                 schema.name, placed.object, lane.predicate
             );
-            let remedy = format!("require a fact that specifies which {target} it leads to");
+            let remedy = format!("add a precondition that restricts the destination {target}");
             let mut before = vec![is(placed.atom, false)];
             let left = positions.changed(schema, false).find(|it| it.atom.predicate == placed.atom.predicate);
             if let Some(left) = left.filter(|_| lane.args.len() == 2) {
@@ -113,7 +113,7 @@ fn check_numbers(
             site.changing.contains(function) || read.contains(function) || site.is_in_formula(function);
         if is_of_robot && !is_used && !positions.all.is_empty() {
             let problem = format!("no action reads `{function}`, so {number} has no effect");
-            let remedy = "check its value in the action that it should limit".to_owned();
+            let remedy = "check this value in the precondition of the action it is meant to limit".to_owned();
             found.add(Check::UnusedFact, site.at(&number.predicate), problem, remedy);
         }
     }
@@ -221,7 +221,7 @@ fn check_unread(site: &Site<'_>, positions: &Positions<'_>, fact: &GroundAtom, f
                     Check::UnusedFact,
                     at,
                     problem,
-                    "require it in the action that only these robots should perform".to_owned(),
+                    "require this fact in the action that only these robots should perform".to_owned(),
                 );
             }
             return;
@@ -236,7 +236,7 @@ fn check_unread(site: &Site<'_>, positions: &Positions<'_>, fact: &GroundAtom, f
     if lacking.args.len() == fact.args.len() {
         before.push(is(&lacking, false));
     }
-    let remedy = format!("require it in `{}`, which is currently applicable at any place", schema.name);
+    let remedy = format!("add it as a precondition of `{}`, which can currently run anywhere", schema.name);
     found.suspect(&Harm::of(schema).given(before), Check::UnusedFact, at, problem, remedy);
 }
 

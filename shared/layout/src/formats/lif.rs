@@ -195,7 +195,7 @@ impl Reader {
         let restriction = properties.get("loadRestriction");
         for set in restriction.get("loadSetNames").items()? {
             self.site.leave_out(
-                "load sets, so any tote may go wherever at least one load set is allowed",
+                "load set restrictions (any tote may go wherever at least one load set is allowed)",
                 set.id()?,
             );
         }
@@ -238,7 +238,7 @@ impl Reader {
         let with_allowed = |node: usize| Some((node, *self.allowed.get(&(node, fleet))?));
         let ends = ends.and_then(|(from, to)| with_allowed(from).zip(with_allowed(to)));
         let Some(((from, at_start), (to, at_end))) = ends else {
-            self.site.leave_out_link("edges to nodes that lack their vehicle type", id);
+            self.site.leave_out_link("edges to nodes that do not support the edge's vehicle type", id);
             return Ok(());
         };
         let allowed = [self.restrictions(properties, &id)?, at_start, at_end];

@@ -32,7 +32,7 @@ fn a_broken_layout_is_refused_by_the_place_that_is_wrong() {
         (RACK, "\"edges\"", "\"lanes\"", "no lanes"),
         (RACK, "\"loaded\": true", "\"loaded\": false", "--largest-part"),
         (RACK, "\"unloaded\": false, \"loaded\": true", "\"loaded\": false", "no robot can make a delivery"),
-        (TOWER, "measurements", "rulers", "level `L1` is in pixels"),
+        (TOWER, "measurements", "rulers", "level `L1` uses pixel"),
         (TOWER, "[7, 10,", "[7, 10", "not valid YAML"),
         (TOWER, "[4, 7,", "[4, 70,", "levels.L1.lanes[4][1]: there is no vertex `70`"),
         (TOWER, "reference_image", "web_mercator", "import the building's nav graph"),

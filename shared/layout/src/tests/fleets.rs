@@ -62,7 +62,7 @@ fn each_fleet_must_be_connected_by_itself() {
 fn idle_robots_park_if_each_has_a_place() {
     let goal = |written: &Written| idle(&written.world.settings).unwrap().goal("r1");
     let crowded = written(TOWER);
-    crowded.has(&["(parking bay)", "parked = [\"park {0}\"]", "only when they are told to park"]);
+    crowded.has(&["(parking bay)", "parked = [\"park {0}\"]", "robots park only on request"]);
     assert_eq!(goal(&crowded), "(>= (charge r1) 90)");
     let alone = try_import(TOWER, &Options { robots: Some(1), ..options() }).unwrap();
     assert_eq!(goal(&alone), "(and (parked r1) (>= (charge r1) 30))");

@@ -82,7 +82,7 @@ fn stations_keep_their_names_vehicles_their_starts_and_waypoints_their_positions
         ))
     };
     starting("E").has(&["(robot-at truck-1 e)"]);
-    starting("Z").has(&["initial positions that are not a point: Truck 1"]);
+    starting("Z").has(&["initial positions that do not refer to a point: Truck 1"]);
     written(
         "coordinate_system: cartesian_meters\nparameters: {offset_x: [3, 100.0], offset_y: [3, 50.0]}\nlevels:
   L1: {vertices: [[104, 52, 0, a], [110, 52, 0, b]], lanes: [[0, 1, {bidirectional: [4, true]}]]}",

@@ -51,7 +51,7 @@ impl Checker<'_> {
                     let name = &axiom.head.name;
                     let message = format!("`{name}` depends on its own negation");
                     let found = Diagnostic::error(codes::UNSTRATIFIED, name.span(), message);
-                    self.report.push(found.help("remove a `not` from the circle of rules"));
+                    self.report.push(found.help("remove a `not` from the cycle of rules"));
                     return;
                 }
                 if needed > own {

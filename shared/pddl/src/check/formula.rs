@@ -115,9 +115,9 @@ impl<'d> Checker<'d> {
             match before.and_then(|at| scope.get(at).map(|before| (at, before.name.span()))) {
                 Some((at, span)) if at >= outside => self.duplicate("variable", &param.name, span, true),
                 Some((_, span)) => {
-                    let message = format!("`?{}` already means something here", param.name);
+                    let message = format!("`?{}` shadows an outer variable", param.name);
                     let found = Diagnostic::warning(codes::SHADOWED, param.name.span(), message);
-                    self.report.push(found.also(span, "the outer one").help("give one of them another name"));
+                    self.report.push(found.also(span, "the outer one").help("rename one of the variables"));
                 }
                 None => {}
             }
@@ -145,7 +145,7 @@ impl<'d> Checker<'d> {
                 let message = "no action has a cost: the domain does not declare `(total-cost)`";
                 let found = Diagnostic::warning(codes::UNKNOWN_FUNCTION, function.function.span(), message);
                 self.report
-                    .push(found.help("leave the metric out, or let actions `(increase (total-cost) 1)`"));
+                    .push(found.help("remove the metric, or add `(increase (total-cost) 1)` to actions"));
             }
             NumericExpr::Operation(_, operands) => operands.iter().for_each(|o| self.metric(o)),
             _ => self.numeric(expression, &Scope::new()),
@@ -185,7 +185,7 @@ impl<'d> Checker<'d> {
             let other = if kind == Use::Predicate { &self.functions } else { &self.predicates };
             let help = match other.contains_key(name) {
                 true if kind == Use::Predicate => {
-                    format!("`{name}` is a function: compare it, `(> ({name} ...) 0)`")
+                    format!("`{name}` is a function: use it in a comparison, such as `(> ({name} ...) 0)`")
                 }
                 true => format!("`{name}` is a predicate, which has no value"),
                 false => {
@@ -212,7 +212,7 @@ impl<'d> Checker<'d> {
                 let declared = scope.iter().rev().find(|declared| declared.name == *name);
                 if declared.is_none() {
                     let known: Vec<&Name> = scope.iter().map(|declared| &declared.name).collect();
-                    let otherwise = "add it to :parameters, or bind it by forall or exists";
+                    let otherwise = "add it to :parameters, or bind it with `forall` or `exists`";
                     let help = self.suggest(name, known, otherwise);
                     let message = format!("unknown variable `?{name}`");
                     self.report
@@ -266,7 +266,7 @@ impl<'d> Checker<'d> {
         let at = name.span();
         let found = match fit {
             Fit::Some => {
-                let message = format!("`{mark}{name}` may be any {found_types}; only {wanted} fits here");
+                let message = format!("`{mark}{name}` has type {found_types}, but {wanted} is expected here");
                 Diagnostic::warning(codes::WRONG_TYPE, at, message)
             }
             _ => {

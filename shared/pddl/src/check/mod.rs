@@ -77,7 +77,7 @@ pub fn check_timed_problem(domain: &Domain, timed: &TimedProblem, source: &Sourc
     let mut seen = BTreeMap::new();
     for literal in &timed.literals {
         if seen.insert((&literal.atom, literal.time.to_bits()), literal.holds) == Some(!literal.holds) {
-            let message = format!("{} becomes both true and false at {}", literal.atom, literal.time);
+            let message = format!("{} becomes both true and false at time {}", literal.atom, literal.time);
             let found = Diagnostic::error(codes::DUPLICATE, literal.atom.predicate.span(), message);
             report.push(found.help("remove one of the two timed literals"));
         }
@@ -140,13 +140,13 @@ impl<'d> Checker<'d> {
         }
         for declared in self.domain.types.iter().filter(|declared| declared.types.contains(&declared.name)) {
             let name = &declared.name;
-            let message = format!("the type `{name}` names itself as its supertype");
-            let help = "in `a b c - a` the first name gets the type too: write `a - object b c - a`";
+            let message = format!("the type `{name}` is declared as its own supertype");
+            let help = "`a b c - a` also makes `a` a subtype of itself: write `a - object b c - a`";
             self.report.push(Diagnostic::warning(codes::CYCLIC_TYPES, name.span(), message).help(help));
         }
         for name in self.hierarchy.cycles() {
-            let message = format!("the type `{name}` is a kind of itself");
-            let help = "remove one of the supertypes on the way from it to itself";
+            let message = format!("the type `{name}` is a subtype of itself");
+            let help = "remove one of the supertype declarations to break the cycle";
             self.report.push(Diagnostic::error(codes::CYCLIC_TYPES, name.span(), message).help(help));
         }
     }
@@ -174,8 +174,8 @@ impl<'d> Checker<'d> {
         for object in objects {
             let constant = constants.get(&object.name);
             if let Some(constant) = constant.filter(|constant| constant.types != object.types) {
-                let message = format!("`{}` is also a constant of the domain, of another type", object.name);
-                let help = format!("it is of both types here; remove it, the domain has `{}`", constant.name);
+                let message = format!("`{}` is also a domain constant with a different type", object.name);
+                let help = format!("it now has both types; remove `{}` from (:objects ...)", constant.name);
                 self.report
                     .push(Diagnostic::warning(codes::DUPLICATE, object.name.span(), message).help(help));
             }
@@ -257,7 +257,7 @@ impl<'d> Checker<'d> {
     fn derived_set(&mut self, predicate: &Name) {
         let message = format!("`{predicate}` is derived by a rule and cannot be set");
         let found = Diagnostic::error(codes::DERIVED_EFFECT, predicate.span(), message);
-        self.report.push(found.help("set the facts it follows from"));
+        self.report.push(found.help("set the facts that it is derived from instead"));
     }
 
     fn duplicate(&mut self, kind: &str, name: &Name, before: Span, is_error: bool) {

@@ -48,16 +48,19 @@ fn separate_actions(timed: &mut TimedDomain, report: &mut Report) {
             if !domain.requirements.contains(&needed) {
                 domain.requirements.push(needed);
             }
-            report.push(
-                found.help("it applies where either precondition holds; rename one to keep them apart"),
-            );
+            report.push(found.help(
+                "the two were merged into one action that applies when either precondition \
+                    holds; rename one to keep them separate",
+            ));
             continue;
         }
         while !taken.insert(action.name.clone()) {
             *number += 1;
             action.name = Name::at(format!("{name}-{number}"), name.span());
         }
-        report.push(found.help(format!("plans call this one `{}`; give it a name of its own", action.name)));
+        report.push(
+            found.help(format!("this action is named `{}` in plans; give it a unique name", action.name)),
+        );
         if let Some(twin) = twin {
             twin.name = action.name.clone();
         }

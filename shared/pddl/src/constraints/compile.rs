@@ -259,7 +259,7 @@ impl<'a> Compiler<'a> {
         for Signature { name, .. } in &self.symbols.functions[self.compiled.counters.len()..] {
             let meaning = match &self.symbols.steps {
                 Some(steps) if steps.function == *name => "the number of steps".to_owned(),
-                _ => format!("the steps waited under {}", tracked.constraint),
+                _ => format!("the number of steps spent waiting for {}", tracked.constraint),
             };
             self.compiled.counters.push((name.clone(), meaning));
         }

@@ -12,13 +12,13 @@ pub(super) fn check(metric: &Metric, declared: &BTreeSet<&Name>) -> Result<(), S
     add_weights(&metric.expression, Some(1.0), &mut weights);
     for (name, weight) in weights {
         if !declared.contains(name) {
-            return Err(format!("the metric counts `{name}`, but no preference has that name"));
+            return Err(format!("the metric refers to `{name}`, but no preference has that name"));
         }
         let weight = weight.ok_or_else(|| {
-            format!("the metric is not linear in `({IS_VIOLATED} {name})`: multiply it by numbers only")
+            format!("the metric is not linear in `({IS_VIOLATED} {name})`: multiply it only by constants")
         })?;
         if weight != 0.0 && (weight > 0.0) != metric.minimize {
-            return Err(format!("the metric rewards violating `{name}`: prefer the opposite instead"));
+            return Err(format!("the metric rewards violating `{name}`: negate the preference instead"));
         }
     }
     Ok(())

@@ -8,7 +8,7 @@ use crate::name::Name;
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum TeamTaskError {
     /// There is nobody.
-    #[error("no object can be the agent of any action: declare objects of the `:agent` types")]
+    #[error("no object can act as an agent: declare objects of the `:agent` types")]
     NoAgents,
     /// Two parts for the same agent.
     #[error("the agent `{0}` is defined twice: provide one domain and one problem per agent")]
@@ -32,7 +32,7 @@ pub enum TeamTaskError {
     },
     /// The agents do not agree on a number.
     #[error(
-        "{function} has one value for {one} and another for {other}: the agents' definitions are \
+        "{function} has different values for agents {one} and {other}: the agents' definitions are \
         inconsistent"
     )]
     Value {

@@ -76,7 +76,7 @@ impl Parser {
             }
             let [value] = values else {
                 let place = values.get(1).map_or(first.place(), Sexpr::place);
-                let help = "use `()` for no expressions, or `(and ...)` to combine several";
+                let help = "use `()` to leave it empty, or `(and ...)` to combine several expressions";
                 self.expected(place, &format!("one expression after `{keyword}`"), help);
                 continue;
             };
@@ -103,9 +103,9 @@ impl Parser {
         if found.is_none() {
             let names: Vec<Name> = known.iter().map(Name::new).collect();
             let text = sexpr.as_word().map_or("", |word| word.text);
-            let help = did_you_mean(text, &names, format!("an action has {}", known.join(" ")));
+            let help = did_you_mean(text, &names, format!("valid keywords: {}", known.join(" ")));
             let message = match sexpr.as_word().filter(|word| word.is_keyword()) {
-                Some(word) => format!("an action has no `{}`", word.text),
+                Some(word) => format!("unknown keyword `{}` in an action", word.text),
                 None => format!("expected one of {}", known.join(" ")),
             };
             self.report.push(Diagnostic::error(codes::SYNTAX, sexpr.place(), message).help(help));
@@ -122,7 +122,7 @@ impl Parser {
     ) {
         if fields.get(keyword).is_some() {
             let found = Diagnostic::error(codes::DUPLICATE, at.place(), format!("a second `{keyword}`"));
-            self.report.push(found.help("join the two with `(and ...)`"));
+            self.report.push(found.help("combine the two using `(and ...)`"));
             return;
         }
         fields.values.push((keyword, value));

@@ -23,7 +23,7 @@ const TRAJECTORY: &[&str] = &[
 
 /// Words of effects, and what to write in a condition instead. Like the above, before a list only.
 const EFFECTS: &[(&str, &str)] = &[
-    ("when", "`(imply A B)` is the condition \"B if A\""),
+    ("when", "use `(imply A B)` for the condition \"if A, then B\""),
     ("increase", "compare numbers: `(>= (fuel ?t) 1)`"),
     ("decrease", "compare numbers: `(>= (fuel ?t) 1)`"),
     ("assign", "compare numbers: `(= (fuel ?t) 1)`"),
@@ -33,8 +33,8 @@ impl Parser {
     pub(super) fn condition(&mut self, sexpr: &Sexpr<'_>) -> Option<Condition> {
         let Some(list) = sexpr.as_list() else {
             let help = match sexpr.as_word().is_some_and(|word| word.is_keyword()) {
-                true => "a `)` is missing before it",
-                false => "conditions stand in parentheses: `(open ?x)`",
+                true => "a `)` is missing before this keyword",
+                false => "conditions must be enclosed in parentheses: `(open ?x)`",
             };
             self.expected(sexpr.place(), "a condition", help);
             return None;
@@ -43,7 +43,7 @@ impl Parser {
             return Some(Condition::TRUE);
         }
         let Some(head) = list.head() else {
-            let help = "`(and (a) (b))` joins conditions; `((a) (b))` means nothing";
+            let help = "`(and (a) (b))` joins conditions; `((a) (b))` is invalid";
             self.expected(list.place(), "`and`, `or`, `not`, ... or a predicate", help);
             return None;
         };
@@ -72,8 +72,8 @@ impl Parser {
         let has_list = list.rest().iter().any(|item| item.as_list().is_some());
         if has_list && TRAJECTORY.iter().any(|word| head.is(word)) {
             let what = format!("`{}` (PDDL 3) in this place", head.text);
-            let help =
-                "constraints stand in `:constraints`, unnested; preferences also in goals and conditions";
+            let help = "constraints belong in `:constraints` and cannot be nested; preferences can also appear in \
+                 goals and conditions";
             self.unsupported(head.span, &what, help);
             return None;
         }
@@ -146,7 +146,7 @@ impl Parser {
 
     pub(super) fn ground_atom(&mut self, sexpr: &Sexpr<'_>) -> Option<GroundAtom> {
         let Some(list) = sexpr.as_list() else {
-            self.expected(sexpr.place(), "a fact", "facts stand in parentheses: `(at robot1 Fridge_1)`");
+            self.expected(sexpr.place(), "a fact", "enclose facts in parentheses: `(at robot1 Fridge_1)`");
             return None;
         };
         let atom = self.atom(list)?;
@@ -158,7 +158,7 @@ impl Parser {
         match term {
             Term::Constant(name) => Some(name),
             Term::Variable(name) => {
-                self.expected(name.span(), "an object", "a fact is about objects, not variables");
+                self.expected(name.span(), "an object", "a fact cannot contain variables");
                 None
             }
         }

@@ -6,9 +6,9 @@ use crate::constraints::{Constraint, Formula};
 use crate::name::Name;
 use crate::sexpr::{List, Sexpr};
 
-const SUPPORTED: &str = "the constraints are `always`, `sometime`, `at end`, `within`, `at-most-once`, \
+const SUPPORTED: &str = "supported constraints are `always`, `sometime`, `at end`, `within`, `at-most-once`, \
                          `sometime-before`, `sometime-after`, `always-within`, `hold-during` and `hold-after`, \
-                         under `and`, `forall` and `preference`";
+                         optionally nested in `and`, `forall` or `preference`";
 
 impl Parser {
     pub(super) fn constraints_section(&mut self, list: &List<'_>) {

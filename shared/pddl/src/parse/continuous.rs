@@ -46,7 +46,7 @@ impl Parser {
         let invariants = self.durative.iter().flat_map(|action| compared(&action.over_all));
         let invariants = invariants.map(|side| (side, 1, "a non-linear `over all` condition"));
         let rules = domain.axioms.iter().flat_map(|axiom| compared(&axiom.body));
-        let rules = rules.map(|side| (side, 0, "a derived predicate over a continuously changing number"));
+        let rules = rules.map(|side| (side, 0, "a derived predicate using a continuously changing number"));
         let mut refused = Vec::new();
         for (value, most, what) in rates.chain(invariants).chain(rules) {
             if degree(value, &|name| changing.contains(name)) > most {

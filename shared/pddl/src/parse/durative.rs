@@ -209,7 +209,7 @@ impl Parser {
             let at = self.moment(time, list)?;
             let is_late = |around: &Around| matches!(around, Around::When(when, _) if *when > at);
             if around.iter().any(is_late) {
-                let help = "an effect at the start cannot depend on what holds at the end";
+                let help = "an `at start` effect cannot depend on an `at end` condition";
                 self.expected(list.place(), "an effect `at end`", help);
                 return None;
             }

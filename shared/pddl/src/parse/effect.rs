@@ -63,7 +63,7 @@ impl Parser {
             return Some(Effect::Assign(op, function?, value?));
         }
         if has_list && (head.is("probabilistic") || head.is("oneof")) {
-            let help = "every action has one outcome; model the choice as two actions";
+            let help = "an action must have exactly one outcome; model the choice as two actions";
             self.unsupported(head.span, &format!("`{}`", head.text), help);
             return None;
         }

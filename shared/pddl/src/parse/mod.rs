@@ -199,7 +199,7 @@ impl Parser {
             [] => self.error(codes::SYNTAX, Span::NONE, format!("the text is empty; expected {what}")),
             [only] => return Some(only),
             [_, second, ..] => {
-                self.error(codes::TRAILING, second.place(), "there is more text than one expression")
+                self.error(codes::TRAILING, second.place(), "unexpected text after the first expression")
             }
         }
         None
@@ -218,11 +218,11 @@ impl Parser {
     /// A name without a mark: an object, predicate, type, action.
     fn name(&mut self, sexpr: &Sexpr<'_>, what: &str) -> Option<Name> {
         let Some(word) = sexpr.as_word() else {
-            self.expected(sexpr.place(), what, "a name here, not a list");
+            self.expected(sexpr.place(), what, "write a name here, not a list");
             return None;
         };
         if word.is_variable() || word.is_keyword() {
-            self.expected(word.span, what, "a plain name: `?` marks variables and `:` keywords");
+            self.expected(word.span, what, "write a plain name: `?` starts a variable, and `:` a keyword");
             return None;
         }
         self.spelling(word, word.text)
@@ -273,7 +273,7 @@ impl Parser {
                 Diagnostic::error(codes::BAD_CHARACTER, place, format!("`{bad}` cannot be part of a name"));
             let help = match bad {
                 '\u{2010}'..='\u{2015}' => {
-                    "write `-` (the key between 0 and =), with a space before and after it in a typed list"
+                    "use an ASCII hyphen (`-`); in a typed list, put a space before and after it"
                 }
                 _ => "use ASCII letters, digits, `-` and `_`; comments begin with `;`",
             };
@@ -281,7 +281,7 @@ impl Parser {
             return None;
         }
         if text.is_empty() || text == "-" {
-            self.expected(word.span, "a name", "a name begins with a letter");
+            self.expected(word.span, "a name", "a name must begin with a letter");
             return None;
         }
         Some(self.intern(text, word.span))

@@ -78,7 +78,7 @@ impl Parser {
         if !seen.contains_key(":init") {
             let found =
                 Diagnostic::warning(codes::MISSING_SECTION, place, "the problem has no `(:init ...)`");
-            self.report.push(found.label("everything is false at the start"));
+            self.report.push(found.label("all facts are initially false"));
         }
     }
 

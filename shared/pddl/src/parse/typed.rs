@@ -66,7 +66,7 @@ impl Parser {
                     if untyped_from == list.len() {
                         // Generated files have it where there are no objects of a type.
                         let found =
-                            Diagnostic::warning(codes::SYNTAX, dash.span, "a type without a name before it");
+                            Diagnostic::warning(codes::SYNTAX, dash.span, "missing name before this type");
                         self.report.push(found.help("remove it, or write `name - type`"));
                     }
                     let types =
@@ -95,7 +95,7 @@ impl Parser {
     fn affordable(&mut self, types: Vec<Name>, names: usize, span: Span) -> Vec<Name> {
         self.typings = self.typings.saturating_add(types.len().saturating_mul(names));
         if self.typings > MAX_TOKENS {
-            self.error(codes::TOO_LARGE, span, "too many names with too many types each");
+            self.error(codes::TOO_LARGE, span, "too many combinations of names and types");
             return Vec::new();
         }
         types
@@ -144,7 +144,7 @@ impl Parser {
             self.expected(
                 nested.place(),
                 "no `(:private` inside another",
-                "write the blocks one after the \
+                "close the first block before opening the \
                 other",
             );
             return;
@@ -215,7 +215,7 @@ impl Parser {
             self.expected(
                 nested.place(),
                 "no `(:private` inside another",
-                "write the blocks one after the \
+                "close the first block before opening the \
                 other",
             );
             return;

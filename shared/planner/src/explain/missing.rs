@@ -74,7 +74,7 @@ impl fmt::Display for Why {
         match self {
             Why::Root(text) => f.write_str(text),
             Why::Needs(causes) => f.write_str(&causes.join("; ")),
-            Why::Circular { .. } => f.write_str("it follows only from facts that never hold"),
+            Why::Circular { .. } => f.write_str("it depends on facts that are never true"),
         }
     }
 }
@@ -243,18 +243,18 @@ impl<'a> Explainer<'a> {
         };
         let others = Vec::from_iter(self.assumed[index + 1..].iter().filter(is_member));
         if !own.claim.holds {
-            return "every action that deletes it needs it to be false already".to_owned();
+            return "every action that deletes it requires it to be false already".to_owned();
         }
         if others.is_empty() {
-            return "`:init` does not state it, and every action that adds it needs it already".to_owned();
+            return "it is not in `:init`, and every action that adds it already requires it".to_owned();
         }
         let mut named = Vec::from_iter(others.iter().take(MOST_NAMED).map(|other| other.text.clone()));
         named.extend((others.len() > MOST_NAMED).then(|| format!("{} more", others.len() - MOST_NAMED)));
         let rest = match link {
             Some(link) => format!("no `{link}` leads there from elsewhere"),
-            None => "each follows only from another of them".to_owned(),
+            None => "each of these facts depends on another of them".to_owned(),
         };
-        format!("`:init` states neither it nor {}, and {rest}", named.join(" nor "))
+        format!("`:init` contains neither this fact nor {}, and {rest}", named.join(" nor "))
     }
 
     /// What stands in the way of each effect that could refute the claim.
@@ -280,10 +280,10 @@ impl<'a> Explainer<'a> {
         }
         let is_declared = self.domain.predicates.iter().any(|declared| declared.name == claim.pattern.name);
         let root = match (claim.holds, is_changed) {
-            (false, _) => "it holds, and no action deletes it",
+            (false, _) => "it is initially true, and no action deletes it",
             (true, true) => "no action adds it for these objects",
-            (true, false) if is_declared => "no action adds it and `:init` does not state it",
-            (true, false) => "the domain does not know it",
+            (true, false) if is_declared => "no action adds it and it is not in `:init`",
+            (true, false) => "the domain does not declare this predicate",
         };
         let root = match Vec::from_iter(misfits).join(" and ") {
             misfits if misfits.is_empty() => root.to_owned(),
@@ -323,7 +323,7 @@ impl<'a> Explainer<'a> {
         let needs = |what: String| Some(Why::Needs(vec![format!("`{}` needs {what}", achiever.name)]));
         if let Some(unfilled) = achiever.variables.iter().find(|it| !self.initial.overlap(&it.types, &[])) {
             let types = either(&unfilled.types);
-            return needs(format!("an object of type {types} for ?{}, and there is none", unfilled.name));
+            return needs(format!("an object of type {types} for ?{}, but there is none", unfilled.name));
         }
         if let Some(term) = achiever.numbers.iter().find(|term| !self.bounds().has_value(term, scope)) {
             let term = scope.term_text(&term.function, &term.args);

@@ -52,7 +52,7 @@ pub(super) fn find(
         let renewal = match explainer.unusable_change(name) {
             Some(obstacle) => format!("; {obstacle}"),
             None if resource.is_renewed(&domain) => String::new(),
-            None => "; no action gives it back".to_owned(),
+            None => "; no action replenishes it".to_owned(),
         };
         Some(format!("`{name}` runs out: in a plan that ignores its limit, {violation}{renewal}"))
     })
@@ -159,10 +159,11 @@ impl Resource {
         let goals = problem.goal.conjuncts().len();
         match self {
             _ if self.is_renewed(domain) => None,
-            Resource::Number(_) => Some(format!("`{name}` may run out: no action gives it back")),
+            Resource::Number(_) => Some(format!("`{name}` may run out: no action replenishes it")),
             Resource::Fact(_, true) if count < goals && !is_worked_off(domain, problem, name) => {
                 Some(format!(
-                    "`{name}` may run out: no action gives it back, and {count} such facts hold for {goals} goals"
+                    "`{name}` may run out: no action replenishes it, and there are only {count} such \
+                     facts for {goals} goals"
                 ))
             }
             Resource::Fact(..) => None,

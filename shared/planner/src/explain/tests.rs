@@ -28,7 +28,7 @@ fn the_cause_is_followed_to_where_it_lies() {
         (
             "(at c s) (= (gas s) 1)",
             "(hot c)",
-            "`heat` needs (on ?y) (`switch` needs (heats ?y) (no action adds it and `:init` does not state it))",
+            "`heat` needs (on ?y) (`switch` needs (heats ?y) (no action adds it and it is not in `:init`))",
         ),
         (
             "(at c s) (heats s)",
@@ -38,7 +38,7 @@ fn the_cause_is_followed_to_where_it_lies() {
         (
             "(heats s) (= (gas s) 1)",
             "(hot c)",
-            "`heat` needs (at c ?y) (no action adds it and `:init` does not state it)",
+            "`heat` needs (at c ?y) (no action adds it and it is not in `:init`)",
         ),
         ("(heats s)", "(hot s)", "no action adds it for these objects, since s is not of type cup"),
         (
@@ -47,7 +47,7 @@ fn the_cause_is_followed_to_where_it_lies() {
             "`heat` needs (on ?y) (`switch` needs (> (gas ?y) 0) ((gas ?y) is always 0))",
         ),
         ("(at c s) (heats s) (= (gas s) 1)", "(hot c)", ""),
-        ("", "(wet c)", "the domain does not know it"),
+        ("", "(wet c)", "the domain does not declare this predicate"),
     ] {
         let (domain, problem, _) =
             task(domain, &format!("(:objects c - cup s - stove) (:init {init}) (:goal (and))"));
@@ -81,7 +81,7 @@ const FETCH: &str = "(:objects r - robot x y - box a b c d - place)
 fn a_cause_is_found_through_durative_actions_and_along_a_map() {
     assert_eq!(failure(SITE, FETCH), "");
     for (right, wrong, cause) in [
-        ("(lane b c)", "", "states neither it nor (at ?r c), and no `lane` leads there from elsewhere"),
+        ("(lane b c)", "", "neither this fact nor (at ?r c), and no `lane` leads there from elsewhere"),
         ("(= (length b c) 2)", "", "`drive` needs (length b c), which has no value"),
         (
             "(= (length b c) 2)",
@@ -93,8 +93,8 @@ fn a_cause_is_found_through_durative_actions_and_along_a_map() {
             "(at r a) (locked c)",
             "`drive` needs (not (locked c)) (`unlock` needs (key ?r) (no action",
         ),
-        ("(at r a)", "", "(`:init` does not state it, and every action that adds it needs it already)"),
-        ("(at x d)", "", "`unload` needs (in x ?r) (`:init` states neither it nor (at x ?p)"),
+        ("(at r a)", "", "(it is not in `:init`, and every action that adds it already requires it)"),
+        ("(at x d)", "", "`unload` needs (in x ?r) (`:init` contains neither this fact nor (at x ?p)"),
         ("(empty r)", "", "(empty ?r)"),
     ] {
         let found = failure(SITE, &FETCH.replace(right, wrong));
@@ -130,7 +130,7 @@ fn the_resource_that_runs_out_is_named() {
     assert!(found.starts_with("`charge` runs out") && found.contains("(drive r "), "{found}");
     assert!(found.contains("since the charge of r is"), "{found}");
     let found = failure(&SITE.replace("(empty ?r) (at ?b ?p)", "(at ?b ?p)"), FETCH);
-    assert!(found.ends_with("(empty r) does not hold; no action gives it back"), "{found}");
+    assert!(found.ends_with("(empty r) does not hold; no action replenishes it"), "{found}");
 }
 
 #[test]
@@ -149,7 +149,10 @@ fn in_a_large_task_a_resource_that_is_never_renewed_is_named() {
         each(200, "(picked p#)"),
     );
     let found = failure(domain, &problem);
-    assert_eq!(found, "`empty` may run out: no action gives it back, and 199 such facts hold for 200 goals");
+    assert_eq!(
+        found,
+        "`empty` may run out: no action replenishes it, and there are only 199 such facts for 200 goals"
+    );
     // There are fewer ripe plants than goals too, but those are the jobs.
     let found = failure(domain, &problem.replace("(:goal (and", "(:goal (and (picked p0)"));
     assert!(found.starts_with("`empty` may run out"), "{found}");

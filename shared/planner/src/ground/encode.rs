@@ -57,7 +57,7 @@ pub(crate) fn encode(
     let Encoder { mut task, .. } = encoder;
     if let Some(pair) = clash {
         let texts: Vec<String> = pair.iter().map(|&fact| task.fact_text(fact)).collect();
-        task.impossible.push(format!("{} (they exclude each other)", texts.join(" together with ")));
+        task.impossible.push(format!("{} (these facts exclude each other)", texts.join(" together with ")));
     }
     task.goal = goal;
     let mut init = std::mem::take(&mut task.init);

@@ -390,7 +390,7 @@ impl<'a> Builder<'a> {
         }
         let possible = self.condition(u32::MAX, body, 0, &mut binding, &mut lits)?;
         if (!possible || body.never) && self.ground.impossible.is_empty() {
-            self.ground.impossible.push("the goal contradicts itself or what never changes".into());
+            self.ground.impossible.push("the goal contradicts itself or a fact that never changes".into());
         }
         self.ground.goal = self.ground.store(if possible { &lits } else { &[] });
         Ok(())

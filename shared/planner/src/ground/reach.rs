@@ -246,7 +246,7 @@ impl<'a> Fixpoint<'a> {
             });
         }
         if self.steps_left == 0 {
-            return Err(GroundError::TooLarge { what: "steps of joining facts", limit: self.limits.steps });
+            return Err(GroundError::TooLarge { what: "fact-matching steps", limit: self.limits.steps });
         }
         self.conclude(index, &found, count);
         self.instances[index].extend_from_slice(&found);

@@ -205,7 +205,7 @@ impl fmt::Display for Unmet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Unmet::Literal(Literal { atom, holds: true }) => write!(f, "{atom} does not hold"),
-            Unmet::Literal(Literal { atom, holds: false }) => write!(f, "{atom} holds but must not"),
+            Unmet::Literal(Literal { atom, holds: false }) => write!(f, "{atom} is true but must be false"),
             Unmet::Condition(condition) => write!(f, "{condition} does not hold"),
             Unmet::Undefined(function) => write!(f, "{function} has no value"),
             Unmet::NotFinite(expression) => write!(f, "{expression} is not a finite number"),

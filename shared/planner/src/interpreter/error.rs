@@ -58,7 +58,7 @@ pub enum InterpretError {
         predicate: Name,
     },
     /// An axiom that depends on its own negation.
-    #[error("the axioms for `{predicate}` depend on their own negation, so they have no order")]
+    #[error("the axioms for `{predicate}` depend on their own negation, so they cannot be stratified")]
     Unstratified {
         /// One predicate of the circle.
         predicate: Name,
@@ -133,13 +133,13 @@ impl fmt::Display for ActError {
                 write!(f, "{act} has {found} arguments; `{}` takes {expected}", act.action)
             }
             ActError::UnknownObject { act, object, nearest } => {
-                write!(f, "there is no object `{object}`, which {act} names{}", suggestion(nearest))
+                write!(f, "there is no object `{object}` (used in {act}){}", suggestion(nearest))
             }
             ActError::WrongType { act, object, param } => {
                 let types: Vec<&str> = param.types.iter().map(Name::as_str).collect();
                 write!(
                     f,
-                    "`{object}` in {act} is not of the type {} that ?{} needs",
+                    "`{object}` in {act} is not of type {}, as required by ?{}",
                     types.join(" or "),
                     param.name
                 )

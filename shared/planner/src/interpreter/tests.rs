@@ -102,11 +102,8 @@ fn acts_that_name_no_action_are_refused_with_a_suggestion() {
     let mut refused = |text: &str| apply(&interpreter, &mut state, text).expect_err("no such action");
     assert_eq!(refused("(Pikc r1 c1)"), "the domain has no action `Pikc`; did you mean `Pick`?");
     assert_eq!(refused("(Pick r1)"), "(Pick r1) has 1 arguments; `Pick` takes 2");
-    assert_eq!(
-        refused("(Pick r1 c9)"),
-        "there is no object `c9`, which (Pick r1 c9) names; did you mean `c1`?"
-    );
-    assert_eq!(refused("(Pick r1 f1)"), "`f1` in (Pick r1 f1) is not of the type cup that ?x needs");
+    assert_eq!(refused("(Pick r1 c9)"), "there is no object `c9` (used in (Pick r1 c9)); did you mean `c1`?");
+    assert_eq!(refused("(Pick r1 f1)"), "`f1` in (Pick r1 f1) is not of type cup, as required by ?x");
 }
 
 #[test]

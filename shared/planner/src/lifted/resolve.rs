@@ -45,7 +45,7 @@ impl Scope {
         let found = self.visible.iter().rev().find(|(known, _)| known == name);
         found.map(|&(_, slot)| slot).ok_or_else(|| {
             GroundError::Malformed(format!(
-                "the variable `?{name}` is not a parameter and not quantified here"
+                "the variable `?{name}` is neither a parameter nor bound by a quantifier"
             ))
         })
     }

@@ -82,10 +82,10 @@ impl std::fmt::Display for Unsolvable {
                 write!(f, "no sequence of actions can make this part of the goal true: {}", facts.join(", "))
             }
             Unsolvable::Exhausted => {
-                f.write_str("every reachable state was searched and none meets the goal")
+                f.write_str("every reachable state was searched and none satisfies the goal")
             }
             Unsolvable::OnAPart => f.write_str(
-                "what the goal asks for cannot hold together, whatever is done about everything else",
+                "the goal conditions cannot all be true at once, regardless of the rest of the task",
             ),
         }
     }

@@ -37,7 +37,7 @@ pub fn plan_overlapping(
         TemporalOutcome::Unsolvable(Unsolvable::Unreachable(parts)) => Overlap::Unreachable(parts),
         TemporalOutcome::Unsolvable(_) => Overlap::Unreachable(vec![problem.goal.to_string()]),
         TemporalOutcome::NotFound => {
-            Overlap::NotFound("no order of starts and ends that was tried fits the durations")
+            Overlap::NotFound("found no ordering of start and end events that fits the durations")
         }
         TemporalOutcome::GaveUp(reason) => Overlap::GaveUp(reason),
     })

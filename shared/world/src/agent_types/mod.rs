@@ -103,7 +103,7 @@ fn infer_with(files: &[DomainFile], objects: &[TypedName], hierarchy: &Hierarchy
     let mut doubts = Vec::new();
     if is_guess {
         doubts.push(format!(
-            "nothing moves, so the type of the robots is a guess; confirm it with --agent-type {}, or \
+            "nothing in the domain moves, so the robot type was guessed; confirm it with --agent-type {}, or \
              specify other types",
             list(types.iter().collect())
         ));

@@ -33,7 +33,12 @@ impl Observations {
             for (at, keyword) in items.iter().enumerate().filter(|(_, item)| item.is(KEYWORD)) {
                 if !section.has_head(":action") {
                     let help = "add an effect here, and refer to it in `seen_when` in world.toml";
-                    return Err(unsupported(source, keyword.span(), "only an `:action` can observe", help));
+                    return Err(unsupported(
+                        source,
+                        keyword.span(),
+                        "only `:action` allows `:observe`",
+                        help,
+                    ));
                 }
                 let Some(value) = items.get(at + 1).filter(|value| value.is_list()) else {
                     return Err(unsupported(source, keyword.span(), "`:observe` needs a fact", FORM));

@@ -90,7 +90,7 @@ impl Limits<'_> {
         }
         if let Some(literal) = timing.literals.iter().find(|literal| literal.atom.predicate == *self.name) {
             return Err(format!(
-                "cannot be changed by a timed literal, as {} is at {}: use a separate predicate for \
+                "cannot be changed by a timed literal (found {} at time {}): use a separate predicate for \
                  scheduled facts",
                 literal.atom, literal.time
             ));
@@ -112,7 +112,7 @@ impl Limits<'_> {
         for (key, condition) in [("among", among), ("seen_when", seen_when)] {
             if let Some(name) = predicates(condition).find(|name| self.is_derived(name)) {
                 return Err(format!(
-                    "{key}: cannot read the derived predicate `{name}`; inline its definition"
+                    "{key}: the condition cannot use the derived predicate `{name}`; inline its definition"
                 ));
             }
         }

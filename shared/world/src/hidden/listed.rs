@@ -43,7 +43,8 @@ pub(super) fn by_predicate(
         let Some(first) = facts.first().copied().filter(|first| !in_groups.contains(first)) else { continue };
         in_groups.extend(&facts);
         if let [one, other, ..] = Vec::from_iter(facts.intersection(&truth))[..] {
-            let message = format!("two facts of this `oneof` are stated as true, {one} and {other}");
+            let message =
+                format!("{one} and {other} are both true in :init, but this `oneof` allows only one");
             return Err(unsupported(problem, statement.span, message, "state at most one of them in :init"));
         }
         // The only fact of a `oneof` is known.

@@ -57,7 +57,7 @@ impl Declared<'_> {
             let name = &signature.name;
             let seen_when = self.observed(signature).ok_or_else(|| {
                 let why = format!(
-                    "is never seen: add `:observe ({name} ...)` to an action, or set `seen_when` under \
+                    "can never be observed: add `:observe ({name} ...)` to an action, or set `seen_when` under \
                      [hidden.{name}] in world.toml"
                 );
                 self.refusal(world, name, &why)

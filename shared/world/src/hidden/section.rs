@@ -107,7 +107,7 @@ impl Reader<'_> {
         let is_missing = |param: &&TypedName| !term.args.contains(&Term::Variable(param.name.clone()));
         if let Some(param) = self.signature.params.iter().find(is_missing) {
             return Err(format!(
-                "prior: the function lacks `?{}`; use a function that has every parameter of {} among its \
+                "prior: the argument `?{}` is missing; use a function that has every parameter of {} among its \
                  arguments",
                 param.name,
                 self.declaration()
@@ -143,7 +143,7 @@ impl Reader<'_> {
         }
         if !leaves.iter().any(|leaf| matches!(leaf, Condition::Atom(_))) {
             return Err(
-                "seen_when: the condition reads no fact, so no step would reveal anything; add a fact, such \
+                "seen_when: the condition uses no facts, so no step would reveal anything; add a fact, such \
                  as (robot-at ?r ?p)"
                     .into(),
             );

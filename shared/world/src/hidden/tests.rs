@@ -84,13 +84,13 @@ fn mistakes_in_a_section_say_what_to_write() {
         ("'?p'", "'?place'", names),
         ("'(odds ?t ?p)'", "'(odds ?tote ?p)'", names),
         ("'(at ?r ?p)'", "'(at ?r ?place)'", names),
-        ("'(odds ?t ?p)'", "'(size ?t)'", "the function lacks `?p`"),
+        ("'(odds ?t ?p)'", "'(size ?t)'", "`?p` is missing"),
         ("'(odds ?t ?p)'", "'(odd ?t ?p)'", "did you mean `odds`?"),
         ("one_of = '?p'", "", "add `one_of`"),
         ("one_of", "assume = true\none_of", "remove `assume`"),
         ("seen_when = '(at ?r ?p)'", "", "needs `seen_when`"),
         ("'(at ?r ?p)'", "'(and (near ?p) (> (size ?t) 1))'", "cannot compare numbers"),
-        ("'(at ?r ?p)'", "'(= ?p a)'", "reads no fact"),
+        ("'(at ?r ?p)'", "'(= ?p a)'", "uses no facts"),
         ("one_of", "among = '(tote-at ?t ?p)'\none_of", "among: `tote-at` is hidden"),
     ] {
         refused(TOTES, &[(old, new)], expected);
@@ -121,7 +121,7 @@ fn what_is_out_of_scope_is_refused() {
     }
     let derived = (";ACTIONS", "(:derived (near ?p - place) (lane ?p ?p))");
     refused("[hidden.near]\nseen_when = '(at ?r ?p)'", &[derived], "is a derived predicate");
-    refused(TOTES, &[derived, ("'(at ?r ?p)'", "'(near ?p)'")], "seen_when: cannot read the derived");
+    refused(TOTES, &[derived, ("'(at ?r ?p)'", "'(near ?p)'")], "seen_when: the condition cannot use");
 }
 
 #[test]
@@ -226,11 +226,11 @@ fn a_section_may_say_when_listed_facts_are_seen() {
 fn notation_that_is_out_of_scope_is_refused_where_it_stands() {
     let group = "(oneof (tote-at t2 a) (tote-at t2 b))";
     for (init, expected) in [
-        (format!("{group} (or (near a) (near b))"), "`near`, unknown in :init, is never seen"),
+        (format!("{group} (or (near a) (near b))"), "`near`, unknown in :init, can never be observed"),
         (format!("{group} (or (not (tote-at t2 a))) (or (not (tote-at t2 b)))"), "no state satisfies"),
-        (format!("{group} (tote-at t2 a) (tote-at t2 b)"), "two facts of this `oneof`"),
+        (format!("{group} (tote-at t2 a) (tote-at t2 b)"), "allows only one"),
         ("(oneof (near a) (and (near b) (near c)))".into(), "only facts and negated facts"),
-        ("(unknown (near a))".into(), "`near`, unknown in :init, is never seen"),
+        ("(unknown (near a))".into(), "`near`, unknown in :init, can never be observed"),
         ("(unknown (tote-at t2 nowhere))".into(), "problem.pddl:3:24"),
     ] {
         refused("", &[(";ACTIONS", LOOK), (";INIT", &init)], expected);

@@ -85,7 +85,7 @@ impl Map {
         let both_ways = self.lanes.iter().flat_map(|&(from, to)| [(from, to), (to, from)]);
         let linked = reachable(self.places(), both_ways, main);
         let remedy = match linked[apart] {
-            true => "Each edge is one-way, and return edges are missing: add them",
+            true => "Edges are one-way, so add the missing return edges",
             false => "Connect them",
         };
         let option = match inside.iter().filter(|is| **is).count() {

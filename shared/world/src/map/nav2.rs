@@ -23,7 +23,7 @@ pub(super) fn parse(text: &str) -> Result<Map, String> {
     let mut first_frame = None;
     for (number, node) in numbered().filter(|(_, feature)| feature["geometry"]["type"] == "Point") {
         let id = id(node, "id")
-            .ok_or_else(|| format!("feature {number}: a node needs a whole number as `properties.id`"))?;
+            .ok_or_else(|| format!("feature {number}: a node's `properties.id` must be a whole number"))?;
         if index.insert(id, places.len()).is_some() {
             return Err(format!("feature {number}: duplicate node id {id}; give each node a unique id"));
         }
@@ -48,7 +48,7 @@ pub(super) fn parse(text: &str) -> Result<Map, String> {
     for (number, edge) in numbered().filter(|(_, feature)| is_edge(feature)) {
         let name = id(edge, "id").map_or_else(|| format!("feature {number}"), |id| format!("edge {id}"));
         let end = |key: &str| {
-            let missing = || format!("{name} is a line, so it needs a node's id as `properties.{key}`");
+            let missing = || format!("{name} is a line, so `properties.{key}` must be a node id");
             let node = id(edge, key).ok_or_else(missing)?;
             let unknown = || format!("{name}: its `{key}` is {node}, but there is no node {node}");
             index.get(&node).copied().ok_or_else(unknown)

@@ -60,7 +60,10 @@ fn a_robot_that_finds_its_charger_dead_too_late_is_shown_as_stranded_until_the_r
     // By then the team would try the step again.
     team.wait(65_000);
     let reason = team.status().robots[0].reason.clone().unwrap();
-    assert!(reason.ends_with("a refill point that works (kept failing: plug a0)"), "{reason}");
+    assert!(
+        reason.ends_with("a refill point that works (these refills failed repeatedly: plug a0)"),
+        "{reason}"
+    );
     team.submit("far", "(stored pallet1 f3)");
     team.until(|team| team.reason("far").contains("keeps failing"));
     team.repair();

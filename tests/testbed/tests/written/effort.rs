@@ -57,7 +57,7 @@ fn large_hall() -> Team {
 fn is_refuted_at_once(mut team: Team, goal: &str) {
     team.submit("slip", goal);
     team.within(0, |team| team.mission("slip").outcome.is_some());
-    assert!(team.is("slip", State::Blocked) && team.reason("slip").contains("exclude each other"));
+    assert!(team.is("slip", State::Blocked) && team.reason("slip").contains("mutually exclusive"));
     assert!(team.effort < Duration::from_millis(200));
 }
 

@@ -161,7 +161,7 @@ fn a_mission_goes_on_when_either_of_two_hung_doors_is_back() {
     team.within(150, |team| ["east", "west"].iter().all(|door| team.hung().any(|step| step.has(door))));
     // Its load is set down once it counts as cut off.
     team.within(50, |team| {
-        team.reason("crate").contains("waits for what it needs") && team.loads().is_empty()
+        team.reason("crate").contains("waits for something that is unavailable") && team.loads().is_empty()
     });
     let named = if team.reason("crate").contains("east") { "open-door east" } else { "open-door west" };
     team.set_fault(named, Hangs);

@@ -26,7 +26,7 @@ fn an_idle_job_is_told_without_a_formula() {
     team.until(|team| team.status().robots[0].reason.is_some());
     assert_eq!(
         team.status().robots[0].reason.as_deref(),
-        Some("by the idle rule: r1 parked, charge at least 30")
+        Some("following the idle rule: r1 parked, charge at least 30")
     );
 }
 

@@ -143,7 +143,7 @@ fn no_robot_stays_for_the_work_of_a_door() {
     let mut team = care_home();
     stay(&mut team, "(open chapeldoor)");
     team.until(|team| team.mission("stay").outcome.is_some());
-    assert!(team.is("stay", State::Failed) && team.reason("stay").contains("no robot to stay there"));
+    assert!(team.is("stay", State::Failed) && team.reason("stay").contains("no robot can be told to stay"));
 }
 
 #[test]

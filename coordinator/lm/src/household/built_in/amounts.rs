@@ -108,7 +108,7 @@ fn shortfall(
         Amount::Exactly(count)
             if count > taken || count < taken && takes_all && is_only_mention && !is_class =>
         {
-            Some(format!("{taken} would be taken: name the objects"))
+            Some(format!("this would select {taken} of them: name the objects that you mean"))
         }
         _ => None,
     }

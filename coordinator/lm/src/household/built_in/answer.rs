@@ -38,7 +38,7 @@ pub fn answer(
     let understood = best.subtasks.iter().map(|subtask| subtask.text.clone()).collect();
     if !gaps.is_empty() {
         let mut readings = if best.subtasks.is_empty() { Vec::new() } else { vec![best] };
-        let advice = if readings.is_empty() { "" } else { " With --assume the rest is carried out." };
+        let advice = if readings.is_empty() { "" } else { " Use --assume to carry out the rest." };
         readings.extend(doubted.map(|reading| decomposed(*reading)));
         let question = format!("I cannot act on {}. What should be done?{advice}", gaps.join("; "));
         return Answer::Clarify(Clarification { question, understood, not_understood: gaps, readings });
@@ -80,7 +80,11 @@ fn decomposed(
         let there =
             |robot: &String| request.robots.is_empty() || request.robots.iter().any(|r| r.name == *robot);
         for absent in subtask.robots.iter().filter(|robot| !there(robot)) {
-            assumptions.push(format!("there is no {absent}: anyone may do \"{}\"", subtask.text));
+            assumptions.push(format!(
+                "there is no {absent} in the team, so any robot may \
+                do \"{}\"",
+                subtask.text
+            ));
         }
         subtask.robots.retain(there);
     }
@@ -105,8 +109,13 @@ fn unseen(said: &str) -> Option<String> {
         listed(COLOURS, &colour.to_lowercase()).then(|| format!("\"{colour} {}\"", &said[noun.span]))
     });
     let described = Vec::from_iter(described);
-    (!described.is_empty())
-        .then(|| format!("the scene has no colours, so any will do for {}", described.join(", ")))
+    (!described.is_empty()).then(|| {
+        format!(
+            "the scene has no colour information, \
+                     so the colour is ignored in {}",
+            described.join(", ")
+        )
+    })
 }
 
 /// The note on the objects that sub-tasks name, where the instruction would accept others of their type.

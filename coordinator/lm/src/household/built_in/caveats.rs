@@ -52,7 +52,10 @@ impl Caveats {
                 Caveat::Awaited if is_story || names_object || has_word(&said, WISHES) => {}
                 Caveat::Later | Caveat::Awaited => found.times.push(quoted("the work would start now")),
                 Caveat::Withdrawn if nouns(&said[..bytes.start]).is_empty() => {}
-                Caveat::Withdrawn => found.gaps.push(quoted("it may cancel work: say what is left to do")),
+                Caveat::Withdrawn => found.gaps.push(quoted(
+                    "this may cancel part of the work: \
+                     say what is left to do",
+                )),
                 Caveat::Reference => found.doubts.push(quoted("name the object that is meant")),
                 Caveat::Negated => found.gaps.push(quoted("say what is wanted instead")),
                 Caveat::Mentioned => found.gaps.push(quoted("it may be no command")),

@@ -178,7 +178,11 @@ fn restricted(wish: &Wish, tool: &str, class: &[&str], wishes: &[Wish], room: &R
                 ban("SwitchOn", switch_of(other), None);
             }
             (true, true) if same().any(|it| needs(it, other, room)) => {
-                notes.push(format!("{} may also be heated by the {other}, which it needs", wish.kind));
+                notes.push(format!(
+                    "{} may also be heated by the {other}, since \
+                     the task requires both",
+                    wish.kind
+                ));
             }
             (true, true) => {
                 // Something else needs it, so only this object is kept off it and out of its cookware.
@@ -190,15 +194,21 @@ fn restricted(wish: &Wish, tool: &str, class: &[&str], wishes: &[Wish], room: &R
                 }
             }
             (false, false) => ban("PickupObject", other, None),
-            (false, true) => {
-                notes.push(format!("either knife may slice {}, since both are needed", wish.kind))
-            }
+            (false, true) => notes.push(format!(
+                "either knife may be used to slice {}, since \
+                     the task needs both knives",
+                wish.kind
+            )),
         }
     }
     let other_cookware = COOKWARE.iter().filter(|other| COOKWARE.contains(&tool) && **other != tool);
     for &other in other_cookware.filter(|other| room.accepts(other, &wish.kind)) {
         if is_goal(other) || same().any(|it| it.appliance == Some(other)) {
-            notes.push(format!("{} may also be heated in the {other}, which it needs", wish.kind));
+            notes.push(format!(
+                "{} may also be heated in the {other}, since \
+                     the task requires both",
+                wish.kind
+            ));
         } else {
             ban("PutObject", other, Some(&wish.kind));
         }

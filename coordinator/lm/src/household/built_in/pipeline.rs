@@ -88,7 +88,7 @@ impl Pipeline<'_> {
         (is_means && !refers && clauses(purpose).len() == 1 && self.plain(purpose).is_none()).then(|| {
             let text = format!("{}{means}", " ".repeat(start));
             let mut reading = self.plain(&text).unwrap_or_else(|| self.checked(text));
-            reading.notes.push(format!("\"{}\" only states the purpose", purpose.trim()));
+            reading.notes.push(format!("\"{}\" is treated as a purpose, not as a command", purpose.trim()));
             reading
         })
     }
@@ -204,7 +204,7 @@ fn take_landmarks(text: &mut String) -> Vec<String> {
         if between.iter().any(|word| listed("nearest closest", word))
             && between.iter().all(|word| listed("that which is nearest closest to the", word))
         {
-            notes.push(format!("\"{}\" is ignored: positions are not known", text[span.clone()].trim()));
+            notes.push(format!("\"{}\" is ignored: object positions are unknown", text[span.clone()].trim()));
             blank(text, &span);
         }
     }

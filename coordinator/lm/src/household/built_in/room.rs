@@ -77,7 +77,7 @@ impl<'a> Room<'a> {
 
     /// Says that there are fewer objects of a type than are wanted.
     pub fn shortage(&self, kind: &str, wanted: usize) -> String {
-        format!("{}: there are {} here, not {wanted}", spaced(kind), self.all(kind).len())
+        format!("{}: {} found here, but {wanted} requested", spaced(kind), self.all(kind).len())
     }
 
     /// The type of an object; a type's own name.

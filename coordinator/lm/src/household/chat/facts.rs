@@ -92,7 +92,7 @@ fn parse(body: &str, format: Format, room: &Room<'_>) -> Result<(ByPart, Vec<Str
         let lists = answer.values_mut().filter_map(Value::as_array_mut).filter(|_| format >= Format::V7);
         for facts in lists {
             if facts.len() > MOST_SUBTASKS {
-                return Err(format!("give at most {MOST_SUBTASKS} facts"));
+                return Err(format!("too many facts: the limit is {MOST_SUBTASKS}"));
             }
             let expanded: Result<Vec<_>, _> = facts.iter().map(|fact| goals::expanded(fact, room)).collect();
             *facts = repairs::distinct(&expanded?, room);
@@ -109,10 +109,14 @@ fn parse(body: &str, format: Format, room: &Room<'_>) -> Result<(ByPart, Vec<Str
 /// the later requests in its cassettes expect.
 pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Result<Facts, Vec<String>> {
     let (room, v3) = (Room::of(request), format == Format::V3);
-    let (facts, unused) =
-        parse(body, format, &room).map_err(|why| vec![format!("not the format asked for: {why}")])?;
+    let (facts, unused) = parse(body, format, &room).map_err(|why| {
+        vec![format!(
+            "the answer is not in the requested \
+            format: {why}"
+        )]
+    })?;
     if facts.values().flatten().count() > MOST_SUBTASKS {
-        return Err(vec![format!("give at most {MOST_SUBTASKS} facts")]);
+        return Err(vec![format!("too many facts: the limit is {MOST_SUBTASKS}")]);
     }
     let robots: Vec<String> = request.robots.iter().map(|robot| robot.name.clone()).collect();
     let (mut all, mut stages, mut errors) = (Facts { unused, ..Facts::default() }, Vec::new(), Vec::new());
@@ -124,7 +128,7 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
         let mut own = Facts::default();
         match facts.get(&number.to_string()).map(Vec::as_slice) {
             Some([]) if !v3 => own.reading.notes.push(format!("\"{}\" asks for nothing", part.text)),
-            None | Some([]) => errors.push(format!("\"{number}\": there is no fact for this part")),
+            None | Some([]) => errors.push(format!("\"{number}\": the answer has no facts for this part")),
             Some(said) => {
                 let failures =
                     said.iter().filter_map(|fact| fact.add_to(&mut own, part, request, &room, format).err());
@@ -161,7 +165,7 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
     // The user's answers may take any part of the instruction back.
     if format >= Format::V7 && Check::Unkept.is_on() && split(&request.instruction).1.is_empty() {
         let unkept = amounts::unkept(&all.reading.wishes, &request.instruction, &room);
-        all.doubts.extend(unkept.iter().map(|amount| format!("the answer does not keep {amount}")));
+        all.doubts.extend(unkept.iter().map(|amount| format!("the answer does not account for {amount}")));
     }
     Ok(all)
 }
@@ -171,7 +175,7 @@ fn member(typed: &str, request: &Request) -> Result<String, String> {
     let mut name = typed.to_owned();
     spelt(&mut name, request.robots.iter().map(|robot| robot.name.as_str()));
     let is_member = request.robots.iter().any(|robot| robot.name == name);
-    if is_member { Ok(name) } else { Err(format!("{typed:?} is no robot of the team")) }
+    if is_member { Ok(name) } else { Err(format!("{typed:?} is not a robot in the team")) }
 }
 
 impl Fact {
@@ -180,8 +184,8 @@ impl Fact {
             Some(many) if many == "all" => Ok(Count::All),
             Some(many) => match many.parse() {
                 Ok(count @ 1..=MOST) => Ok(Count::Some(count)),
-                Ok(_) => Err(format!("many: give 1 to {MOST}, or \"all\"")),
-                Err(_) => Err(format!("many: {many:?} is no number")),
+                Ok(_) => Err(format!("many: expected a number from 1 to {MOST}, or \"all\"")),
+                Err(_) => Err(format!("many: {many:?} is not a number")),
             },
             None => Ok(Count::Some(1)),
         }
@@ -195,20 +199,19 @@ impl Fact {
         room: &Room<'_>,
         format: Format,
     ) -> Result<(), String> {
-        let (reading, v3) = (&mut facts.reading, format == Format::V3);
+        let reading = &mut facts.reading;
         let known = |typed: &String| {
             let mut name = typed.clone();
             spelt(&mut name, room.kinds().chain(request.objects.iter().map(|object| object.name.as_str())));
             if room.all(&name).is_empty() {
                 let kinds = room.kinds().collect();
-                Err(format!("{typed:?} is no type of this room{}", nearest(typed, &kinds)))
+                Err(format!("{typed:?} is not an object type in this room{}", nearest(typed, &kinds)))
             } else {
                 Ok(name)
             }
         };
-        let advise = |problem: String, choices: Vec<&str>| {
-            if v3 { problem } else { format!("{problem}; possible: {}", choices.join(", ")) }
-        };
+        let advise =
+            |problem: String, choices: Vec<&str>| format!("{problem}; possible: {}", choices.join(", "));
         let wish = |kind: String, states: States, place: Option<String>| -> Result<Wish, String> {
             Ok(Wish {
                 count: self.count()?,
@@ -226,7 +229,7 @@ impl Fact {
                 let basin = known(&format!("{place}Basin")).ok().filter(|_| !room.accepts(place, &thing));
                 let place = basin.map_or_else(|| known(place), Ok)?;
                 if !room.accepts(&place, &thing) {
-                    let problem = format!("a {} does not go in or on a {}", spaced(&thing), spaced(&place));
+                    let problem = format!("a {} cannot be put in or on a {}", spaced(&thing), spaced(&place));
                     return Err(advise(
                         problem,
                         room.kinds().filter(|place| room.accepts(place, &thing)).collect(),
@@ -270,10 +273,14 @@ impl Fact {
                     || self.note.is_some()
                     || self.idle.is_some()
                     || self.within.is_some() => {}
-            _ => return Err("a fact is put and in, make and be, or never and object".to_owned()),
+            _ => {
+                return Err("a fact must have exactly one of these pairs of keys: `put` and `in`, `make` \
+                and `be`, or `never` and `object`"
+                    .to_owned());
+            }
         }
         if self.never.is_none() && self.robots.as_ref().is_some_and(|robots| !robots.is_empty()) {
-            return Err("only a fact with never has robots".to_owned());
+            return Err("`robots` is only allowed in a fact that has `never`".to_owned());
         }
         if let Some(robot) = &self.idle {
             let robots = vec![member(robot, request)?];
@@ -282,7 +289,7 @@ impl Fact {
         }
         if let Some(steps) = self.within {
             if !(1.0..=1e6).contains(&steps) {
-                return Err("within: give 1 to 1000000 steps".to_owned());
+                return Err("within: expected a number of steps from 1 to 1000000".to_owned());
             }
             facts.deadline = facts.deadline.into_iter().chain([steps as u32]).min();
         }

@@ -178,7 +178,7 @@ pub fn expanded(fact: &Value, room: &Room<'_>) -> Result<Value, String> {
         return Ok(fact.clone());
     };
     if goal.eq_ignore_ascii_case(IMPOSSIBLE) {
-        return Ok(json!({"ask": "the language model finds it impossible here"}));
+        return Ok(json!({"ask": "the language model considers this impossible in this scene"}));
     }
     let is_count =
         |word: &str| ["all", "another"].iter().any(|it| same(it, word)) || word.parse::<u64>().is_ok();
@@ -194,7 +194,11 @@ pub fn expanded(fact: &Value, room: &Room<'_>) -> Result<Value, String> {
             kind if place.is_some_and(|place| same(kind, place) || same(object, place)) => {
                 place = Some(object)
             }
-            _ => return Err(format!("which: {object:?} is neither the thing nor the place of {goal:?}")),
+            _ => {
+                return Err(format!(
+                    "which: {object:?} matches neither the object nor the place in {goal:?}"
+                ));
+            }
         }
     }
     let counts = [

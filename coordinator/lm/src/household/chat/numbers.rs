@@ -44,5 +44,5 @@ pub fn schema_of(values: Vec<Value>) -> Value {
 
 /// The JSON object in an answer.
 pub fn object(text: &str) -> Result<&str, Vec<String>> {
-    json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])
+    json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])
 }

@@ -22,12 +22,12 @@ pub fn schema(plans: usize, format: Format) -> Value {
 /// For each plan those that it waits for, counted from 0, or what is wrong with the answer.
 pub fn read(text: &str, plans: usize, format: Format) -> Result<Vec<Vec<usize>>, Vec<String>> {
     let said: BTreeMap<String, Vec<String>> = serde_json::from_str(object(text)?)
-        .map_err(|error| vec![format!("not the format asked for: {error}")])?;
+        .map_err(|error| vec![format!("the answer is not in the requested format: {error}")])?;
     let number =
         |text: &String| text.parse::<usize>().ok().filter(|n| (1..=plans).contains(n)).map(|n| n - 1);
     let waits_for = |plan: usize| -> Result<Vec<usize>, Vec<String>> {
         let said = said.get(&(plan + 1).to_string()).map(Vec::as_slice).unwrap_or_default();
-        let wrong = || vec![format!("\"{}\": give numbers from 1 to {plans}", plan + 1)];
+        let wrong = || vec![format!("\"{}\": expected plan numbers from 1 to {plans}", plan + 1)];
         let mut earlier: Vec<usize> = said.iter().map(number).collect::<Option<_>>().ok_or_else(wrong)?;
         // A small model lists a plan as waiting for itself. Asked to repair that, it drops the right entries
         // too, so the wrong one is removed here.

@@ -94,14 +94,18 @@ pub fn bounded_schema(request: &Request, quotations: bool) -> Value {
 
 /// The parts in an answer, or what is wrong with it.
 pub fn read(body: &str, request: &Request) -> Result<Vec<Part>, Vec<String>> {
-    let wire: Wire =
-        serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
+    let wire: Wire = serde_json::from_str(body).map_err(|error| {
+        vec![format!(
+            "the answer is not in the requested \
+            format: {error}"
+        )]
+    })?;
     if wire.parts.is_empty() || wire.parts.len() > MOST {
-        return Err(vec![format!("parts: {} of them; give 1 to {MOST}", wire.parts.len())]);
+        return Err(vec![format!("parts: found {}, but expected 1 to {MOST}", wire.parts.len())]);
     }
     if (1..).zip(&wire.parts).any(|(own, part)| part.after.iter().any(|earlier| !(1..own).contains(earlier)))
     {
-        return Err(vec!["after: give numbers of earlier parts, counted from 1".to_owned()]);
+        return Err(vec!["after: expected the numbers of earlier parts (the first part is 1)".to_owned()]);
     }
     let mut from = 0;
     let part = |part: WirePart| {

@@ -127,7 +127,11 @@ impl Never {
             return (!self.robots.is_empty()).then(|| Assumption::Widened.encode(format!("taking {object}")));
         }
         let item = self.item.as_ref().filter(|_| self.verb != "put")?;
-        Some(Assumption::Widened.encode(format!("\"{}\" for {object}, and not only with {item}", self.verb)))
+        Some(Assumption::Widened.encode(format!(
+            "\"{}\" for {object} in all cases, \
+                     not only with {item}",
+            self.verb
+        )))
     }
 }
 

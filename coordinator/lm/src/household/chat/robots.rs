@@ -169,8 +169,12 @@ impl<'a> Allocation<'a> {
 
     /// The reading with the robots of an answer, or what they cannot do.
     pub fn read(&self, body: &str) -> Result<Decomposition, Vec<String>> {
-        let said: BTreeMap<String, Vec<String>> =
-            serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
+        let said: BTreeMap<String, Vec<String>> = serde_json::from_str(body).map_err(|error| {
+            vec![format!(
+                "the answer is not in the requested \
+                format: {error}"
+            )]
+        })?;
         let mut allocated = self.reading.clone();
         for (number, subtask) in (1..).zip(&mut allocated.subtasks) {
             let crews = said.get(&number.to_string()).into_iter().flatten();
@@ -195,7 +199,7 @@ impl<'a> Allocation<'a> {
     fn objection(&self, at: usize, robots: &[String], is_beyond: bool) -> Option<String> {
         let crew = Vec::from_iter(self.request.robots.iter().filter(|robot| robots.contains(&robot.name)));
         if crew.len() < robots.len().max(1) {
-            return Some("name robots of the team".to_owned());
+            return Some("name at least one robot, and only robots that are in the team".to_owned());
         }
         let Needs { mut skills, carried } = self.needs(at);
         skills.retain(|skill| !crew.iter().any(|robot| has(robot, skill)));
@@ -208,7 +212,7 @@ impl<'a> Allocation<'a> {
         let what = match carried.iter().find(|name| self.mass(name) > lifted) {
             _ if !skills.is_empty() => format!("do {}", Vec::from_iter(skills).join(", ")),
             Some(name) => format!("lift {name}, which weighs {} kg", self.mass(name)),
-            None => "do it: name others, or more".to_owned(),
+            None => "do this sub-task: choose different robots, or add more".to_owned(),
         };
         Some(format!("{} cannot {what}", robots.join(" and ")))
     }

@@ -113,7 +113,7 @@ impl<'a> SecondReader<'a> {
         // A repetition is spelt out by goals that later ones undo.
         let is_done_once = reading.subtasks.iter().all(|subtask| subtask.lasting);
         let lost = if answers.is_empty() { caveats::shortfalls(text, is_done_once) } else { Vec::new() };
-        lost.iter().map(|words| format!("it does not keep {words}")).collect()
+        lost.iter().map(|words| format!("the answer does not account for {words}")).collect()
     }
 
     /// Adds the prohibitions that only the built-in model has read.

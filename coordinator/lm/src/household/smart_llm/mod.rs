@@ -133,7 +133,12 @@ pub fn script(answer: &str, request: &Request) -> Result<Script, String> {
     match json_in(answer).get("steps") {
         Some(listed) => {
             let listed: Result<Vec<ScriptStep>, _> = serde_json::from_value(listed.clone());
-            steps.add_listed(listed.map_err(|error| format!("not the format asked for: {error}"))?)?;
+            steps.add_listed(listed.map_err(|error| {
+                format!(
+                    "the answer is not in the requested \
+                format: {error}"
+                )
+            })?)?;
         }
         None => program::follow(&lines(answer), request, &mut steps)?,
     }
@@ -185,12 +190,12 @@ mod tests {
     fn other_code_is_refused_with_its_line() {
         let (request, deep) = (kitchen(""), "[".repeat(10_000));
         for (code, why) in [
-            ("import os\nos.system('true')", "line 2: os.system is no skill"),
+            ("import os\nos.system('true')", "line 2: os.system is neither a skill"),
             ("def f():\n  f()\nf()", "too deeply"),
             ("while True:\n  pass", "line 1"),
             ("GoToObject(robots[2], 'Egg')", "no entry 2"),
-            ("GoToObject(robots[0], 'Yacht')", "\"Yacht\" is no object"),
-            ("def f(team):\n  GoToObject(team, 'Egg')", "no skill is called"),
+            ("GoToObject(robots[0], 'Yacht')", "\"Yacht\" is not an object"),
+            ("def f(team):\n  GoToObject(team, 'Egg')", "never calls a skill"),
             (&deep, "line 1"),
         ] {
             let error = shown(code, &request).unwrap_err();

@@ -62,7 +62,7 @@ fn value(expression: &Expression, variables: &Variables) -> Result<Value, String
                     Value::Robots(robots) if team.len() < MOST_CALLS && robots.len() < MOST_CALLS => {
                         team.extend(robots)
                     }
-                    _ => return Err("a list is a team of robots".into()),
+                    _ => return Err("a list must be a team of robots".into()),
                 }
             }
             Ok(Value::Robots(team))
@@ -87,7 +87,10 @@ fn thread(name: &str, arguments: &[Expression], variables: &Variables) -> Result
         Some(Expression::Name(target)) if name.ends_with("Thread") && !is_nested => {
             Ok(Value::Thread(target.clone(), given, 0))
         }
-        _ => Err(format!("{name} gives no value: write threading.Thread(target=FUNCTION, args=(TEAM,))")),
+        _ => Err(format!(
+            "{name} does not return a value: use \
+            threading.Thread(target=FUNCTION, args=(TEAM,))"
+        )),
     }
 }
 
@@ -114,7 +117,9 @@ impl<'p> Interpreter<'p, '_, '_> {
                 Expression::Named(name, inner) => {
                     variables.insert(name.clone(), value(inner, &variables).map_err(located)?);
                 }
-                _ => return Err(located("write only functions, calls and threads".into())),
+                _ => {
+                    return Err(located("only function definitions, calls and threads are supported".into()));
+                }
             }
         }
         Ok(now)
@@ -143,7 +148,7 @@ impl<'p> Interpreter<'p, '_, '_> {
     fn call(&mut self, name: &str, given: &[Value], variables: &Variables, now: u32) -> Result<u32, String> {
         self.calls += 1;
         if self.depth > DEEPEST || self.calls > MOST_CALLS {
-            return Err("functions call each other too deeply or too often".into());
+            return Err("function calls are nested too deeply, or there are too many calls".into());
         }
         let Some(&(parameters, body)) = self.functions.get(name) else {
             let team = if let Some(Value::Robots(team)) = given.first() { &team[..] } else { &[] };

@@ -46,9 +46,9 @@ impl<'r> Steps<'r> {
 
     pub fn finish(self) -> Result<Script, String> {
         match self.steps.len() {
-            0 => Err("no skill is called: call each function with its robots".into()),
+            0 => Err("the program never calls a skill: call each function with its robots".into()),
             1..=MOST_STEPS => Ok(Script { steps: self.steps }),
-            count => Err(format!("steps: {count} of them; at most {MOST_STEPS}")),
+            count => Err(format!("steps: found {count}, but the limit is {MOST_STEPS}")),
         }
     }
 
@@ -73,14 +73,14 @@ impl<'r> Steps<'r> {
     /// Adds a call of a skill by a robot or a team at the time `now`, and returns when it ends.
     pub fn add(&mut self, name: &str, team: &[usize], args: &[String], now: u32) -> Result<u32, String> {
         let skill = SKILLS.into_iter().find(|skill| same(skill, name));
-        let skill = skill.ok_or_else(|| format!("{name} is no skill and no function"))?;
+        let skill = skill.ok_or_else(|| format!("{name} is neither a skill nor a defined function"))?;
         let is_skilled = |at: usize| self.request.robots[at].skills.iter().any(|own| own == skill);
         let needs_load = ["PutObject", "ThrowObject", "DropHandObject", "SliceObject"].contains(&skill);
         let actor = team
             .iter()
             .copied()
             .min_by_key(|&at| (!is_skilled(at), needs_load != self.robots[at].holds.is_some()));
-        let actor = actor.ok_or_else(|| format!("the first argument of {skill} is a robot"))?;
+        let actor = actor.ok_or_else(|| format!("the first argument of {skill} must be a robot"))?;
         let object = match args.first() {
             Some(name) => self.object(name, actor, ["GoToObject", "PickupObject"].contains(&skill))?,
             None => self.robots[actor].holds.ok_or_else(|| format!("{skill} needs an object"))?,
@@ -120,7 +120,7 @@ impl<'r> Steps<'r> {
         let is_held = |it: &ObjectView| self.robots[robot].holds.is_some_and(|held| held.name == it.name);
         let best =
             meant.min_by_key(|it| (!is_held(it), self.moved.contains_key(it.name.as_str()) == is_fetched));
-        best.ok_or_else(|| format!("{name:?} is no object of this scene"))
+        best.ok_or_else(|| format!("{name:?} is not an object in this scene"))
     }
 
     fn step(&mut self, robot: usize, action: &str, args: &[&str], now: u32) -> u32 {

@@ -54,8 +54,12 @@ pub fn parse(code: &str) -> Result<Vec<Statement>, String> {
         let head = text.strip_prefix("def ");
         let mut rest = head.map_or(text.as_str(), |head| head.trim_end().trim_end_matches(':'));
         let expression = expression(&mut rest, 0).filter(|_| rest.trim().is_empty());
-        let expression =
-            expression.ok_or_else(|| format!("line {line}: write only functions, calls and threads"))?;
+        let expression = expression.ok_or_else(|| {
+            format!(
+                "line {line}: only function definitions, calls and threads \
+                are supported"
+            )
+        })?;
         let indent = first.len() - first.trim_start().len();
         statements.push(Statement { line, indent, is_definition: head.is_some(), expression });
     }

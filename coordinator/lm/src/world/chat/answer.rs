@@ -107,7 +107,8 @@ impl Extension {
         let start = instruction.to_ascii_lowercase().find(&text).filter(|_| !text.is_empty());
         let start = start.ok_or_else(|| {
             format!(
-                "\"extent\": the instruction has no words \"{}\"; quote it, or leave the entry out",
+                "\"extent\": the instruction does not contain \"{}\"; quote the instruction exactly, or \
+                    omit the entry",
                 self.text
             )
         })?;
@@ -329,13 +330,17 @@ impl Prompt<'_> {
         probabilities: &Probabilities,
         trust: Trust,
     ) -> Result<Checked<Ranked>, Vec<String>> {
-        let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
+        let body = json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])?;
         let body = &match self.is_legacy() {
             true => body.to_owned(),
             false => self.expanded(text).map_err(|error| vec![error])?.to_string(),
         };
-        let mut answer: Answer =
-            serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
+        let mut answer: Answer = serde_json::from_str(body).map_err(|error| {
+            vec![format!(
+                "the answer is not in the requested \
+                format: {error}"
+            )]
+        })?;
         answer.tidy();
         let (mut draft, mut errors) = (Draft::default(), Vec::new());
         // The indices of each step's goals, and the stage that "then" waits for.
@@ -354,9 +359,9 @@ impl Prompt<'_> {
         for fact in &answer.always {
             match self.condition(fact) {
                 Ok(condition) if self.state().holds(&condition) => draft.meaning.invariants.push(condition),
-                Ok(condition) => {
-                    draft.gaps.push(format!("{condition} at all times (it is not known to hold now)"))
-                }
+                Ok(condition) => draft
+                    .gaps
+                    .push(format!("{condition} at all times (it is not known to be true at present)")),
                 Err(error) => errors.push(error),
             }
         }
@@ -410,7 +415,8 @@ impl Prompt<'_> {
                             Check::Unkept.run(|| unkept(self, &meaning, &answer.unused, is_conditional));
                         if self.style.is_large() {
                             notes.extend(
-                                lost.iter().map(|doubt| format!("check the chat model's reading: {doubt}")),
+                                lost.iter()
+                                    .map(|doubt| format!("check the chat model's interpretation: {doubt}")),
                             );
                         } else {
                             doubts.extend(lost);
@@ -451,7 +457,7 @@ impl Prompt<'_> {
         for number in &step.after {
             let goals = number.checked_sub(1).and_then(|at| earlier.get(at));
             after.extend(goals.ok_or_else(|| {
-                format!("\"{text}\": step {number} is no earlier step; list the steps in their order")
+                format!("\"{text}\": step {number} is not an earlier step; list the steps in execution order")
             })?);
         }
         let robots = self.bound(self.robots(&step.robots)?);
@@ -473,7 +479,8 @@ impl Prompt<'_> {
         };
         if let Some((_, goal)) = goals.iter().enumerate().find(is_repeated) {
             return Err(format!(
-                "one object would meet {goal} twice; use \"count\" over a fact with \"all TYPE\""
+                "{goal} appears twice, so a single object would satisfy both; use \"count\" on a \
+                    fact with \"all TYPE\""
             ));
         }
         let goal = all(goals);
@@ -494,7 +501,7 @@ impl Prompt<'_> {
             let able =
                 Vec::from_iter(vocabulary.robots.iter().filter(can).take(MOST_SUGGESTED).map(Name::as_str));
             return Err(format!(
-                "\"{text}\": {} cannot bring {part} about; allocate it to {}",
+                "\"{text}\": {} cannot achieve {part}; allocate it to {}",
                 step.allocated.join(" and "),
                 if able.is_empty() { "another robot".to_owned() } else { able.join(" or ") }
             ));
@@ -530,7 +537,7 @@ impl Prompt<'_> {
     fn never(&self, never: &Never, draft: &mut Draft) -> Result<(), String> {
         let (vocabulary, robots) = (self.request.vocabulary, self.robots(&never.robots)?);
         if never.is_widened {
-            let note = format!("{} is kept from all the work of that sentence", joined(&robots));
+            let note = format!("{} is excluded from all the work in that sentence", joined(&robots));
             draft.meaning.assumptions.push(Assumption::Widened.encode(note));
         }
         never.facts.iter().try_for_each(|fact| self.forbid(&never.text, fact, &robots, draft))?;
@@ -540,8 +547,12 @@ impl Prompt<'_> {
                 continue;
             }
             let schema = vocabulary.domain.actions.iter().find(|known| known.name == action.as_str());
-            let schema = schema
-                .ok_or_else(|| format!("`{action}` is no action; \"*\" needs \"robots\" and no \"args\""))?;
+            let schema = schema.ok_or_else(|| {
+                format!(
+                    "`{action}` is not a known action; to use \"*\", specify \"robots\" \
+                    and omit \"args\""
+                )
+            })?;
             let mut pattern = Forbidden::new(schema.name.clone(), vec![None; schema.params.len()]);
             for (at, arg) in (1..).zip(args).filter(|(_, arg)| *arg != "*") {
                 let fits = schema
@@ -621,7 +632,7 @@ impl Prompt<'_> {
         parts.sort_by_cached_key(|part| (!self.state().holds(part), !can_be(part)));
         let chosen = parts
             .get(..count)
-            .ok_or_else(|| format!("\"count\" is {count}, but \"of\" has {} facts", parts.len()))?;
+            .ok_or_else(|| format!("\"count\" is {count}, but \"of\" lists only {} facts", parts.len()))?;
         Ok(all(chosen.iter().copied().cloned()))
     }
 
@@ -643,7 +654,8 @@ impl Prompt<'_> {
                 };
                 match test.leaves().into_iter().find(is_unknown) {
                     Some(leaf) => Err(format!(
-                        "{leaf} cannot be evaluated now; name the objects, or list the clause as unclear"
+                        "{leaf} cannot be evaluated in the current state; \
+                            name the objects, or list the clause as unclear"
                     )),
                     None if self.state().holds(test) => self.decided(goal),
                     None => Ok(Condition::TRUE),
@@ -682,7 +694,7 @@ impl Prompt<'_> {
         match errors(check_problem(domain, &problem, &Source::new("goal", text))) {
             found if !found.is_empty() => Err(found),
             _ if vocabulary.objects.size(&problem.goal) > MOST_LEAVES => {
-                Err(format!("{text}: its quantifiers make too many facts"))
+                Err(format!("{text}: its quantifiers expand to too many facts"))
             }
             _ => Ok(problem.goal),
         }

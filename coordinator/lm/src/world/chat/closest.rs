@@ -32,9 +32,15 @@ impl Prompt<'_> {
             self.goals.commands.iter().filter_map(|(command, slots)| closest_form(&text, command, slots));
         let all = commands.chain(self.modifiers.iter().map(|(text, _)| text.clone()));
         let closest = all.min_by_key(|it| distance(&text, &it.to_lowercase()));
-        let advice = closest.map(|it| format!(" The closest is \"{it}\"; use it only if it means the same."));
+        let advice = closest.map(|it| {
+            format!(
+                " The closest match is \"{it}\"; use it only if it has the \
+            same meaning."
+            )
+        });
         format!(
-            "\"{entry}\" is not a command of this world.{} If the world has nothing with that meaning, answer \"impossible\"",
+            "\"{entry}\" is not a command in this world.{} If no command has that \
+                meaning, answer \"impossible\"",
             advice.unwrap_or_default()
         )
     }

@@ -42,7 +42,7 @@ fn set_deadline(steps: &mut [Value], entry: &Value, at: usize, named: &BTreeSet<
     let is_named =
         steps.get(at).is_some_and(|step| names_in(&step["goal"].to_string()).any(|it| named.contains(&it)));
     for at in if !is_named || meant.is_empty() || meant.contains(&at) { vec![at] } else { meant } {
-        let step = steps.get_mut(at).ok_or("a time must follow the command that it is for")?;
+        let step = steps.get_mut(at).ok_or("a time must follow the command that it applies to")?;
         step["within"] = entry["within"].clone();
     }
     Ok(())
@@ -81,9 +81,14 @@ impl Prompt<'_> {
 
     /// The answer in its full form, or what is wrong with it. Entries that have that form stay as they are.
     pub fn expanded(&self, text: &str) -> Result<Value, String> {
-        let body = json_part(text).ok_or("the answer holds no JSON object")?;
+        let body = json_part(text).ok_or("the answer contains no JSON object")?;
         let answer = serde_json::from_str::<Map<String, Value>>(body);
-        let mut answer = Value::Object(answer.map_err(|error| format!("not the format asked for: {error}"))?);
+        let mut answer = Value::Object(answer.map_err(|error| {
+            format!(
+                "the answer is not in the requested \
+            format: {error}"
+            )
+        })?);
         let Some(mut entries) = answer.get_mut("steps").and_then(Value::as_array_mut).map(std::mem::take)
         else {
             return Ok(answer);
@@ -196,7 +201,11 @@ impl Prompt<'_> {
             }
         }
         if next.as_object().is_some_and(|keys| keys.keys().any(|key| key != "then")) {
-            return Err("robots, a time or an order must follow the command that they are for".to_owned());
+            return Err(
+                "an entry for robots, a time or an ordering must follow the command that it applies \
+                to"
+                .to_owned(),
+            );
         }
         for (entry, at) in deadlines {
             set_deadline(

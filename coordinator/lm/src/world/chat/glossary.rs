@@ -48,9 +48,13 @@ pub fn schema() -> Value {
 
 /// The two tables as TOML, with what the world has in them already; or what is wrong with the answer.
 pub fn read(text: &str, vocabulary: &Vocabulary) -> Result<String, Vec<String>> {
-    let body = json_part(text).ok_or_else(|| vec!["the answer holds no JSON object".to_owned()])?;
-    let answer: Answer =
-        serde_json::from_str(body).map_err(|error| vec![format!("not the format asked for: {error}")])?;
+    let body = json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])?;
+    let answer: Answer = serde_json::from_str(body).map_err(|error| {
+        vec![format!(
+            "the answer is not in the requested \
+            format: {error}"
+        )]
+    })?;
     let known_names =
         vocabulary.aliases.iter().flat_map(|(term, all)| all.iter().map(move |word| (term.as_str(), word)));
     let known_phrases =

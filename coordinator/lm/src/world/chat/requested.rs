@@ -40,7 +40,7 @@ impl Unrequested {
     /// As an objection to the answer.
     pub fn doubt(&self) -> String {
         match self {
-            Self::Quotation(words) => format!("the instruction has no words \"{words}\""),
+            Self::Quotation(words) => format!("the instruction does not contain \"{words}\""),
             Self::Phrase(words) => {
                 format!("nothing in this world matches \"{words}\", so that may be impossible")
             }
@@ -53,7 +53,9 @@ impl Unrequested {
         match self {
             Self::Quotation(words) => format!("the chat model added \"{words}\""),
             Self::Phrase(words) => {
-                format!("the chat model interpreted \"{words}\", which is not a name in this world")
+                format!(
+                    "the chat model guessed the meaning of \"{words}\", which is not a name in this world"
+                )
             }
             Self::Goal { clause, goal } => interpreted(clause, goal),
         }
@@ -131,10 +133,11 @@ impl Prompt<'_> {
         let verb = || Some(&self.wanted(meaning).find(|it| self.is_unsaid_work(it))?.verb);
         let note = match self.style.is_large() {
             true if foreign(text).is_some() => TRANSLATED.to_owned(),
-            true => format!("\"{}\" is the chat model's word for what was asked", verb()?),
+            true => format!("\"{}\" is how the chat model interpreted the request", verb()?),
             false if probabilities.is_reliable() => return None,
             false => format!(
-                "\"{}\" is the chat model's word, and the server returned no probabilities to verify it",
+                "\"{}\" is how the chat model interpreted the request, and the server returned no \
+                 probabilities to verify it",
                 verb()?
             ),
         };

@@ -86,7 +86,7 @@ pub fn same_for(request: &WorldRequest<'_>, last: &Meaning, new: &BTreeSet<Name>
     let is_restricted =
         banned.chain(last.invariants.iter().flat_map(objects_in)).any(|name| old.contains(name));
     let names = Vec::from_iter(new.iter().map(Name::as_str)).join(" and ");
-    match Ranked::asking(format!("What of the last mission shall be done for {names}?"), readings) {
+    match Ranked::asking(format!("Which part of the last mission should I repeat for {names}?"), readings) {
         Ranked::Clarify(_, mut readings) if readings.len() == 1 && is_covered && !is_restricted => {
             Ranked::Understood(readings.remove(0))
         }
@@ -138,14 +138,14 @@ pub fn back(
     let meaning = Meaning { steps: goals.into_iter().map(step).collect(), ..Meaning::default() };
     let restricted = Meaning { steps: meaning.steps.clone(), extent: meaning.extent, ..last.clone() };
     if meaning.steps.is_empty() {
-        Ranked::asking("I know of nothing that the last mission has moved. What should be done?", Vec::new())
+        Ranked::asking("As far as I know, the last mission moved nothing. What should be done?", Vec::new())
     } else if !is_sure {
         Ranked::asking(
-            "Not all that the last mission has changed is known. Is this meant?",
+            "I do not know everything that the last mission changed. Is this what you mean?",
             vec![restricted, meaning],
         )
     } else if restricted != meaning {
-        Ranked::asking("Do the last mission's prohibitions still hold?", vec![restricted, meaning])
+        Ranked::asking("Do the last mission's prohibitions still apply?", vec![restricted, meaning])
     } else {
         Ranked::Understood(meaning)
     }

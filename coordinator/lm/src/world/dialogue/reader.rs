@@ -26,7 +26,7 @@ pub fn rank(request: &WorldRequest<'_>) -> Ranked {
     let is_new = 2 * last.len() > instruction.len();
     let mut ranked = rank(&WorldRequest { instruction: if is_new { last } else { instruction }, ..*request });
     if !is_new {
-        ranked.note(format!("\"{last}\" does not complete the instruction"));
+        ranked.note(format!("the answer \"{last}\" is not enough to complete the instruction"));
     }
     ranked
 }

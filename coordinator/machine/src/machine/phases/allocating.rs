@@ -181,7 +181,7 @@ impl Coordinator {
             Err(
                 NoAllocation::Infeasible(why) | NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why),
             ) if self.may_wait_for_arrival() => {
-                self.event(EventKind::Note, format!("no plan until the next arrival: {why}"));
+                self.event(EventKind::Note, format!("planning resumes when the next goal arrives: {why}"));
                 return self.stand_by();
             }
             Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),
@@ -276,7 +276,7 @@ impl Coordinator {
             (left_out.len() > MOST_REASONS).then(|| format!("and {} more", left_out.len() - MOST_REASONS)),
         );
         let prefix = if self.only_lost_goals_are_open() {
-            "the work is done, and only a lost robot's own goal remains: "
+            "all work is done except a goal that belongs to a lost robot: "
         } else {
             ""
         };

@@ -56,7 +56,7 @@ impl Coordinator {
         if let Some((agent, refusal)) = refusal {
             self.step_refused(agent, refusal);
         } else if broken && self.has_hidden_state() {
-            self.replan_on_discovery("the team has seen something that changes the plan");
+            self.replan_on_discovery("the team has observed something that affects the plan");
         } else if broken {
             self.replan("the world has changed and the plan no longer works");
         } else if let Some(why) = held_up {

@@ -100,7 +100,7 @@ impl Coordinator {
             // The simulator's state has the last word.
             OutcomeKind::Success if !reached => {
                 let missing = goal.missing.join(", ");
-                (OutcomeKind::GoalNotReached, Some(format!("does not hold at the end: {missing}")))
+                (OutcomeKind::GoalNotReached, Some(format!("goals not met at the end: {missing}")))
             }
             OutcomeKind::Success => match self.missed_deadline().or_else(|| self.broken_constraint()) {
                 Some(why) => (OutcomeKind::GoalNotReached, Some(why)),

@@ -199,14 +199,14 @@ impl<'a> Market<'a> {
             if !atoms(&lot.goal)
                 .any(|a| changed.contains(&a.predicate) || self.model.derived.contains(&a.predicate))
             {
-                return Err(format!("none of its actions brings about {}", lot.goal));
+                return Err(format!("none of its actions can achieve {}", lot.goal));
             }
         }
         let problem = self.problem(lot, state, &[member], view);
         let call = Call::new(self.terms(member, &problem), problem);
         match self.request.knowledge.get(&member) {
             Some(part) => factored::call_text(self.model, part, call)
-                .ok_or("its files do not have this goal's names".into()),
+                .ok_or("its PDDL files do not declare the names used in this goal".into()),
             None => Ok(call.to_string()),
         }
     }
@@ -262,7 +262,7 @@ impl<'a> Market<'a> {
             acts.iter_mut().for_each(|act| factored::to_team_names(self.model, member, act));
         }
         let own = acts.iter().all(|act| act.args.first() == Some(self.model.name(member)));
-        if own { Ok(acts) } else { Err("its plan has steps of another robot".into()) }
+        if own { Ok(acts) } else { Err("its plan includes another robot's steps".into()) }
     }
 
     /// The acts as a continuation of the plan, if they are valid there and reach the lot.

@@ -69,7 +69,7 @@ impl Market<'_> {
                 let (robot, first, second) =
                     (self.model.name(member), &self.task.lots[lot], &self.task.lots[before]);
                 return Some(format!(
-                    "no plan was found in which {robot} starts {} before {}, as the allocator has ordered",
+                    "no plan was found in which {robot} starts {} before {}, as the allocator requires",
                     first.goal, second.goal
                 ));
             }

@@ -107,7 +107,7 @@ async fn attempt(
             if !planned.left_out.is_empty() || written.is_online && breach.time.is_none() => {}
         Err(invalid) => {
             return Err(gave_up(format!(
-                "no plan was found that keeps the constraints: in the best, {invalid}"
+                "no plan was found that satisfies the constraints: in the best plan, {invalid}"
             )));
         }
         Ok(_) => {}

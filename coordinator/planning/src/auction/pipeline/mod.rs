@@ -249,7 +249,7 @@ async fn allocate<'a>(
         }
         if allocator.stage().is_off() {
             if attempts.why.is_empty() {
-                attempts.why = format!("the {} allocator is switched off", allocator.name());
+                attempts.why = format!("the {} allocator is disabled", allocator.name());
             }
             continue;
         }

@@ -65,7 +65,8 @@ pub async fn plan(
             Some(planned) => Some(planned),
             None => search.for_anything().await,
         };
-        let why = || format!("the plan depends on {first}, and no way was found for a robot to see it");
+        let why =
+            || format!("the plan depends on {first}, but no plan was found in which a robot observes it");
         return found.ok_or_else(|| NoAllocation::GaveUp(why()));
     }
     let is_stuck = assumed.as_ref().map_or(true, |it| !it.left_out.is_empty() && it.plan.timeline.is_empty());
@@ -86,8 +87,8 @@ fn without_false_proofs(
         return assumed;
     }
     let explained = |why: &str| match uncertainty.not_found.as_slice() {
-        [] => format!("no plan was found with what the team has seen and assumes: {why}"),
-        groups => format!("not found at any candidate: {}; so {why}", groups.join(", ")),
+        [] => format!("no plan was found based on the team's observations and assumptions: {why}"),
+        groups => format!("a match for {} was not found among the candidates, so {why}", groups.join(", ")),
     };
     match assumed {
         Ok(mut planned) => {

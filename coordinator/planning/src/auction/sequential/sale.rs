@@ -246,7 +246,7 @@ impl Market<'_> {
             && is_unreachable(self.model, &self.focus, &own.goal, &self.request.available)
         {
             return Err(proved(format!(
-                "{} is the own goal of {}, which is lost",
+                "the goal {} belongs to {}, which has been lost",
                 self.task.text(&own),
                 self.model.name(member)
             )));
@@ -291,7 +291,7 @@ impl Market<'_> {
         let lot = &self.task.lots[index];
         let (text, advice) = (self.task.text(lot), &self.request.subgoals[lot.subgoal].advice);
         if self.request.rule == AllocationRule::AsAdvised && !advice.is_empty() {
-            return format!("{text} was given to {}, and they cannot do it", advice.join(" and "));
+            return format!("{text} was assigned to {}, who cannot do it", advice.join(" and "));
         }
         let mut why = format!("no plan was found for {text}");
         if let Some(member) = self.assignee(index) {

@@ -198,7 +198,7 @@ async fn search_jointly<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Fai
     if request.scope == Scope::KeptOnly {
         return Err(Unfit::KeptOnly.into());
     } else if attempts.is_late() {
-        return Err(Failure::Declined("half of the time limit is used up".into()));
+        return Err(Failure::Declined("half of the time limit has already elapsed".into()));
     }
     let market = attempts.market();
     let is_all_or_nothing = request.scope == Scope::Everything;

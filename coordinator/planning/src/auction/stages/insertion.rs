@@ -81,7 +81,7 @@ impl Insertion {
         if let Some(why) = objection(attempts.request, attempts.model, attempts.cut) {
             return Err(Failure::Declined(why));
         } else if attempts.is_late() {
-            return Err(Failure::Declined("half of the time limit is used up".into()));
+            return Err(Failure::Declined("half of the time limit has already elapsed".into()));
         }
         let mut market = Market { allocator: Insertion.name(), ..attempts.market_with_kept_steps() };
         market.exchange.enter(Stage::Planning).await;
@@ -323,7 +323,7 @@ fn check<'a>(
 ) -> Result<Checked<'a>, String> {
     market.request.cut_short.set_if(take_cut_short(&mut answer));
     let steps = match answer {
-        PlanResult::Found(acts) => planned_steps(&acts).ok_or("the robot's answer has no times")?,
+        PlanResult::Found(acts) => planned_steps(&acts).ok_or("the robot's plan has no step times")?,
         PlanResult::Infeasible(why) | PlanResult::GaveUp(why) | PlanResult::Malformed(why) => {
             return Err(why);
         }

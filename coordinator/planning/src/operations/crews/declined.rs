@@ -15,31 +15,31 @@ pub(crate) struct Declined {
 
 #[derive(Clone, Debug, Error)]
 pub(super) enum Cause {
-    #[error("needs {0}, which no steps of a crew at one place bring about")]
+    #[error("requires {0}, which a crew cannot achieve while working in one place")]
     Unmet(String),
-    #[error("finds too few robots that qualify")]
+    #[error("requires more eligible robots than are available")]
     TooFewRobots,
-    #[error("needs a preparation of some robots and not of others")]
+    #[error("requires preparatory steps for some robots but not for others")]
     UnequalRobots,
-    #[error("goes differently with different robots")]
+    #[error("behaves differently depending on which robots perform it")]
     DependsOnCrew,
-    #[error("lets one robot fill two of its parameters")]
+    #[error("allows the same robot to be used for two of its parameters")]
     OneForTwo,
     #[error("is one of several ways to do its task")]
     Alternatives,
-    #[error("has its crew at several places")]
+    #[error("requires its crew members to be in different places")]
     SeveralPlaces,
-    #[error("lets a robot leave before the work, and count all the same")]
+    #[error("allows a robot to leave before the work starts and still count as part of the crew")]
     LeavesEarly,
     #[error("changes {0}, and no later step changes it back")]
     RobotLeftChanged(GroundAtom),
     #[error("shares {0} with another task")]
     Shared(GroundAtom),
-    #[error("has a duration that does not fit the other steps of its task")]
+    #[error("has a duration that is incompatible with the other steps in its task")]
     Duration,
-    #[error("belongs to too many tasks, or to a task of too many steps or needs")]
+    #[error("belongs to too many tasks, or to a task with too many steps or requirements")]
     TooLarge,
-    #[error("needs travel with traffic or batteries, or without a map")]
+    #[error("requires travel that involves traffic or batteries, or for which there is no map")]
     Travel,
     #[error("is part of a schedule that is not valid: {0}")]
     Invalid(String),

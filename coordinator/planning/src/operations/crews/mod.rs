@@ -77,7 +77,7 @@ pub(crate) fn finding(task: &DecomposedTask<'_>) -> Option<Finding> {
     let text = format!(
         "{} for up to {largest} robots each, with {}",
         count(tasks.all.len(), "task"),
-        count(precedences, "precedence")
+        count(precedences, "precedence constraint")
     );
     Some(Finding { kind: "crews", text })
 }

@@ -36,7 +36,7 @@ pub enum ScheduleError {
     #[error(transparent)]
     Step(#[from] StepFault),
     /// A step's first argument is no robot.
-    #[error("nobody of the team does {0}")]
+    #[error("no team member is assigned to {0}")]
     NoActor(GroundAct),
     /// Every step is possible, and yet the goal is not reached.
     #[error("the goal does not hold at the end of the timed plan")]

@@ -99,7 +99,7 @@ pub fn read(folder: &Path, factored: bool, only: Option<&str>) -> Result<Set, Fa
         };
         let which = only.map(|only| format!(" with {only:?} in its path")).unwrap_or_default();
         return Err(Failure::bad_input(format!(
-            "{} contains no {form} task{which}: a task is a folder with {wanted}",
+            "{} contains no {form} task{which}: each task must be a folder that contains {wanted}",
             folder.display()
         )));
     }

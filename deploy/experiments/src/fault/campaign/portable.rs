@@ -60,7 +60,7 @@ pub fn store(folder: &Path, name: &str, text: &str) -> Result<(), Failure> {
         for word in path_words(text, is_copied).into_iter().filter(|word| is_copied(word)) {
             // The experiment itself does not need the copy, so a failure is only a warning.
             if let Err(failure) = inputs.add(Path::new(word), &Path::new(INPUTS).join(place(word))) {
-                eprintln!("warning: the folder has no copy of {word}: {failure}");
+                eprintln!("warning: cannot copy {word} into the output folder: {failure}");
             }
         }
     }

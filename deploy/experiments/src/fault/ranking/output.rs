@@ -139,11 +139,11 @@ impl Ranking {
         let by_when = self.deadline.map(|time| format!(" by time {time}")).unwrap_or_default();
         let mut notes = vec![
             format!(
-                "goals in time: the share of goals met{by_when} within the task's own deadlines, over \
-                all runs; 95 % intervals"
+                "goals in time: the share of goals met{by_when} without missing the task's own deadlines, \
+                 over all runs; 95 % intervals"
             ),
-            "makespan: of completed missions, divided by the clairvoyant team's makespan, which is a \
-             reference and not a proven optimum"
+            "makespan: for completed missions only, relative to the clairvoyant team's makespan (a reference \
+             value, not a proven optimum)"
                 .into(),
         ];
         if self.distinct_cases() < self.rounds.len() {
@@ -192,8 +192,8 @@ impl Ranking {
             groups: vec![("goals in time".into(), 3), ("makespan".into(), 3)],
             rows: self.duels().iter().map(row).collect(),
             notes: vec![
-                "difference: first minus other (for the makespan, over cases that both completed); better, \
-                 worse: cases in which the first is better or worse"
+                "difference: the first method minus the other (makespans are compared on cases that both \
+                 completed); better, worse: number of cases in which the first method did better or worse"
                     .into(),
                 "p: exact sign test, with Holm's correction for the number of pairs".into(),
             ],

@@ -218,7 +218,7 @@ impl Method {
         }
         let Some(words) = entry.value.as_array() else {
             return wrong(format!(
-                "`{name}` takes a list of arguments, such as [\"--recovery\", \"replan\"]"
+                "`{name}` must be a list of arguments, such as [\"--recovery\", \"replan\"]"
             ));
         };
         let options = Vec::from_iter(words.iter().map(label));
@@ -226,8 +226,8 @@ impl Method {
             let key = key_of(flag);
             if SET_BY_STUDY.iter().chain(&PART_OF_CASE).any(|reserved| *reserved == key) {
                 return wrong(format!(
-                    "`{name}` cannot use {flag}: the study runs all methods on the same cases, which [task] \
-                     and [factors] describe"
+                    "`{name}` cannot use {flag}: the study runs all methods on the same cases, which are \
+                     defined under [task] and [factors]"
                 ));
             }
             let is_it = |(factor, entry): (&Factor, &Entry)| {

@@ -15,9 +15,11 @@ pub fn named(file: &StudyFile) -> Result<Vec<String>, Failure> {
     if let Some(script) = &file.measure_with
         && placeholders(&label(&script.value)).iter().all(|(name, _)| name != RUN)
     {
-        return Err(
-            file.error(script.line, "`measure_with` needs `{run}`, the folder of the run that it measures")
-        );
+        return Err(file.error(
+            script.line,
+            "`measure_with` must contain `{run}`, the placeholder for the folder of \
+                the run to measure",
+        ));
     }
     let Some(entry) = &file.measures else { return Ok(Vec::new()) };
     let known = Vec::from_iter(quantities::built_in().map(|quantity| quantity.measure.key));
@@ -31,7 +33,7 @@ pub fn named(file: &StudyFile) -> Result<Vec<String>, Failure> {
         } else {
             let (all, hint) = (known.join(", "), nearest::hint(&key, known.iter().copied()));
             let what = format!(
-                "`{written}` is not a measure: specify one that `measure_with` prints, or {all}{hint}"
+                "`{written}` is not a measure: specify one that `measure_with` prints, or one of {all}{hint}"
             );
             return Err(file.error(entry.line, what));
         };

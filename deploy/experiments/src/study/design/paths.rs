@@ -65,7 +65,11 @@ pub fn localise(file: &mut StudyFile) -> Result<(Inputs, Vec<String>), Failure> 
         let wrong =
             |what: String| Failure::bad_input(format!("{}: `files`: {what}", original.path.display()));
         if is_output(&copy) {
-            return Err(wrong(format!("the study writes {} itself: rename your file", copy.display())));
+            return Err(wrong(format!(
+                "the name {} is reserved for the study's output: rename your \
+                file",
+                copy.display()
+            )));
         }
         inputs.add(&source, &copy).map_err(|failure| wrong(failure.text))?;
         let copy = copy.display().to_string();
@@ -80,7 +84,7 @@ pub fn localise(file: &mut StudyFile) -> Result<(Inputs, Vec<String>), Failure> 
     let secrets = inputs.withhold(|copy, _| !is_listed(copy) && is_secret(copy));
     let mut warnings = Vec::from_iter(secrets.iter().map(|copy| {
         format!(
-            "{} may contain a secret key, so it is not copied: list it under `files` if runs need it",
+            "{} may contain a secret key, so it will not be copied: list it under `files` if the runs need it",
             copy.display()
         )
     }));
@@ -188,12 +192,13 @@ fn check_words(text: &str, folder: &Path, inputs: &Inputs) -> Result<(), String>
         let is_named = word.contains(['.', '/']) && source.is_file();
         if is_named && !is_copied {
             return Err(format!(
-                "runs start in the study's folder, which would not contain {word}: list it under `files`"
+                "{word} would not be copied to the study's folder, which is the working directory for \
+                 runs: list it under `files`"
             ));
         }
         if SCRIPT_ENDINGS.iter().any(|ending| word.ends_with(ending)) && !is_copied && on_path(word).is_none()
         {
-            return Err(format!("there is no {word} in {}", folder.display()));
+            return Err(format!("cannot find {word} in {}", folder.display()));
         }
     }
     Ok(())
@@ -250,7 +255,7 @@ mod tests {
     fn what_the_folder_would_lack_or_leak_is_refused() {
         for (option, says) in [
             ("command:python3 own.py", "list it under `files`"),
-            ("command:python3 nowhere.py", "there is no nowhere.py"),
+            ("command:python3 nowhere.py", "cannot find nowhere.py"),
             ("--lm-url=http://me:secret@127.0.0.1/v1", "key or password"),
         ] {
             let refused = localised(&format!("[methods]\na = ['{option}']"));

@@ -112,7 +112,7 @@ impl Settings<'_> {
     }
 
     fn text(&mut self, key: &str) -> Result<Option<String>> {
-        let hint = "one value; for several, make it a factor";
+        let hint = "a single value (to use several, make it a factor)";
         self.take(key, hint, |value| (!value.is_array() && !value.is_table()).then(|| label(value)))
     }
 
@@ -153,9 +153,11 @@ impl Settings<'_> {
     fn generator(&mut self, command: String, line: usize) -> Result<Source> {
         let names = Vec::from_iter(placeholders(&command).into_iter().map(|(name, _)| name));
         if !names.iter().any(|name| name == FOLDER) {
-            return Err(self
-                .file
-                .error(line, "the generator needs `{folder}`, the folder that it writes a world into"));
+            return Err(self.file.error(
+                line,
+                "the generator command must contain `{folder}`, the placeholder for the folder \
+                    to write the world to",
+            ));
         }
         let mut values = BTreeMap::new();
         for name in names.into_iter().filter(|name| name != FOLDER && name != SEED) {
@@ -271,7 +273,7 @@ mod tests {
             ("example = 'warehouse'\nrobots = 0", "line 3: `robots` takes a whole number"),
             ("world = 'w'\ngoals = 2", "line 3: `goals` cannot be used with this `world`"),
             ("generator = 'make {folder} {size}'", "`{size}` has no value"),
-            ("generator = 'make'", "needs `{folder}`"),
+            ("generator = 'make'", "must contain `{folder}`"),
         ] {
             assert!(task(text).is_err_and(|failure| failure.text.contains(says)), "{text}");
         }

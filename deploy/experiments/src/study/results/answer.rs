@@ -11,8 +11,8 @@ use crate::statistics::{Mean, Rate, p_text};
 use crate::study::quantities::{COMPLETED, Kind, Quantity};
 
 /// Without this, every method would look immune to a bad network.
-pub const MESSAGE_FAULTS: &str = "Resending lost and late messages takes no logical time: unless a robot is \
-     declared lost, they cost wall time, not makespan.";
+pub const MESSAGE_FAULTS: &str = "Resending lost and late messages takes no logical time. Unless a robot is \
+    declared lost, such messages increase the wall time but not the makespan.";
 
 pub fn of(view: &View<'_>, comparisons: &Comparisons) -> String {
     if view.settings.is_empty() {
@@ -38,8 +38,8 @@ fn other_goals(view: &View<'_>) -> Option<String> {
     let (count, all, names) = (levels.len(), view.table.rows().count(), Vec::from_iter(names).join(", "));
     (count > 0).then(|| {
         format!(
-            "In {count} of {all} runs, with {names}, the instruction was interpreted as a different goal, \
-             so their times are not compared."
+            "In {count} of {all} runs (with {names}), the instruction was interpreted as a different goal, \
+             so the times of those runs are not compared."
         )
     })
 }
@@ -75,7 +75,8 @@ fn compared(view: &View<'_>, comparisons: &Comparisons, quantity: Quantity) -> S
     let sentence = format!("{} against “{}”: {clauses}", quantity.name, names[0]);
     if most < needed {
         return format!(
-            "There are too few cases to draw a conclusion ({most} of the {needed} needed); in these cases, \
+            "There are too few cases to draw a conclusion (found {most}, need {needed}). In the available \
+             cases, \
              the {sentence}."
         );
     }
@@ -91,7 +92,7 @@ fn finding(own: &[&Comparison], quantity: Quantity, is_testable: bool) -> String
     let Some(effect) = range(effects, digits) else {
         let what =
             if quantity.measure.scope == Scope::AllRuns { "measured case" } else { "completed mission" };
-        return format!("has no {what} in common with it");
+        return format!("has no {what} in common with the baseline");
     };
     let effect = match (is_ratio, quantity.is_time()) {
         (true, true) => format!("takes {effect} times as long"),
@@ -174,8 +175,6 @@ mod tests {
 
     #[test]
     fn seeds_that_repeat_one_case_show_nothing() {
-        assert!(
-            answer(50, 1).starts_with("There are too few cases to draw a conclusion (1 of the 8 needed)")
-        );
+        assert!(answer(50, 1).starts_with("There are too few cases to draw a conclusion (found 1, need 8)"));
     }
 }

@@ -22,7 +22,7 @@ pub fn of(design: &Design, runs: &[(usize, Finished)]) -> Vec<String> {
     let disturbed = runs.iter().filter(|(_, run)| run.disturbance().is_some()).count();
     if disturbed > 0 {
         sentences.push(format!(
-            "{disturbed} of {all} runs were disturbed {ATTEMPTS} times and are left out; run the same \
+            "{disturbed} of {all} runs were disturbed {ATTEMPTS} times and were left out; run the same \
              command to retry them."
         ));
     }
@@ -44,9 +44,10 @@ fn of_halts(design: &Design, runs: &[(usize, Finished)]) -> Option<String> {
         affected.partition(|(_, run)| run.provenance.as_ref().is_some_and(|it| it.steps_continue));
     (!continuing.is_empty() && !halting.is_empty()).then(|| {
         format!(
-            "In {} of {} runs, made by an earlier release, each arrival or fault at a logical time paused \
+            "{} of {} runs were made by an earlier release, in which each \
+             arrival or fault at a logical time paused \
              the whole team, and failed steps took no time. These runs cannot be compared with the others: \
-             run the study into a new folder.",
+             rerun the study in a new folder.",
             halting.len(),
             runs.len()
         )

@@ -210,7 +210,7 @@ fn distribution(view: &View<'_>, quantity: Quantity) -> Option<Figure> {
     let recipe =
         measure_recipe(view, "distribution", quantity, Some(&view.table.dimensions[view.compared].name));
     let caption =
-        format!("Distribution of the {}. A line ends below 100 % where runs failed.", quantity.name);
+        format!("Distribution of the {}. A curve ends below 100 % if some runs failed.", quantity.name);
     let picture = Picture {
         y_label: "cases at or below this value (%)".into(),
         series: view.names().to_vec(),
@@ -266,8 +266,8 @@ fn progress(view: &View<'_>) -> Option<Figure> {
             recipe,
         ))
     };
-    let caption = "Progress in the case of median length, with the fault shaded. 100 % is the total number \
-        of steps that the run took.";
+    let caption = "Progress over time for the median-length case. The shaded area marks the fault. 100 % is \
+        the total number of steps that the run took.";
     let picture =
         Picture { y_label: "steps taken (%)".into(), series: view.names().to_vec(), panels: Vec::new() };
     figure(

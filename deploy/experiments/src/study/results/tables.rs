@@ -88,9 +88,10 @@ fn by_quantity(view: &View<'_>, comparisons: &Comparisons, quantity: Quantity) -
     if is_compared {
         table.heads.extend([effect, "p"]);
         let baseline = &view.names()[0];
-        table
-            .notes
-            .push(format!("paired against {baseline}; p is corrected for all comparisons of the study"));
+        table.notes.push(format!(
+            "paired against {baseline}; p is corrected for multiple comparisons across the \
+                study"
+        ));
     }
     with_settings(view, view.bearing_on(quantity, &view.varied()), table, |cell| {
         let (sample, completed) = (view.table.sample(cell, quantity.measure), view.table.completed(cell));

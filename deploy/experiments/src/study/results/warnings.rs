@@ -41,7 +41,7 @@ pub fn of(view: &View<'_>, comparisons: &Comparisons, hosts: usize) -> Vec<Strin
     if repeats > 0 {
         let clock = if table.has_drawn_messages { ", except for wall-clock measures" } else { "" };
         warnings.push(format!(
-            "{repeats} of {runs} runs repeat the same case as another seed, and identical cases count \
+            "{repeats} of {runs} runs duplicate a case from another seed, and identical cases count \
              once{clock}. For more distinct cases, generate the worlds, or randomise the faults with `any` \
              and `random`."
         ));
@@ -51,7 +51,7 @@ pub fn of(view: &View<'_>, comparisons: &Comparisons, hosts: usize) -> Vec<Strin
     if view.other_goals().next().is_some() {
         warnings.push(
             "Each run is judged by its own interpretation of the instruction, and the interpretations \
-             differ. Use a file of `tasks` to give all runs the same goal."
+             differ. Specify a task file with `tasks` to give all runs the same goal."
                 .into(),
         );
     }
@@ -59,7 +59,7 @@ pub fn of(view: &View<'_>, comparisons: &Comparisons, hosts: usize) -> Vec<Strin
         let text = |column| first.get(column).as_str().unwrap_or_default();
         let broken = count(is_broken);
         warnings.push(format!(
-            "{broken} runs were unsafe or ended with an error, the first in {}: {}",
+            "{broken} runs were unsafe or ended with an error. The first was {}: {}",
             text("run"),
             text("why")
         ));
@@ -73,8 +73,8 @@ pub fn of(view: &View<'_>, comparisons: &Comparisons, hosts: usize) -> Vec<Strin
     }
     if hosts > 1 {
         warnings.push(format!(
-            "The runs were made on {hosts} kinds of host. Ratios compare runs on the same \
-            host, but mean times mix hosts."
+            "The runs were made on {hosts} kinds of host. Ratios compare runs on the same host, but mean \
+             times combine runs from different hosts."
         ));
     }
     warnings
@@ -102,8 +102,8 @@ fn unequal_stages(view: &View<'_>) -> Vec<String> {
             .push(format!("“{name}” went through different planning stages from “{}”: {listed}.", names[0]));
     }
     if let Some(last) = warnings.last_mut() {
-        *last += " Improvers never run after your own allocator or planner; the factor `no_improve = true` \
-             turns them off for all methods.";
+        *last += " Plan improvers are never applied after your own allocator or planner. Set the factor \
+            `no_improve = true` to turn them off for all methods.";
     }
     warnings
 }
@@ -114,7 +114,7 @@ pub fn unchecked_runs(measurements: &Measurements) -> Option<String> {
     (count > 0).then(|| {
         format!(
             "{count} runs were made by lamma {FIRST_VERSION}, which did not record instruction \
-             interpretations or any deviations other than cut-short."
+             interpretations or any deviations other than `cut-short`."
         )
     })
 }
@@ -124,8 +124,8 @@ pub fn cut_short_draws(measurements: &Measurements) -> Option<String> {
     let count = measurements.cases.values().filter(|case| case.is_cut_short).count();
     (count > 0).then(|| {
         format!(
-            "In {count} cases, a time limit cut short the plan from which `random` is sampled. All methods \
-             ran with the same faults, but another host may sample different ones."
+            "In {count} cases, the `random` fault times were sampled from a plan whose search was stopped by \
+             a time limit. All methods ran with the same faults, but another host may sample different ones."
         )
     })
 }
@@ -135,8 +135,8 @@ pub fn early_draws(design: &Design, measurements: &Measurements) -> Option<Strin
     let count = measurements.cases.values().filter(|case| case.variants.is_none()).count();
     (count > 0 && !design.to_draw().variants.is_empty()).then(|| {
         format!(
-            "In {count} cases, an earlier release sampled `random` without arrivals and travel times, so \
-             the faults may all come at the start: run the study into a new folder."
+            "In {count} cases, an earlier release sampled `random` without allowing for arrivals and travel \
+             times, so the faults may all occur at the start: rerun the study in a new folder."
         )
     })
 }
@@ -148,8 +148,8 @@ pub fn failed_barriers(measurements: &Measurements) -> Vec<String> {
         BTreeSet::from_iter(failed.map(|((block, bus), _)| (measurements.cases[block].robots, *bus)));
     let warning = |(robots, bus)| {
         format!(
-            "The transport benchmark failed at least once: `lamma scale --agents {robots} --bus {bus}` \
-             keeps its logs."
+            "The transport benchmark failed at least once. To get its logs, run `lamma scale --agents \
+             {robots} --bus {bus}`."
         )
     };
     failed.into_iter().map(warning).collect()

@@ -104,7 +104,7 @@ const WAREHOUSE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/chat/c
 /// Only a strong robot loads tote 4, which the check of an answer does not see. Told so, the model names one. With
 /// "fickle" in the instruction, it changes the goal as well.
 fn allocation(said: &str) -> Value {
-    let is_told = said.contains("was given to r2");
+    let is_told = said.contains("was assigned to r2");
     let goal =
         if is_told && said.contains("fickle") { "(tote-at tote4 bay2)" } else { "(tote-at tote4 bay3)" };
     let robot = if is_told { "r1" } else { "r2" };
@@ -141,7 +141,7 @@ fn a_standing_team_sends_an_allocation_back_and_keeps_the_confirmed_reading() {
         json(&output(&folder, &[args, &["--run", "run", "--wait", "--format", "json"]].concat()))
     };
     let (code, failed) = say(&["submit", "Whisk the fickle tote 4 off to bay 3"]);
-    assert!(code == 11 && failed["reason"].to_string().contains("was given to r2"), "{failed}");
+    assert!(code == 11 && failed["reason"].to_string().contains("was assigned to r2"), "{failed}");
     assert_eq!(say(&["submit", "--id", "a", "--confirm", "Whisk tote 4 off to bay 3"]).0, 12);
     let done = team.ok(&["answer", "a", "yes", "--wait"]);
     assert_eq!((&done["state"], &done["robots"]), (&json!("done"), &json!(["r1"])), "{done}");

@@ -156,7 +156,7 @@ fn a_world_without_places_has_boxes_and_its_bottleneck_is_named() {
     let mut browser = Browser::start(&folder);
     browser.open(&report(&folder, "run"));
     assert_eq!(browser.text("#bottleneck"), "Bottleneck: the press is busy 100 % of the time.");
-    assert!(browser.text("#why").contains("has 3 steps by 3 robots: 100 % working"));
+    assert!(browser.text("#why").contains("consists of 3 steps performed by 3 robots: 100 % working"));
     assert_eq!(
         browser.ask("document.querySelector('.uses').ariaLabel"),
         "33 % working, 0 % driving, 33 % waiting, 33 % idle"

@@ -13,7 +13,8 @@ use lamma_vda5050::{Broker, Command, Driver, Failure, Login, Report, Step};
 
 use super::site::Site;
 
-const UNKNOWN_ACTION: &str = "the declared robots disagree on what this action means; declare this robot too";
+const UNKNOWN_ACTION: &str = "this action means different things for different declared robots, so this robot \
+    must be declared as well";
 
 pub(in crate::executor) struct VehicleLink {
     robot: String,

@@ -26,7 +26,7 @@ pub(crate) enum Unfit {
     NoMoves,
     #[error("`{0}` represents a robot's position, so it must have two arguments: the robot and one place")]
     CompoundPlace(Name),
-    #[error("the move `{0}` needs one origin and one target among its parameters")]
+    #[error("the move action `{0}` must have one origin parameter and one destination parameter")]
     VagueMove(String),
     #[error("`{0}` also moves a second robot, whose vehicle would not receive an order")]
     JointMove(String),

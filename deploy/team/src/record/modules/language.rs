@@ -74,7 +74,7 @@ fn write_reading(run: &Path, reading: &Reading) {
     });
     let goals = lines(|subtask| format!("{}: {}", subtask.id, subtask.goal));
     let by = match &reading.chat_model {
-        Some(name) => format!("the coordinator, from the answers of {name}"),
+        Some(name) => format!("the coordinator, based on the answers from {name}"),
         None => "the built-in model".to_owned(),
     };
     let identified = |result: &str, answer: &str| {

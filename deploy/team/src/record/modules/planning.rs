@@ -125,15 +125,15 @@ impl PlanningLog {
                 }
                 if !self.is_written {
                     let planned = who_planned(allocated.allocator, allocated.origin).unwrap_or_default();
-                    let given = format!("The allocation in {file}.\nWho planned the steps: {planned}.");
+                    let given = format!("The allocation in {file}.\nHow the steps were planned: {planned}.");
                     self.add(&self.of_plan("the coordinator", &given, allocated.plan));
                 }
             }
             Product::Combined { .. } if !self.awaits_order => return,
             Product::Combined { plan, is_by_model } => {
                 let by = match is_by_model {
-                    true => "the coordinator, in the chat model's order",
-                    false => "the coordinator, without an order from the chat model",
+                    true => "the coordinator, in the order chosen by the chat model",
+                    false => "the coordinator, without a step order from the chat model",
                 };
                 self.add(&self.of_plan(by, "The robots' plans for the last allocation.", plan));
             }
@@ -204,7 +204,7 @@ impl PlanningLog {
         let lines =
             |line: fn(&Awarded) -> String| first_lines(awards.iter().map(line), awards.len(), MOST_LINES);
         let result =
-            if allocated.is_whole { "the allocation" } else { "the allocation of a part of the goal" };
+            if allocated.is_whole { "the allocation" } else { "the allocation for part of the goal" };
         ModuleCall::new(Module::TaskAllocator, by, result).with("given", &lines(offers)).with(
             "answer",
             &lines(|award| format!("{} goes to {}: {}", award.subtask, award.winner, award.why)),
@@ -253,7 +253,7 @@ fn of_bid(robot: &str, given: &str, bid: &PlanResult) -> ModuleCall {
             let lines = acts.iter().map(|act| format!("({act})"));
             (format!("a plan of {}", steps(acts.len())), first_lines(lines, acts.len(), MOST_LINES))
         }
-        PlanResult::Infeasible(why) => ("it cannot do this alone".to_owned(), why.clone()),
+        PlanResult::Infeasible(why) => ("the robot cannot do this alone".to_owned(), why.clone()),
         PlanResult::GaveUp(why) => ("no plan found within its search limits".to_owned(), why.clone()),
         PlanResult::Malformed(why) => ("its planner failed".to_owned(), why.clone()),
     };

@@ -96,7 +96,7 @@ impl ProcessHost {
             let Some(followed) = &mut self.roster else { return };
             if let Err(failure) = started {
                 followed.next_look = Instant::now() + RETRY;
-                return tracing::error!("{name} has no process yet: {failure}");
+                return tracing::error!("could not start a process for {name} (will retry): {failure}");
             }
             followed.present.insert(slot, name);
         }

@@ -311,7 +311,7 @@ impl Member {
 fn cure(error: &io::Error) -> &'static str {
     match error.raw_os_error().map(Errno::from_raw_os_error) {
         Some(Errno::AGAIN | Errno::NOMEM) => {
-            "raise the limit on processes (`ulimit -u`), or use fewer with --workers"
+            "raise the process limit (`ulimit -u`), or use --workers to run fewer processes"
         }
         Some(Errno::MFILE | Errno::NFILE) => "raise the limit on open files (`ulimit -n`), or use --workers",
         Some(Errno::NOENT | Errno::ACCESS | Errno::PERM) => {

@@ -124,8 +124,8 @@ fn actions_keep_to_their_declarations() {
     let lit = StepKind::Drive(Drive { action: Some(action("light")), ..one_way(0, 1) });
     for (id, kind, why) in [
         ("b", work("drop", 0), "requires the parameter `height` of `drop`"),
-        ("c", work("weigh", 0), "lists no action `weigh` for nodes"),
-        ("d", lit, "lists no action `light` for edges"),
+        ("c", work("weigh", 0), "does not list the action `weigh` for nodes"),
+        ("d", lit, "does not list the action `light` for edges"),
     ] {
         bench.start(id, kind);
         bench.expect(1.0, &[&format!("{id} failed: no order was sent, since the vehicle's factsheet {why}")]);
@@ -164,6 +164,5 @@ fn short_ids_keep_to_the_limit_and_survive_a_restart() {
 fn a_step_is_refused_if_no_id_fits() {
     let mut bench = with_factsheet("2.1.0", json!({"protocolLimits": {"maxStringLens": {"idLen": 4}}}));
     bench.start("a", drive(0, 1));
-    bench
-        .expect(1.0, &["a failed: no order was sent, since the vehicle's factsheet allows ids of at most 4"]);
+    bench.expect(1.0, &["a failed: no order was sent, since the vehicle's factsheet limits ids to 4"]);
 }

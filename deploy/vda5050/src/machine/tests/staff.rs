@@ -113,7 +113,7 @@ fn a_pick_that_the_vehicle_fails_by_itself_is_not_done_although_it_has_a_load() 
         bench.tick();
     }
     (bench.model.loads, bench.model.fails_actions) = (1, true);
-    bench.expect(2.0, &["a failed: the vehicle says: FAILED", "the vehicle lists"]);
+    bench.expect(2.0, &["a failed: the vehicle says: FAILED", "the vehicle reports that it is carrying"]);
 }
 
 #[test]
@@ -127,7 +127,10 @@ fn a_vehicle_whose_load_differs_is_off_duty_until_either_side_is_corrected() {
         // The state with the change is lost.
         bench.model.loads = listed as usize;
         bench.start("a", work(action_type, 0));
-        bench.expect(1.0, &["the vehicle lists", "a failed: the vehicle lists"]);
+        bench.expect(
+            1.0,
+            &["the vehicle reports that it is carrying", "a failed: the vehicle reports that it is carrying"],
+        );
         assert!(bench.orders.is_empty());
         bench.world.loads = listed;
         bench.expect(0.2, &["available"]);
@@ -144,7 +147,10 @@ fn an_answer_from_just_before_a_pick_says_nothing_about_the_load() {
     bench.publish_state();
     bench.model.loads = 1;
     bench.start("a", work("pick", 0));
-    bench.expect(2.0, &["the vehicle lists", "a failed: the vehicle lists"]);
+    bench.expect(
+        2.0,
+        &["the vehicle reports that it is carrying", "a failed: the vehicle reports that it is carrying"],
+    );
     assert!(bench.orders.is_empty());
 }
 
@@ -358,21 +364,21 @@ fn charging_ends_on_a_plateau_and_when_it_is_stopped_but_not_while_the_level_ris
     bench.start("a", work("startCharging", 0));
     bench.expect(35.0, &["a done"]);
     bench.start("b", work("startCharging", 0));
-    bench.expect(35.0, &["b failed: the vehicle has not charged beyond 80 %"]);
+    bench.expect(35.0, &["b failed: the vehicle's battery did not charge above 80 %"]);
 
     // One percent in 100 s.
     let mut bench = Bench::ready("2.1.0", |model| model.charging_rate = 0.001);
     bench.start("a", work("startCharging", 0));
     bench.expect(900.0, &[]);
     bench.stop("a");
-    bench.expect(1.0, &["a failed: the vehicle has not charged beyond 59 %"]);
+    bench.expect(1.0, &["a failed: the vehicle's battery did not charge above 59 %"]);
 }
 
 #[test]
 fn a_dead_charger_does_not_shorten_the_next_charge() {
     let mut bench = Bench::ready("2.1.0", |model| model.charging_rate = 0.0);
     bench.start("a", work("startCharging", 0));
-    bench.expect(610.0, &["a failed: the vehicle has not charged beyond 50 %"]);
+    bench.expect(610.0, &["a failed: the vehicle's battery did not charge above 50 %"]);
     bench.model.charging_rate = 0.001;
     bench.start("b", work("startCharging", 0));
     bench.expect(120.0, &[]);
@@ -414,7 +420,7 @@ fn a_rejection_of_3_0_needs_no_order_id() {
 
 #[test]
 fn a_protective_field_holds_an_order_back_and_is_named_if_it_stays_violated() {
-    let field = "the vehicle's protective field is violated";
+    let field = "the vehicle's protective field has been violated";
     let mut bench = Bench::ready("2.1.0", |model| model.is_field_violated = true);
     bench.start("a", drive(0, 1));
     bench.expect(6.0, &[field, "a failed: the vehicle's protective field"]);
@@ -430,7 +436,7 @@ fn work_has_one_node_unless_the_vehicle_begins_no_action_there() {
     for first_node in [FirstNode::Waits, FirstNode::Ignores] {
         let mut bench = Bench::ready("2.1.0", |model| model.first_node = first_node);
         bench.start("a", work("pick", 0));
-        bench.expect(4.0, &["a failed: the vehicle does not start actions on its first node"]);
+        bench.expect(4.0, &["a failed: the vehicle did not start the action on the order's first node"]);
         bench.start("b", work("pick", 0));
         bench.expect(2.0, &["b done"]);
         assert_eq!(bench.model.loads, 1);

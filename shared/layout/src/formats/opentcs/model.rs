@@ -114,7 +114,7 @@ impl Reader {
             let start = property(vehicle, "loopback:initialPosition");
             let node = start.and_then(|point| self.points.get(point)).copied();
             if start.is_some() && node.is_none() {
-                site.leave_out("initial positions that are not a point", name.clone());
+                site.leave_out("initial positions that do not refer to a point", name.clone());
             }
             for (key, value) in properties(vehicle).filter(|(key, _)| !is_among(READ_OF_VEHICLES, key)) {
                 unread::note(site, key, value, &name);
@@ -335,7 +335,7 @@ impl Reader {
     fn block(&mut self, number: usize, block: Element<'_>) -> Result<()> {
         if block.attribute("type").is_some_and(|kind| kind.eq_ignore_ascii_case("SAME_DIRECTION_ONLY")) {
             self.site.leave_out(
-                "same-direction traffic in blocks, so each block admits one vehicle",
+                "same-direction rules for blocks (each block admits only one vehicle at a time)",
                 block.id("name")?,
             );
         }

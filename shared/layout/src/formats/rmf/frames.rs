@@ -52,8 +52,8 @@ pub(super) fn frames(file: &File, site: &mut Site) -> Result<Vec<Option<Frame>>>
             let first = levels.iter().map(|(_, level)| level.get("vertices").at(0)).find(Field::is_present);
             let [longitude, latitude] = first.as_ref().map_or(Ok([0.0, 0.0]), coordinates)?;
             site.remarks.insert(format!(
-                "positions are metres east and north of {longitude:.7}, {latitude:.7} (WGS 84); for the frame that \
-                 the vehicles use, import the nav graph"
+                "positions are metres east and north of {longitude:.7}, {latitude:.7} (WGS 84); to use the \
+                 vehicles' own coordinate frame, import the nav graph"
             ));
             everywhere(tangent_plane(longitude, latitude))
         }

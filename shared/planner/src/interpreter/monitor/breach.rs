@@ -43,7 +43,7 @@ impl Breach {
 impl fmt::Display for Breach {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&match self.time {
-            Some(time) => self.describe(&format!("is broken at time {}", tidy(time))),
+            Some(time) => self.describe(&format!("is violated at time {}", tidy(time))),
             None => self.describe("is not met at the end"),
         })
     }

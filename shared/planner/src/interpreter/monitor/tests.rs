@@ -63,7 +63,7 @@ fn an_invariant_over_millions_of_instances_is_not_written_out() {
         assert_eq!(world.flip(fact), [""; 0]);
     }
     let breaches = world.flip("(in r4 x7)");
-    assert!(breaches[0].ends_with("is broken at time 1, with ?a = r1, ?b = r4, ?x = x7"), "{breaches:?}");
+    assert!(breaches[0].ends_with("is violated at time 1, with ?a = r1, ?b = r4, ?x = x7"), "{breaches:?}");
     assert_eq!(world.flip("(narrow x8)").len(), 2, "a broken instance excuses no other");
 }
 
@@ -73,7 +73,7 @@ fn constraints_follow_the_objects_that_exist() {
     world.with_robots(2);
     world.flip("(in r1 x0)");
     world.flip("(in r1 x0)");
-    assert_eq!(world.flip("(in r1 x0)"), ["the constraint (at-most-once (in r1 x0)) is broken at time 1"]);
+    assert_eq!(world.flip("(in r1 x0)"), ["the constraint (at-most-once (in r1 x0)) is violated at time 1"]);
     world.flip("(in r1 x0)");
     world.with_robots(1);
     world.with_robots(2);

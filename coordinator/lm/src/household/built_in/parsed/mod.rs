@@ -166,7 +166,7 @@ impl Constraints {
                     if !has_request && text[clause].split_whitespace().count() > 1 {
                         self.guesses.push(
                             Assumption::Guessed
-                                .encode(format!("\"{}\" is a deadline for the work", &text[bytes.clone()])),
+                                .encode(format!("\"{}\" is a deadline for the task", &text[bytes.clone()])),
                         );
                     }
                     self.deadline = *time;
@@ -238,7 +238,9 @@ impl Constraints {
         let guessed = BTreeSet::from_iter(reading.bans.iter().map(|ban| ban.object.as_str()));
         if !guessed.is_empty() {
             let objects = Vec::from_iter(guessed).join(", ");
-            reading.notes.push(Assumption::Guessed.encode(format!("what is forbidden about {objects}")));
+            reading
+                .notes
+                .push(Assumption::Guessed.encode(format!("which actions are forbidden for {objects}")));
         }
         // Pushing is forbidden along with picking up.
         if reading.wishes.iter().any(|wish| wish.states.contains_key("isMoved"))

@@ -58,7 +58,8 @@ impl World<'_> {
         let singular = said.strip_suffix(ending).unwrap_or(said);
         let name = |term: &Name| {
             format!(
-                " If \"{said}\" means `{term}`, say so, or add to world.toml under [names]: {term} = [\"{singular}\"]."
+                " If \"{said}\" means `{term}`, say so, or add this line to world.toml under [names]: \
+                 {term} = [\"{singular}\"]."
             )
         };
         let mut types =
@@ -71,14 +72,17 @@ impl World<'_> {
         );
         let near = nearest(said, self.objects());
         let moved = with("move");
-        let lesson = match (as_type.first(), moved.as_ref().and_then(|it| literals(&it.steps[0].goal).pop())) {
+        let lesson = match (as_type.first(), moved.as_ref().and_then(|it| literals(&it.steps[0].goal).pop()))
+        {
             (Some((kind, _)), _) => name(kind),
             (None, Some((atom, true))) if atom.args.len() == 2 => format!(
-                " If \"{said}\" asks for `{0}`, add to world.toml under [phrases]: {0} = [\"{said} {{0}} to {{1}}\"].",
+                " If \"{said}\" means `{0}`, add this line to world.toml under [phrases]: \
+                 {0} = [\"{said} {{0}} to {{1}}\"].",
                 atom.predicate
             ),
             _ => near.map(name).unwrap_or(format!(
-                " To teach \"{said}\", add it to world.toml under [names] for an object or a type, or under [phrases] for a predicate."
+                " To define \"{said}\", add it to world.toml under [names] for an object or a type, or \
+                 under [phrases] for a predicate."
             )),
         };
         let guesses = moved.into_iter().chain(as_type.into_iter().map(|(_, meaning)| meaning));

@@ -93,21 +93,22 @@ impl Walk<'_> {
             if is_attached && !may_end_it {
                 let text = &clause.text;
                 self.mission.notes.push(
-                    Assumption::Guessed.encode(format!("the time in \"{text}\" is a deadline for the work")),
+                    Assumption::Guessed.encode(format!("the time in \"{text}\" is a deadline for the task")),
                 );
             } else {
                 self.doubt(span, TIMED_PROHIBITION, false);
             }
         }
         if ["first", "last", "earlier", "then", "sequence"].iter().any(|mark| reading.has(mark)) {
-            self.doubt(span, "the order may apply to the work: state it before the prohibition", false);
-        }
-        if is_attached && reading.has("by") {
             self.doubt(
                 span,
-                "the robots may be intended to do the work: name them before the prohibition",
+                "the ordering may apply to the task rather than the prohibition: if so, state \
+                it before the prohibition",
                 false,
             );
+        }
+        if is_attached && reading.has("by") {
+            self.doubt(span, "if these robots should do the task, name them before the prohibition", false);
         }
     }
 
@@ -260,7 +261,7 @@ impl Walk<'_> {
         let warns = has(&["hazard", "blocked"]) || has(&["unusable"]) && !is_harmless || has_terms;
         let text = sentence.text(&part.span).to_owned();
         if is_withheld || objects.is_empty() && (!is_placed || warns && !explains_ban) {
-            self.doubt(&part.span, "it may affect the work", is_withheld);
+            self.doubt(&part.span, "this may affect what should be done", is_withheld);
         } else {
             self.mission
                 .scope

@@ -19,7 +19,7 @@ use super::world::World;
 use crate::reading::assumption::Assumption;
 use crate::world::words::words;
 
-pub const NEAREST: &str = "I cannot tell which is nearest: name it";
+pub const NEAREST: &str = "I cannot tell which is nearest: specify it by name";
 
 /// The most alternatives that a goal lists one by one. With more, its read-back and its bids would grow too large.
 const MOST_OPTIONS: usize = 256;

@@ -257,7 +257,7 @@ impl World<'_> {
         let mut found = self.reached(&act, scope, false)?;
         for goal in &mut found.goals {
             if !act.is_negated && !self.holds(&goal.condition) {
-                return Err(format!("{} does not hold now", goal.condition).into());
+                return Err(format!("{} is not currently true", goal.condition).into());
             }
             goal.condition = lamma_pddl::internal::not(goal.condition.clone());
         }
@@ -636,7 +636,7 @@ impl World<'_> {
             }
             Count::Some(count) => {
                 if candidates.len() < count {
-                    return Err(format!("only {} can be selected", candidates.len()).into());
+                    return Err(format!("only {} of them can be selected", candidates.len()).into());
                 }
                 if candidates.len() > count {
                     candidates.truncate(count);
@@ -797,7 +797,9 @@ impl Chooser<'_, '_> {
             && (is_wish || self.act.has("keep") || self.act.words.iter().any(|it| it.is_form_of("leave")))
             && ranked.iter().filter(|(holds, _)| *holds).count() > count
         {
-            return Err("there are already more than that: say where the others should go".into());
+            return Err("there are already more objects than that: \
+                say where the extra objects should go"
+                .into());
         }
         let is_taken = |object: &Name| {
             at == 0

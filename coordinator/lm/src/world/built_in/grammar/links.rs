@@ -245,7 +245,7 @@ impl<'a> Linker<'a> {
                     ),
                     None => {
                         return Err(format!(
-                            "there is no unique `{}` fact that could become false",
+                            "I cannot tell which `{}` fact should become false",
                             atom.predicate
                         )
                         .into());

@@ -221,7 +221,7 @@ impl Mission {
         self.notes.extend(all.notes);
         if let (Some(text), true) = (&self.skipped, draft.meaning.steps.is_empty()) {
             draft.add(Condition::TRUE, &Wanted { text, ..Wanted::default() }, 0, world.vocabulary);
-            self.notes.push(format!("\"{text}\" asks for nothing in the present state"));
+            self.notes.push(format!("\"{text}\" requires no action in the current state"));
         }
         self.account(&draft);
         draft.meaning.assumptions = self.notes;
@@ -428,7 +428,7 @@ impl Mission {
                 Some(if clause.is_work() { (start..draft.meaning.steps.len()).collect() } else { after });
         }
         if steps.contains(&None) {
-            self.gaps.push("the order: it goes round in a circle".to_owned());
+            self.gaps.push("the order of the steps, which is circular".to_owned());
         }
         self.order_commands(&steps, draft, world);
         let mut lapsed = Vec::new();
@@ -483,7 +483,7 @@ impl Mission {
                 self.notes.push(format!("\"{text}\" asks for nothing"));
             } else {
                 self.doubts.push(Doubt {
-                    text: format!("\"{text}\": it may affect the work"),
+                    text: format!("\"{text}\": this may affect what should be done"),
                     is_no_command: false,
                 });
             }

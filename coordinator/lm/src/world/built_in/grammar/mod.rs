@@ -156,7 +156,7 @@ impl<'a> Parsed<'a> {
             }
         }
         if let Some(sign) = unread_sign(self.text) {
-            let text = format!("\"{sign}\": the symbol may affect the work");
+            let text = format!("\"{sign}\": this symbol may change the meaning");
             mission.doubts.push(Doubt { text, is_no_command: true });
         }
         let is_no_command = mission.is_no_command || mission.question.is_some();

@@ -339,7 +339,7 @@ impl World<'_> {
         let has_durations = vocabulary.domain.actions.iter().any(|action| action.duration.is_some());
         match seconds {
             None if limit.has("steps") && has_durations => {
-                Err("actions have durations here: give the deadline as a time".into())
+                Err("actions in this world have durations: give the deadline as a time, not in steps".into())
             }
             None if limit.has("strict") && !has_durations => Ok(value - 1.0),
             _ => Ok(vocabulary.in_units(value, seconds)?),

@@ -142,7 +142,9 @@ impl World<'_> {
             let spared = phrase.get("spared").and_then(|spared| spared.numbers().next());
             let count = spared.map(|spared| Count::Some(whole.objects.len().saturating_sub(spared as usize)));
             if count == Some(Count::Some(0)) {
-                return Err(format!("there are only {} of them, so none is left", whole.objects.len()).into());
+                return Err(
+                    format!("there are only {} of them, so none would be left", whole.objects.len()).into()
+                );
             }
             let count = count.unwrap_or(if phrase.has("best") || phrase.has("test") {
                 Count::One

@@ -123,7 +123,7 @@ impl World<'_> {
                     found.unwanted.push(ended);
                 }
                 (false, _) if act.has("always") => {
-                    return Err(format!("{} does not hold now", goal.condition).into());
+                    return Err(format!("{} is not currently true", goal.condition).into());
                 }
                 (false, false) if against_effects(&goal.condition, &[], self.vocabulary).is_empty() => {
                     return Err("no action has that effect".into());

@@ -36,7 +36,7 @@ impl<'a> Check<'a> {
         let mut seen = BTreeSet::new();
         let mut choices = self.meaning.steps.iter().filter(|it| matches!(it.goal, Condition::Exists(..)));
         let repeated = choices.find(|it| !seen.insert((it.goal.to_string(), &it.after)))?;
-        Some(format!("one object would meet {} twice", repeated.goal))
+        Some(format!("{} appears twice, so a single object would satisfy both", repeated.goal))
     }
 
     /// Objects that are not named make up a whole type, or the group that the words select. A small model guesses at members.

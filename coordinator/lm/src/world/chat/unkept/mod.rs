@@ -127,7 +127,7 @@ impl<'a> Check<'a> {
             let named =
                 request.vocabulary.objects_named(request.facts, &self.text[sentence..start + clause.len()]);
             let robot = steps.iter().flat_map(|step| &step.robots).find(|it| named.contains(*it))?;
-            Some(format!("{robot} may be meant for all of \"{clause}\""))
+            Some(format!("{robot} may be intended to do all of \"{clause}\""))
         });
         lost.filter(|_| !is_open)
     }
@@ -198,7 +198,7 @@ impl<'a> Check<'a> {
         let unsaid = self.prompt.wanted(self.meaning).filter(|it| self.prompt.is_unsaid_work(it));
         let verbs = BTreeSet::from_iter(unsaid.map(|it| it.verb.as_str()));
         let verb = verbs.into_iter().nth(quotations::clauses(self.text).len())?;
-        (!self.prompt.is_foreign).then(|| format!("the instruction has no words for \"{verb}\""))
+        (!self.prompt.is_foreign).then(|| format!("nothing in the instruction asks for \"{verb}\""))
     }
 
     /// Beside work, a small model sends a robot to where that is done.
@@ -228,8 +228,13 @@ impl<'a> Check<'a> {
                 !is_wanted && atom.args == command.atom.args && facts.contains(&fact) != value
             };
             let is_unfinished = effects(&action.effect).into_iter().any(is_open);
-            is_unfinished
-                .then(|| format!("{} holds already, but \"{}\" does more than that", step.goal, command.verb))
+            is_unfinished.then(|| {
+                format!(
+                    "{} is already true, but \"{}\" also has other \
+                    effects",
+                    step.goal, command.verb
+                )
+            })
         })
     }
 
