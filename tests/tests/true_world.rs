@@ -69,6 +69,17 @@ fn a_flat_robot_does_not_shut_another_one_in_at_a_charger() {
     assert_eq!(Schedules::default().run_tight_site(219), Ok(()));
 }
 
+/// Full robots occupy the chargers, and an order in English has two parts. In 539, the order must not fail for another robot's
+/// low charge. In 34549, a flat robot must not stop in the exit of a charger.
+#[test]
+#[ignore = "long"]
+fn ordered_parts_are_done_beside_occupied_chargers() {
+    let mut schedules = Schedules::default();
+    for number in [539, 34549] {
+        assert_eq!(schedules.run_tight_site(number), Ok(()), "LAMMA_TIGHT={number}..{}", number + 1);
+    }
+}
+
 /// A hung robot closes many moves at a junction. The orders across it must be refuted within the bound on effort.
 #[test]
 #[ignore = "long"]

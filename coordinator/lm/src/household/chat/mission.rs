@@ -83,9 +83,9 @@ fn checked(
     let grammar = asked.constraints.without(&supplement.unused, asked.request);
     if add_missing(&mut supplement, &grammar, facts, asked.request) {
         supplement.is_completed_by_grammar = true;
-        reading.assumptions.push(
-            Assumption::Guessed.encode("a prohibition or deadline that only the grammar detected"),
-        );
+        reading
+            .assumptions
+            .push(Assumption::Guessed.encode("a prohibition or deadline that only the grammar detected"));
         omissions = coverage::omissions(asked.request, reading, facts, &mut supplement, is_scored);
     }
     let omissions = Check::Accounting.run(|| omissions);

@@ -53,12 +53,13 @@ pub(super) fn run(number: u64, totals: &mut Totals, verbose: bool) -> Verdict {
     shift.set_fault(Fault::None);
     let mut verdict = shift.work();
     if verbose {
-        let Site { capacity, drain, tugs, rule, fault, plan, has_idle_rule, .. } = &*site;
+        let Site { capacity, drain, tugs, rule, fault, plan, has_idle_rule, is_spoken, .. } = &*site;
         println!("{}", shift.team.story());
         println!(
             "{fault:?}, drain {drain}, capacity {capacity}, rule {rule:?}, idle rule {has_idle_rule}, tugs {tugs:?}"
         );
-        println!("chargers {:?}, lanes {:?}\nat the end: {:?}", plan.chargers, plan.lanes, shift.tugs());
+        println!("spoken {is_spoken}, chargers {:?}, lanes {:?}", plan.chargers, plan.lanes);
+        println!("at the end: {:?}", shift.tugs());
     }
     if !shift.excused.is_empty() && matches!(verdict, Err((Invariant::Finishes, _))) {
         totals.undecided_missions += shift.team.missions().filter(|it| it.state != State::Done).count();
@@ -121,7 +122,8 @@ impl Shift {
             if let Some((bound, _)) = site.rule.filter(|(_, first)| n >= *first && self.floor.is_none()) {
                 self.add_rule(bound);
             }
-            self.team.submit(&format!("cart{n}"), &order.goal(n));
+            let text = if site.is_spoken { order.sentence(n) } else { order.goal(n) };
+            self.team.submit(&format!("cart{n}"), &text);
         }
         if self.fault == Fault::AllChargersDead {
             self.stay_calm()?;
@@ -132,7 +134,7 @@ impl Shift {
         self.serve()?;
         // A tug that cannot leave, or is shut in, shows only when it is needed.
         for tug in 0..site.tugs.len() {
-            let room = name(site.orders[tug].target);
+            let room = name(site.orders[tug % site.orders.len()].target);
             self.team.submit(&format!("trip{tug}"), &format!("(tug-at tug{tug} {room})"));
             self.serve()?;
         }

@@ -43,6 +43,8 @@ pub(super) struct Site {
     /// Each tug's room and charge.
     pub tugs: Vec<(usize, f64)>,
     pub orders: Vec<Order>,
+    /// Whether orders are given in English. Unlike a PDDL goal, a sentence puts its parts in order.
+    pub is_spoken: bool,
     /// The bound of a rule on all charges, and the order before which the rule is added at the earliest.
     pub rule: Option<(f64, usize)>,
     pub has_idle_rule: bool,
@@ -70,6 +72,7 @@ impl Site {
             capacity: 0.0,
             covers_allowances: fault != Fault::None || rng.chance(0.8),
             tugs: Vec::new(),
+            is_spoken: false,
             rule: rng.chance(0.35).then(|| (rng.range(8, 30) as f64, rng.range(0, 3) as usize)),
             has_idle_rule: rng.chance(0.5),
             fault_at: rng.range(0, 4) as usize,
@@ -81,7 +84,20 @@ impl Site {
         let count = rng.range(1, 5) as usize;
         let rooms = rng.shuffled(site.plan.ring..2 * site.plan.ring);
         site.tugs = rooms[..count].iter().map(|&room| (room, site.draw_charge(room, rng))).collect();
+        site.is_spoken = rng.chance(0.5);
+        if rng.chance(0.4) {
+            site.occupy_chargers();
+        }
         site
+    }
+
+    /// Puts a further tug with a full battery on each free charger.
+    fn occupy_chargers(&mut self) {
+        for &charger in &self.plan.chargers {
+            if self.tugs.iter().all(|&(room, _)| room != charger) {
+                self.tugs.push((charger, self.capacity));
+            }
+        }
     }
 
     pub fn allowed_drain(&self) -> f64 {
@@ -170,6 +186,15 @@ impl Order {
         let stops = rng.shuffled(plan.stops.iter().copied());
         let after_ms = rng.chance(0.6).then(|| rng.range(0, 1_500));
         Order { origin: stops[0], target: stops[1], is_washed: rng.chance(0.35), after_ms }
+    }
+
+    pub fn sentence(&self, cart: usize) -> String {
+        let target = name(self.target);
+        if self.is_washed {
+            format!("Wash cart{cart} and bring it to {target}")
+        } else {
+            format!("Bring cart{cart} to {target}")
+        }
     }
 
     pub fn goal(&self, cart: usize) -> String {
