@@ -12,12 +12,27 @@ use lamma_structure::{Battery, least_levels, personal};
 use super::projection::{Projection, Semantics};
 use super::site::Site;
 
+/// A committed step that has not ended.
+#[derive(Debug)]
+struct Pending {
+    /// How many of its member's steps have ended once it has.
+    count: usize,
+    used: f64,
+    /// It fills the battery. The steps before it are still kept, since it may be taken back.
+    is_full: bool,
+}
+
+/// What some steps use since the battery was last full, after earlier ones that use `before`.
+fn used_by<'a>(before: f64, steps: impl IntoIterator<Item = &'a Pending>) -> f64 {
+    steps.into_iter().fold(before, |sum, step| if step.is_full { 0.0 } else { sum + step.used })
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Charges {
     /// By battery: the least level that the rules allow.
     bounds: BTreeMap<GroundAtom, f64>,
-    /// By member: what its steps of this epoch use, each with the count of its steps that have ended once that has.
-    pending: BTreeMap<usize, Vec<(usize, f64)>>,
+    /// By member: its steps of this epoch that change its level.
+    pending: BTreeMap<usize, Vec<Pending>>,
     /// By member: what its steps of earlier epochs use that still run.
     carried: BTreeMap<usize, f64>,
 }
@@ -34,17 +49,21 @@ impl Charges {
         let (monitors, batteries) = (&projection.rules.restraints.monitors, &site.map().roles.batteries);
         self.bounds =
             least_levels(monitors, semantics.interpreter, &projection.state, |it| batteries.get(it).copied());
+        self.carry_over(begun);
+    }
+
+    fn carry_over(&mut self, begun: &[usize]) {
         for (member, steps) in std::mem::take(&mut self.pending) {
-            let running =
-                steps.iter().filter(|(count, _)| begun.get(member).is_some_and(|begun| count <= begun));
-            *self.carried.entry(member).or_default() += running.map(|(_, used)| used).sum::<f64>();
+            let running = steps.iter().filter(|step| begun.get(member).is_some_and(|&it| step.count <= it));
+            let carried = self.carried.entry(member).or_default();
+            *carried = used_by(*carried, running);
         }
     }
 
     /// Forgets the steps that have ended.
     pub fn follow(&mut self, done: impl Fn(usize) -> usize) {
         self.pending.retain(|&member, steps| {
-            steps.retain(|(count, _)| *count > done(member));
+            steps.retain(|step| step.count > done(member));
             !steps.is_empty()
         });
     }
@@ -55,12 +74,17 @@ impl Charges {
 
     /// Takes note of steps that have just been committed for a member, and have taken so much off its level.
     pub fn note(&mut self, member: usize, count: usize, used: f64, is_full: bool) {
-        if is_full {
-            self.pending.remove(&member);
-            self.carried.remove(&member);
-        } else if used > 0.0 {
-            self.pending.entry(member).or_default().push((count, used));
+        if is_full || used > 0.0 {
+            self.pending.entry(member).or_default().push(Pending { count, used, is_full });
         }
+    }
+
+    /// What a member's steps that have not ended use by the model.
+    fn unended(&self, member: usize) -> f64 {
+        used_by(
+            self.carried.get(&member).copied().unwrap_or(0.0),
+            self.pending.get(&member).into_iter().flatten(),
+        )
     }
 
     /// The same for a robot's steps before which it had this level.
@@ -86,9 +110,7 @@ impl Charges {
     pub fn charge(&self, site: &Site, robot: RobotId, state: &WorldState) -> f64 {
         let Some(battery) = &site.graph(robot).battery else { return f64::INFINITY };
         let Some(level) = battery.level(site.name(robot), state) else { return 0.0 };
-        let member = site.member(robot);
-        let pending = self.pending.get(&member).into_iter().flatten().map(|(_, used)| used);
-        let pending = pending.chain(self.carried.get(&member)).sum();
+        let pending = self.unended(site.member(robot));
         policy_of(site, robot).charge(level - self.floor(site, robot, battery), pending)
     }
 
@@ -109,7 +131,16 @@ fn a_step_counts_until_it_has_ended_or_the_battery_is_full() {
     let mut charges = Charges::default();
     [(0, 1), (0, 2), (1, 1)].into_iter().for_each(|(member, count)| charges.note(member, count, 3.0, false));
     charges.follow(|member| 1 - member);
-    assert_eq!(charges.pending, [(0, vec![(2, 3.0)]), (1, vec![(1, 3.0)])].into());
+    assert_eq!([0, 1].map(|member| charges.unended(member)), [3.0, 3.0]);
     charges.note(1, 2, -50.0, true);
-    assert!(!charges.pending.contains_key(&1));
+    assert_eq!(charges.unended(1), 0.0);
+}
+
+#[test]
+fn a_running_step_counts_again_once_the_recharge_after_it_is_taken_back() {
+    let mut charges = Charges::default();
+    charges.note(0, 1, 3.0, false);
+    charges.note(0, 2, -50.0, true);
+    charges.carry_over(&[1]);
+    assert_eq!(charges.unended(0), 3.0);
 }
