@@ -6,12 +6,15 @@
 use std::collections::BTreeSet;
 
 use lamma_machine::machine::service::ServiceView;
+use lamma_planner::WorldState;
 use lamma_protocol::AgentId;
+use lamma_rolling::Outage;
 
+use super::outages::culprits;
 use crate::commands::Commands;
 use crate::epochs::Cause;
 use crate::missions::escalation::Approach;
-use crate::missions::{Event, Missions, Phase, Reason};
+use crate::missions::{Event, Mission, Missions, Phase, Reason};
 use crate::robots::Robots;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -28,6 +31,8 @@ struct Snapshot {
 pub(crate) struct Circumstances {
     snapshot: Option<Snapshot>,
     generation: u64,
+    /// The world state at the last change, while a charger is out of order.
+    state: Option<WorldState>,
 }
 
 impl Circumstances {
@@ -53,6 +58,15 @@ impl Circumstances {
             Some(before) => before.available != present.available,
             None => !present.in_doubt.is_empty(),
         };
+        let is_only_disturbed = self.generation == *generation
+            && self
+                .snapshot
+                .take()
+                .is_some_and(|it| Snapshot { disturbances: present.disturbances, ..it } == present);
+        let is_needed = !robots.chargers.is_empty();
+        let state = is_needed.then(|| core.view().world_state(core.team())).flatten();
+        let is_world_as_before = is_only_disturbed && state.is_some() && state == self.state;
+        self.state = state;
         self.snapshot = Some(present);
         *generation += 1;
         self.generation = *generation;
@@ -64,12 +78,17 @@ impl Circumstances {
                 missions.drop_plan(key);
             }
         }
-        commands.append(tell_missions(core, missions));
+        commands.append(tell_missions(core, missions, is_world_as_before));
         commands
     }
 }
 
-fn tell_missions(core: &ServiceView, missions: &mut Missions) -> Commands {
+fn awaits_chargers(mission: &Mission) -> bool {
+    let culprits = culprits(mission);
+    !culprits.is_empty() && culprits.iter().all(|outage| matches!(outage, Outage::Charger(_)))
+}
+
+fn tell_missions(core: &ServiceView, missions: &mut Missions, is_world_as_before: bool) -> Commands {
     let mut commands = Commands::default();
     let has_doubts = core.doubt(|_| true).is_some();
     for key in missions.keys(|mission| !mission.is_withdrawing() && !mission.is_chore()) {
@@ -82,6 +101,8 @@ fn tell_missions(core: &ServiceView, missions: &mut Missions) -> Commands {
                 Event::Doubted(Reason::InDoubt(doubt))
             }
             None if matches!(mission.phase(), Phase::Unsettled { .. }) => Event::Released,
+            // A failed retry of a charger may count as a disturbance. Planning the mission again would end as before.
+            None if is_world_as_before && awaits_chargers(mission) => continue,
             None => Event::CircumstancesChanged,
         };
         missions.apply(key, event);
