@@ -103,11 +103,19 @@ impl RollingPlan {
         let drains = site.map().drains(&names, semantics.interpreter, state, &plan.acts);
         let mut by_robot: BTreeMap<RobotId, Vec<&Drain>> = BTreeMap::new();
         drains.iter().for_each(|drain| by_robot.entry(RobotId(drain.robot.0)).or_default().push(drain));
-        let short = by_robot.into_iter().find(|(robot, own)| !self.keeps_charge(*robot, own, plan));
-        short.map(|(robot, _)| site.member(robot)).map_or(Ok(drains), Err)
+        let mut ends = Vec::new();
+        for (robot, own) in by_robot {
+            let left = self.charge_left(robot, &own, plan).ok_or(site.member(robot))?;
+            ends.extend(own.last().and_then(|it| it.places[1]).map(|end| (robot, site.cell_of(end), left)));
+        }
+        match self.dispatcher.first_cut_off(&ends) {
+            Some(robot) => Err(site.member(robot)),
+            None => Ok(drains),
+        }
     }
 
-    fn keeps_charge(&self, robot: RobotId, drains: &[&Drain], plan: &WholePlan) -> bool {
+    /// A robot's charge after its steps of a whole plan; `None` if that is too little.
+    fn charge_left(&self, robot: RobotId, drains: &[&Drain], plan: &WholePlan) -> Option<f64> {
         let site = &self.site;
         let charge = self.charges.charge(site, robot, &self.projection.state);
         let (mut policy, mut gauge) =
@@ -123,19 +131,20 @@ impl RollingPlan {
             Thrift::WorkingLevel => levels(place).with_fallback,
             Thrift::Reserve | Thrift::ModelsReserve => levels(place).reserve,
         };
-        let (Some(first), Some(last)) = (drains.first(), drains.last()) else { return true };
+        let (Some(first), Some(last)) = (drains.first(), drains.last()) else { return Some(charge) };
         let spare_before = gauge.charge - reserve(first.places[0]);
         let relies_on_failed_charger =
             |drain: &&Drain| self.failed_chargers.keys().any(|it| it.is(&plan.acts[drain.step]));
         if drains.iter().any(relies_on_failed_charger)
             || !drains.iter().all(|drain| gauge.follow(policy, drain, reserve))
         {
-            return false;
+            return None;
         }
         let end = last.places[1];
-        plan.thrift != Thrift::WorkingLevel
+        let is_enough = plan.thrift != Thrift::WorkingLevel
             || covers(gauge.charge - reserve(end), levels(end).margin.min(spare_before))
-            || covers(gauge.charge, ample(gauge.full))
+            || covers(gauge.charge, ample(gauge.full));
+        is_enough.then_some(gauge.charge)
     }
 
     /// Takes note of what a whole plan uses, whose steps have been committed.

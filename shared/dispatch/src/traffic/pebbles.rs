@@ -57,8 +57,24 @@ impl Dispatcher {
         let start = self.final_configuration(marked);
         let end = Search { dispatcher: self, marked, effort: 0 }.run(start.clone(), target)?;
         let movers = BTreeSet::from_iter(end.moves.iter().map(|(mover, _)| *mover));
-        let is_cut_off = |id: &RobotId| !self.can_recharge_in(&end, *id) && self.can_recharge_in(&start, *id);
-        (!movers.iter().any(is_cut_off)).then_some(end.moves)
+        (!movers.iter().any(|id| self.is_cut_off_between(&start, &end, *id))).then_some(end.moves)
+    }
+
+    /// The first of some robots that could no longer get past the others to a charger, if their committed steps were followed
+    /// by steps that leave each at this place with this charge.
+    pub fn first_cut_off(&self, ends: &[(RobotId, Place, f64)]) -> Option<RobotId> {
+        let places = self.robots.iter().map(|robot| robot.place).collect();
+        let charges = self.robots.iter().map(|robot| robot.charge).collect();
+        let start = self.configuration(ends.first()?.0, places, charges);
+        let mut end = start.clone();
+        for &(id, place, charge) in ends {
+            (end.places[id.0], end.charges[id.0]) = (Some(place), charge);
+        }
+        ends.iter().map(|(id, ..)| *id).find(|id| self.is_cut_off_between(&start, &end, *id))
+    }
+
+    fn is_cut_off_between(&self, start: &Configuration, end: &Configuration, id: RobotId) -> bool {
+        !self.can_recharge_in(end, id) && self.can_recharge_in(start, id)
     }
 
     /// Whether a robot can get to a charger past the others. Its reserve covers only the way there, so a robot without its
