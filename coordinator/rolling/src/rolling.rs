@@ -448,7 +448,7 @@ impl RollingPlan {
     pub fn outlooks(&self, semantics: Semantics<'_>) -> BTreeMap<MissionKey, Outlook> {
         let mut pending: BTreeMap<usize, f64> = BTreeMap::new();
         self.pending().for_each(|step| *pending.entry(step.agent.index()).or_default() += step.duration);
-        let has_waiters = !self.waiters().is_empty();
+        let (has_waiters, has_reservations) = (!self.waiters().is_empty(), self.has_reservations());
         let mut outlooks = BTreeMap::new();
         let with_jobs = BTreeSet::from_iter(self.jobs.values().map(|job| job.mission));
         let committed = self.moving().into_iter().filter(|it| self.has(*it) && !with_jobs.contains(it));
@@ -465,7 +465,13 @@ impl RollingPlan {
                 .extend(step.mission.filter(|it| committed.contains(it)));
         }
         for (&id, job) in self.jobs.iter().filter(|(_, job)| job.after.is_empty()) {
-            let prospect = self.dispatcher.prospect(id);
+            // Robots that wait for a hand-over are soon out of the way, unless they keep their own partners out.
+            let is_behind_waiters = has_waiters && job.waiter().is_none();
+            let prospect = match self.dispatcher.prospect(id) {
+                // The way to a charger that works may be closed only for the moment.
+                Prospect::AwaitsCharger if is_behind_waiters || has_reservations => Prospect::Waiting,
+                prospect => prospect,
+            };
             let usual = match prospect {
                 Prospect::Assigned(robot, time) => {
                     let mut stops =
@@ -479,8 +485,7 @@ impl RollingPlan {
                     Outlook::Assigned { time, behind: first.map(|first| (member, first)), hung: None }
                 }
                 Prospect::Waiting => Outlook::Waiting,
-                // Robots that wait for a hand-over are soon out of the way, unless they keep their own partners out.
-                Prospect::Closed if has_waiters && job.waiter().is_none() => Outlook::Waiting,
+                Prospect::Closed if is_behind_waiters => Outlook::Waiting,
                 Prospect::Closed => Outlook::Closed,
                 Prospect::Unreachable => Outlook::Impossible,
                 Prospect::OutOfRange | Prospect::AwaitsCharger => Outlook::OutOfRange,

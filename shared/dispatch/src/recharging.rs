@@ -30,6 +30,13 @@ impl Dispatcher {
         self.awaits_repair(&self.robots[robot.0])
     }
 
+    /// Whether any charger on the map works.
+    pub fn has_working_charger(&self) -> bool {
+        let batteries = self.roadmap.graphs.iter().filter_map(|graph| graph.battery.as_ref());
+        let mut chargers = batteries.flat_map(|battery| battery.chargers.iter().flatten());
+        chargers.any(|&charger| self.roadmap.closed.is_reliable(charger))
+    }
+
     /// Whether the way from a robot to every charger that works is closed, or too long for its battery.
     pub fn is_cut_off(&self, robot: RobotId) -> bool {
         !self.has_charger(&self.robots[robot.0])

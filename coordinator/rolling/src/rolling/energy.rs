@@ -46,6 +46,11 @@ impl RollingPlan {
         self.site.robot(member).is_some_and(|robot| self.dispatcher.lacks_charger(robot))
     }
 
+    /// Whether any charger on the map works.
+    pub fn has_working_charger(&self) -> bool {
+        self.dispatcher.has_working_charger()
+    }
+
     /// Whether a member cannot get to a charger that works.
     pub fn is_cut_off(&self, member: usize) -> bool {
         self.site.robot(member).is_some_and(|robot| self.dispatcher.is_cut_off(robot))

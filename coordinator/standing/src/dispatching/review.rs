@@ -12,7 +12,7 @@ use lamma_rolling::{Outage, Outlook, Urgency};
 
 use super::{Dispatching, start};
 use crate::context::Context;
-use crate::lifecycle::verdicts::obstruct;
+use crate::lifecycle::verdicts::{await_chargers, obstruct};
 use crate::missions::admission::{is_starved, rank};
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions, Phase, Reason};
@@ -80,10 +80,9 @@ impl Dispatching {
             match (outlook, stalled.remove(&key).filter(|_| !awaits_hung_robot)) {
                 // A charger is tried again at once before it counts as dead.
                 (Outlook::CutOff(Outage::Charger(_)), _) => {
-                    let dead = cx.unavailable.dead_chargers();
-                    if !dead.is_empty() {
+                    if !cx.unavailable.dead_chargers().is_empty() {
                         self.renew_bids(key);
-                        obstruct(cx, missions, key, dead);
+                        await_chargers(cx, missions, self.plan(), key);
                     }
                 }
                 (Outlook::CutOff(outage @ Outage::Busy(_)), _) => {

@@ -19,7 +19,7 @@ use super::deferral::{defer_early_missions, has_company};
 use super::invariants::guarding;
 use crate::context::Context;
 use crate::epochs::Cause;
-use crate::lifecycle::verdicts::{block, obstruct, verdict};
+use crate::lifecycle::verdicts::{await_chargers, block, obstruct, verdict};
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions};
 
@@ -189,12 +189,12 @@ impl Dispatching {
         let Some(mission) = missions.get(key) else { return };
         if mission.history.retry.drains_too_often() {
             missions.note(key, |mission| mission.history.retry.forget_charge());
-            let mut culprits = cx.unavailable.dead_chargers();
-            // Other faults are to blame only if they bar the way to a charger.
-            if culprits.is_empty() && self.plan().is_some_and(|plan| plan.is_cut_off(member)) {
-                culprits.extend(cx.unavailable.suspects_of(key).cloned());
+            if !cx.unavailable.dead_chargers().is_empty() {
+                return await_chargers(cx, missions, self.plan(), key);
             }
-            if !culprits.is_empty() {
+            // Other faults are to blame only if they bar the way to a charger.
+            let culprits = Vec::from_iter(cx.unavailable.suspects_of(key).cloned());
+            if !culprits.is_empty() && self.plan().is_some_and(|plan| plan.is_cut_off(member)) {
                 return obstruct(cx, missions, key, culprits);
             }
             let why = format!(

@@ -189,6 +189,19 @@ pub(crate) fn obstruct(cx: &Context, missions: &mut Missions, key: Key, culprits
     await_repair(cx, missions, key, culprits, Evidence::Certain);
 }
 
+/// Dead chargers have cut a mission off. While another charger works, that does not prove that the mission needs them.
+pub(crate) fn await_chargers(cx: &Context, missions: &mut Missions, plan: Option<&RollingPlan>, key: Key) {
+    let dead = cx.unavailable.dead_chargers();
+    if Chore::of(key).is_some() || !plan.is_some_and(RollingPlan::has_working_charger) {
+        obstruct(cx, missions, key, dead);
+    } else if missions.is(key, |mission| mission.history.retry.may_try_other_charger()) {
+        missions.note(key, |mission| mission.history.retry.note_other_charger());
+        missions.apply(key, Event::Suspected(None));
+    } else {
+        await_repair(cx, missions, key, dead, Evidence::SearchGaveUp(cx.progress.steps_ended));
+    }
+}
+
 fn await_repair(cx: &Context, missions: &mut Missions, key: Key, culprits: Vec<Outage>, evidence: Evidence) {
     let words = cx.unavailable.describe(&culprits);
     if Chore::of(key).is_some() {

@@ -9,6 +9,7 @@
 //! | its whole plan was outdated when it was ready | a new plan; after [`MOST_OUTDATED`], the next stronger approach |
 //! | there is no stronger approach | a whole plan once the other missions have ended, [`MOST_RESTARTS`] times; then it is given up |
 //! | its whole plan would drain a robot | a recharge and the planner's work, with ever less [thrift](Retry::thrift); after [`MOST_DRAINING_PLANS`] it waits for a repair, or is blocked if nothing is broken |
+//! | a dead charger has cut it off while another works | new jobs, [`MOST_DETOURS`] times; then as if a search had given up during a fault |
 //! | a search has given up | bids again if the circumstances have changed, [`MOST_RETURNS`] times |
 //! | a search has given up during a fault | it waits, and is [tried again](Retry::is_due) |
 //! | a search has used up its budget while others wait | it goes last, with twice the [budget](Retry::budget_us) |
@@ -27,6 +28,8 @@ const MOST_RESTARTS: u32 = 3;
 /// After so many plans in a row that would drain a robot, the reserve alone has to do.
 const PLANS_AT_WORKING_LEVEL: u32 = 2;
 const MOST_DRAINING_PLANS: u32 = 5;
+/// Its jobs may only have come from a plan that was made before the charger failed.
+const MOST_DETOURS: u32 = 2;
 /// In a world that keeps changing, a hopeless mission would go back to bids for ever.
 const MOST_RETURNS: u32 = 3;
 /// So often it is tried as soon as the team has nothing else to do. Two such missions could keep each other going.
@@ -145,6 +148,7 @@ pub(crate) struct Retry {
     pub overruns: u32,
     releases: u32,
     draining_plans: u32,
+    detours: u32,
     /// The dispatcher has found no robot whose battery lasts for one of its jobs.
     is_out_of_range: bool,
     searches: u32,
@@ -205,6 +209,15 @@ impl Retry {
 
     pub fn drains_too_often(&self) -> bool {
         self.draining_plans >= MOST_DRAINING_PLANS
+    }
+
+    /// Whether it gets new jobs at once, so as to use another charger than the dead one.
+    pub fn may_try_other_charger(&self) -> bool {
+        self.detours < MOST_DETOURS
+    }
+
+    pub fn note_other_charger(&mut self) {
+        self.detours += 1;
     }
 
     /// Its whole plan has been handed out, or it has to wait for other circumstances.
