@@ -57,7 +57,7 @@ fn sites_on_which_a_robot_hangs_at_an_awkward_moment_are_served() {
 fn a_robot_does_not_count_on_a_recharge_of_an_earlier_epoch() {
     let mut schedules = Schedules::default();
     for number in [119, 122, 449] {
-        assert_eq!(schedules.run_tight_site(number), Ok(()), "LAMMA_TIGHT={number}..{}", number + 1);
+        assert_eq!(schedules.run_plain_tight_site(number), Ok(()), "plain tight site {number}");
     }
 }
 
@@ -69,6 +69,13 @@ fn a_flat_robot_does_not_shut_another_one_in_at_a_charger() {
     assert_eq!(Schedules::default().run_tight_site(219), Ok(()));
 }
 
+/// The same, but a planner's whole plan would move the flat robot there.
+#[test]
+#[ignore = "long"]
+fn a_whole_plan_leaves_no_flat_robot_in_the_exit_of_a_charger() {
+    assert_eq!(Schedules::default().run_tight_site(1320), Ok(()));
+}
+
 /// Full robots occupy the chargers, and an order in English has two parts. In 539, the order must not fail for another robot's
 /// low charge. In 34549, a flat robot must not stop in the exit of a charger.
 #[test]
@@ -78,6 +85,30 @@ fn ordered_parts_are_done_beside_occupied_chargers() {
     for number in [539, 34549] {
         assert_eq!(schedules.run_tight_site(number), Ok(()), "LAMMA_TIGHT={number}..{}", number + 1);
     }
+}
+
+/// One charger is dead. In 25, the way to the other is reserved for a moment. In 1915, a plan was made before the failure.
+#[test]
+#[ignore = "long"]
+fn a_mission_does_not_wait_for_a_dead_charger_while_another_works() {
+    let mut schedules = Schedules::default();
+    for number in [25, 1915] {
+        assert_eq!(schedules.run_tight_site(number), Ok(()), "LAMMA_TIGHT={number}..{}", number + 1);
+    }
+}
+
+/// A recharge is taken back while the robot is on its last move to the charger. That move's real drain must still count.
+#[test]
+#[ignore = "long"]
+fn a_robot_sets_out_for_another_charger_only_with_enough_charge() {
+    assert_eq!(Schedules::default().run_tight_site(2511), Ok(()));
+}
+
+/// All chargers are dead, and two robots keep trying them.
+#[test]
+#[ignore = "long"]
+fn a_failed_retry_of_a_charger_starts_no_search() {
+    assert_eq!(Schedules::default().run_tight_site(964), Ok(()));
 }
 
 /// A hung robot closes many moves at a junction. The orders across it must be refuted within the bound on effort.

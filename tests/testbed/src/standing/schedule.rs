@@ -167,7 +167,13 @@ impl Schedules {
     /// Runs the shift on the site with tight batteries that has this number.
     #[doc(hidden)]
     pub fn run_tight_site(&mut self, number: u64) -> Result<(), Violation> {
-        super::tight::run(number, &mut self.totals, self.verbose)
+        super::tight::run(number, false, &mut self.totals, self.verbose)
+    }
+
+    /// Runs the same shift with PDDL goals, and without further robots on the chargers.
+    #[doc(hidden)]
+    pub fn run_plain_tight_site(&mut self, number: u64) -> Result<(), Violation> {
+        super::tight::run(number, true, &mut self.totals, self.verbose)
     }
 
     /// Runs the schedule with a series, a stay and a hold that has this number.

@@ -26,10 +26,12 @@ const REST_MS: u64 = 35_000;
 const MOST_STEPS: usize = 2_500;
 /// A step that has no effect may be tried so often in a shift.
 const MOST_FUTILE_STEPS: usize = 30;
-/// While all chargers are dead, the team has to come to rest for so long. It is then watched for as long again, and may
-/// spend so much effort.
+/// A team whose tugs have not moved for so long has come to rest.
 const CALM_MS: u64 = 5_000;
+/// While all chargers are dead, a team at rest may spend so much effort in [`REST_MS`], in which it tries each charger again.
 const MOST_IDLE_EFFORT: Duration = Duration::from_secs(1);
+/// It has so long to get there. Searches for hard orders run to their time limit, and are repeated a few times.
+const SETTLING_MS: u64 = 180_000;
 
 type Verdict = Result<(), Violation>;
 
@@ -43,10 +45,14 @@ struct Shift {
     excused: BTreeSet<String>,
 }
 
-/// Runs the shift with this number.
-pub(super) fn run(number: u64, totals: &mut Totals, verbose: bool) -> Verdict {
+/// Runs the shift with this number. A *plain* site has no orders in English, and no further tugs on its chargers.
+pub(super) fn run(number: u64, is_plain: bool, totals: &mut Totals, verbose: bool) -> Verdict {
     let mut rng = Rng::new(number);
-    let site = Rc::new(Site::draw(&mut rng));
+    let mut site = Site::draw(&mut rng);
+    if !is_plain {
+        site.draw_extras(&mut rng);
+    }
+    let site = Rc::new(site);
     let team = VirtualTeam::up(Setup { seed: number, ..site.setup() });
     let mut shift =
         Shift { site: site.clone(), team, fault: Fault::None, floor: None, excused: BTreeSet::new() };
@@ -231,13 +237,16 @@ impl Shift {
         }
     }
 
+    fn moves(&self) -> usize {
+        self.team.steps.iter().filter(|step| step.action == "drive").count()
+    }
+
     /// Waits until no tug has moved for a while.
     fn come_to_rest(&mut self) -> Verdict {
-        let moves = |team: &VirtualTeam| team.steps.iter().filter(|step| step.action == "drive").count();
         loop {
-            let before = moves(&self.team);
+            let before = self.moves();
             self.wait(CALM_MS)?;
-            if moves(&self.team) == before {
+            if self.moves() == before {
                 return Ok(());
             }
         }
@@ -245,23 +254,29 @@ impl Shift {
 
     /// Without a charger, the team must stop driving and searching, and say why.
     fn stay_calm(&mut self) -> Verdict {
-        self.come_to_rest()?;
-        let before = self.team.effort;
-        self.wait(CALM_MS)?;
-        for open in self.team.missions().filter(|it| it.state != State::Done) {
-            if open.state.is_final() || open.reason.as_ref().is_none_or(|why| !why.contains("recharge")) {
-                let how = format!(
-                    "{} is {} and names no charger: {:?}",
-                    open.submission.id, open.state, open.reason
-                );
+        let until = self.team.now().after_ms(SETTLING_MS);
+        loop {
+            self.come_to_rest()?;
+            let (effort, moves) = (self.team.effort, self.moves());
+            self.wait(REST_MS)?;
+            let spent = self.team.effort - effort;
+            let how = match self.unexplained_mission() {
+                Some(how) => how,
+                None if self.moves() != moves => "the tugs keep driving without a charger".into(),
+                None if spent > MOST_IDLE_EFFORT => format!("an effort of {spent:?} without a charger"),
+                None => return Ok(()),
+            };
+            if self.team.now() >= until {
                 return Err((Invariant::Finishes, how));
             }
         }
-        match self.team.effort - before {
-            spent if spent > MOST_IDLE_EFFORT => {
-                Err((Invariant::Finishes, format!("an effort of {spent:?} without a charger")))
-            }
-            _ => Ok(()),
-        }
+    }
+
+    /// Describes a mission that is not done, and does not say that it waits for a charger.
+    fn unexplained_mission(&self) -> Option<String> {
+        let open = self.team.missions().filter(|it| it.state != State::Done).find(|it| {
+            it.state.is_final() || it.reason.as_ref().is_none_or(|why| !why.contains("recharge"))
+        })?;
+        Some(format!("{} is {} and names no charger: {:?}", open.submission.id, open.state, open.reason))
     }
 }

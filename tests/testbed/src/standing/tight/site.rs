@@ -84,11 +84,15 @@ impl Site {
         let count = rng.range(1, 5) as usize;
         let rooms = rng.shuffled(site.plan.ring..2 * site.plan.ring);
         site.tugs = rooms[..count].iter().map(|&room| (room, site.draw_charge(room, rng))).collect();
-        site.is_spoken = rng.chance(0.5);
-        if rng.chance(0.4) {
-            site.occupy_chargers();
-        }
         site
+    }
+
+    /// Decides whether the orders are in English, and whether the chargers are occupied.
+    pub fn draw_extras(&mut self, rng: &mut Rng) {
+        self.is_spoken = rng.chance(0.5);
+        if rng.chance(0.4) {
+            self.occupy_chargers();
+        }
     }
 
     /// Puts a further tug with a full battery on each free charger.
