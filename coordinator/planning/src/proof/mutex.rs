@@ -22,10 +22,17 @@ pub(crate) fn refute_by_mutex(request: &Request) -> Option<String> {
     let lasting = request.subgoals.iter().filter(|subgoal| subgoal.lasting);
     let goal = lasting.flat_map(|subgoal| required(&subgoal.goal)).map(ground).collect();
     let facts = exclusive_facts(&request.team.domain, &request.timing, &request.state.facts, &goal)?;
-    Some(format!(
-        "{} are mutually exclusive: no plan can make them hold at the same time",
-        facts.join(" and ")
-    ))
+    Some(format!("{}: no plan can make them hold at the same time", conflict(&facts)))
+}
+
+/// Says that some goals cannot be combined.
+pub(super) fn conflict(goals: &[String]) -> String {
+    let all = goals.join(" and ");
+    match goals.len() {
+        2 => format!("{all} are mutually exclusive"),
+        // Any two of them may be possible together.
+        _ => format!("{all} cannot all be achieved together"),
+    }
 }
 
 fn exclusive_facts(
@@ -122,6 +129,13 @@ mod tests {
         let facts = |texts: &[&str]| texts.iter().map(|text| parse_ground_atom(text).unwrap()).collect();
         exclusive_facts(&domain, &Timing::default(), &facts(state), &facts(&["(at x a)", "(at x b)"]))
             .is_some()
+    }
+
+    #[test]
+    fn only_a_pair_is_called_mutually_exclusive() {
+        let facts = ["(at x a)", "(at x b)", "(at x c)"].map(String::from);
+        assert!(conflict(&facts[..2]).contains("mutually exclusive"));
+        assert_eq!(conflict(&facts), "(at x a) and (at x b) and (at x c) cannot all be achieved together");
     }
 
     #[test]

@@ -11,6 +11,7 @@ use lamma_pddl::internal::Hints;
 use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 
 use super::bound::JointTask;
+use super::mutex::conflict;
 use super::reason::{Failed, Obstacles, why_infeasible};
 use super::relaxation::is_unreachable;
 use super::reversal;
@@ -171,10 +172,7 @@ impl Prover<'_> {
         let together = goal(&lots);
         let why = self.obstacle(&together).or_else(|| self.failed(&together).likely_cause());
         let why = why.map(|why| format!(": {why}")).unwrap_or_default();
-        Some(format!(
-            "each sub-task is possible on its own, but {} are mutually exclusive{why}",
-            texts.join(" and ")
-        ))
+        Some(format!("each sub-task is possible on its own, but {}{why}", conflict(&texts)))
     }
 
     fn search(&self, goal: &Condition) -> Option<Unsolvable> {
