@@ -1,11 +1,16 @@
 //! The messages that send a faulty answer back to the model.
 
-use std::fmt::Write;
+use std::fmt::{Display, Write};
 
 use serde_json::{Value, json};
 
 /// How the message with the errors begins.
 pub const OPENING: &str = "This answer cannot be used:\n";
+
+/// The error for an answer whose JSON does not have the requested structure.
+pub fn wrong_format(why: impl Display) -> String {
+    format!("the answer is not in the requested format: {why}")
+}
 
 /// The messages that send an answer back with what is wrong with it.
 pub fn repair(answer: &str, errors: &[String]) -> Vec<Value> {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_chat::json::json_part;
+use lamma_chat::repair::wrong_format;
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
 use lamma_domains::nearest::{distance, same};
 use lamma_domains::robots::SKILLS;
@@ -57,12 +58,7 @@ pub fn decode(text: &str, request: &Request) -> Result<Answer, Vec<String>> {
         return Err(vec![format!("the answer is {} bytes long, but the limit is {LONGEST}", text.len())]);
     }
     let body = json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])?;
-    let mut wire: Wire = serde_json::from_str(body).map_err(|error| {
-        vec![format!(
-            "the answer is not in the requested \
-            format: {error}"
-        )]
-    })?;
+    let mut wire: Wire = serde_json::from_str(body).map_err(|error| vec![wrong_format(error)])?;
     if let (Some(question), true) = (&wire.question, wire.subtasks.is_empty()) {
         let question = question.clone();
         return Ok(Answer::Clarify(Clarification { question, ..Clarification::default() }));

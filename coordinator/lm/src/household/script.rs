@@ -10,6 +10,7 @@ use std::fmt::Write;
 
 use lamma_chat::format::Format;
 use lamma_chat::json::json_part;
+use lamma_chat::repair::wrong_format;
 use lamma_domains::robots::{SKILLS, actions_of, union_domain};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -278,8 +279,7 @@ pub fn decode(text: &str, request: &Request) -> Result<Script, Vec<String>> {
         return Err(vec![format!("the answer is {} bytes long, but the limit is {LONGEST}", text.len())]);
     }
     let body = json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])?;
-    let mut wire: Wire = serde_json::from_str(body)
-        .map_err(|error| vec![format!("the answer is not in the requested format: {error}")])?;
+    let mut wire: Wire = serde_json::from_str(body).map_err(|error| vec![wrong_format(error)])?;
     if wire.steps.len() > MOST_STEPS {
         return Err(vec![format!("steps: found {}, but the limit is {MOST_STEPS}", wire.steps.len())]);
     }

@@ -8,6 +8,7 @@
 use std::collections::BTreeMap;
 
 use lamma_chat::format::Format;
+use lamma_chat::repair::wrong_format;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -109,12 +110,7 @@ fn parse(body: &str, format: Format, room: &Room<'_>) -> Result<(ByPart, Vec<Str
 /// the later requests in its cassettes expect.
 pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Result<Facts, Vec<String>> {
     let (room, v3) = (Room::of(request), format == Format::V3);
-    let (facts, unused) = parse(body, format, &room).map_err(|why| {
-        vec![format!(
-            "the answer is not in the requested \
-            format: {why}"
-        )]
-    })?;
+    let (facts, unused) = parse(body, format, &room).map_err(|why| vec![wrong_format(why)])?;
     if facts.values().flatten().count() > MOST_SUBTASKS {
         return Err(vec![format!("too many facts: the limit is {MOST_SUBTASKS}")]);
     }

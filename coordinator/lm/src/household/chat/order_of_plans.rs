@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use lamma_chat::format::Format;
+use lamma_chat::repair::wrong_format;
 use serde_json::{Value, json};
 
 use super::numbers::{self, numbered, object};
@@ -21,8 +22,8 @@ pub fn schema(plans: usize, format: Format) -> Value {
 
 /// For each plan those that it waits for, counted from 0, or what is wrong with the answer.
 pub fn read(text: &str, plans: usize, format: Format) -> Result<Vec<Vec<usize>>, Vec<String>> {
-    let said: BTreeMap<String, Vec<String>> = serde_json::from_str(object(text)?)
-        .map_err(|error| vec![format!("the answer is not in the requested format: {error}")])?;
+    let said: BTreeMap<String, Vec<String>> =
+        serde_json::from_str(object(text)?).map_err(|error| vec![wrong_format(error)])?;
     let number =
         |text: &String| text.parse::<usize>().ok().filter(|n| (1..=plans).contains(n)).map(|n| n - 1);
     let waits_for = |plan: usize| -> Result<Vec<usize>, Vec<String>> {

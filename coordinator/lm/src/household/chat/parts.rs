@@ -2,6 +2,7 @@
 //! Precondition Identifier). The model divides the instruction into *parts*: pieces of work in words, with
 //! their order and their named robots.
 
+use lamma_chat::repair::wrong_format;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -94,12 +95,7 @@ pub fn bounded_schema(request: &Request, quotations: bool) -> Value {
 
 /// The parts in an answer, or what is wrong with it.
 pub fn read(body: &str, request: &Request) -> Result<Vec<Part>, Vec<String>> {
-    let wire: Wire = serde_json::from_str(body).map_err(|error| {
-        vec![format!(
-            "the answer is not in the requested \
-            format: {error}"
-        )]
-    })?;
+    let wire: Wire = serde_json::from_str(body).map_err(|error| vec![wrong_format(error)])?;
     if wire.parts.is_empty() || wire.parts.len() > MOST {
         return Err(vec![format!("parts: found {}, but expected 1 to {MOST}", wire.parts.len())]);
     }

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_chat::format::Format;
+use lamma_chat::repair::wrong_format;
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
 use serde_json::{Value, json};
 
@@ -169,12 +170,8 @@ impl<'a> Allocation<'a> {
 
     /// The reading with the robots of an answer, or what they cannot do.
     pub fn read(&self, body: &str) -> Result<Decomposition, Vec<String>> {
-        let said: BTreeMap<String, Vec<String>> = serde_json::from_str(body).map_err(|error| {
-            vec![format!(
-                "the answer is not in the requested \
-                format: {error}"
-            )]
-        })?;
+        let said: BTreeMap<String, Vec<String>> =
+            serde_json::from_str(body).map_err(|error| vec![wrong_format(error)])?;
         let mut allocated = self.reading.clone();
         for (number, subtask) in (1..).zip(&mut allocated.subtasks) {
             let crews = said.get(&number.to_string()).into_iter().flatten();

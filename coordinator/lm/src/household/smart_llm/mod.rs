@@ -9,6 +9,7 @@ mod steps;
 mod syntax;
 
 use lamma_chat::json::{json_part, without_thoughts};
+use lamma_chat::repair::wrong_format;
 use lamma_domains::robots::SKILLS;
 use serde_json::{Value, json};
 
@@ -133,12 +134,7 @@ pub fn script(answer: &str, request: &Request) -> Result<Script, String> {
     match json_in(answer).get("steps") {
         Some(listed) => {
             let listed: Result<Vec<ScriptStep>, _> = serde_json::from_value(listed.clone());
-            steps.add_listed(listed.map_err(|error| {
-                format!(
-                    "the answer is not in the requested \
-                format: {error}"
-                )
-            })?)?;
+            steps.add_listed(listed.map_err(wrong_format)?)?;
         }
         None => program::follow(&lines(answer), request, &mut steps)?,
     }

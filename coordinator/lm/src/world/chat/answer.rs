@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use lamma_chat::format::Format;
 use lamma_chat::json::json_part;
 use lamma_chat::probability::Probabilities;
+use lamma_chat::repair::wrong_format;
 use lamma_pddl::ast::{Condition, Problem, Term, TypedName};
 use lamma_pddl::internal::{State, all, not};
 use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
@@ -335,12 +336,7 @@ impl Prompt<'_> {
             true => body.to_owned(),
             false => self.expanded(text).map_err(|error| vec![error])?.to_string(),
         };
-        let mut answer: Answer = serde_json::from_str(body).map_err(|error| {
-            vec![format!(
-                "the answer is not in the requested \
-                format: {error}"
-            )]
-        })?;
+        let mut answer: Answer = serde_json::from_str(body).map_err(|error| vec![wrong_format(error)])?;
         answer.tidy();
         let (mut draft, mut errors) = (Draft::default(), Vec::new());
         // The indices of each step's goals, and the stage that "then" waits for.

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use lamma_chat::json::json_part;
+use lamma_chat::repair::wrong_format;
 use lamma_pddl::Name;
 use serde_json::{Map, Value, json};
 
@@ -83,12 +84,7 @@ impl Prompt<'_> {
     pub fn expanded(&self, text: &str) -> Result<Value, String> {
         let body = json_part(text).ok_or("the answer contains no JSON object")?;
         let answer = serde_json::from_str::<Map<String, Value>>(body);
-        let mut answer = Value::Object(answer.map_err(|error| {
-            format!(
-                "the answer is not in the requested \
-            format: {error}"
-            )
-        })?);
+        let mut answer = Value::Object(answer.map_err(wrong_format)?);
         let Some(mut entries) = answer.get_mut("steps").and_then(Value::as_array_mut).map(std::mem::take)
         else {
             return Ok(answer);

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use lamma_chat::json::json_part;
+use lamma_chat::repair::wrong_format;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -49,12 +50,7 @@ pub fn schema() -> Value {
 /// The two tables as TOML, with what the world has in them already; or what is wrong with the answer.
 pub fn read(text: &str, vocabulary: &Vocabulary) -> Result<String, Vec<String>> {
     let body = json_part(text).ok_or_else(|| vec!["the answer contains no JSON object".to_owned()])?;
-    let answer: Answer = serde_json::from_str(body).map_err(|error| {
-        vec![format!(
-            "the answer is not in the requested \
-            format: {error}"
-        )]
-    })?;
+    let answer: Answer = serde_json::from_str(body).map_err(|error| vec![wrong_format(error)])?;
     let known_names =
         vocabulary.aliases.iter().flat_map(|(term, all)| all.iter().map(move |word| (term.as_str(), word)));
     let known_phrases =
