@@ -79,14 +79,6 @@ impl Charges {
         }
     }
 
-    /// What a member's steps that have not ended use by the model.
-    fn unended(&self, member: usize) -> f64 {
-        used_by(
-            self.carried.get(&member).copied().unwrap_or(0.0),
-            self.pending.get(&member).into_iter().flatten(),
-        )
-    }
-
     /// The same for a robot's steps before which it had this level.
     pub fn note_since(&mut self, site: &Site, projection: &Projection, robot: RobotId, before: Option<f64>) {
         let Some((before, after)) = before.zip(site.level(robot, &projection.state)) else { return };
@@ -94,6 +86,14 @@ impl Charges {
             after > before && site.graph(robot).battery.as_ref().is_some_and(|it| covers(after, it.full()));
         let member = site.member(robot);
         self.note(member, projection.progress(member).committed, before - after, is_full);
+    }
+
+    /// What a member's steps that have not ended use by the model.
+    fn unended(&self, member: usize) -> f64 {
+        used_by(
+            self.carried.get(&member).copied().unwrap_or(0.0),
+            self.pending.get(&member).into_iter().flatten(),
+        )
     }
 
     /// The least level that a robot may have.
