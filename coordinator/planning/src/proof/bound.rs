@@ -63,7 +63,9 @@ impl JointTask {
             .map(|operator| {
                 let act = task.act(operator);
                 let member = act.args.first().and_then(|name| team.member(name));
-                member.map(|m| m as u32).ok_or_else(|| format!("no team member is assigned to {act}"))
+                member
+                    .map(|m| m as u32)
+                    .ok_or_else(|| format!("the first argument of {act} is not a team member"))
             })
             .collect::<Result<_, _>>()?;
         let has_equipment = team.equipment_actions().next().is_some();

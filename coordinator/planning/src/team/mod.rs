@@ -90,7 +90,7 @@ impl Team {
     pub fn steps(&self, interpreter: &Interpreter, plan: &Plan) -> Result<Vec<TeamStep>, String> {
         let step = |act: &GroundAct| {
             let agent = act.args.first().and_then(|name| self.member(name));
-            let agent = agent.ok_or_else(|| format!("no team member is assigned to {act}"))?;
+            let agent = agent.ok_or_else(|| format!("the first argument of {act} is not a team member"))?;
             let action = interpreter.instantiate(act).map_err(|e| e.to_string())?;
             Ok(TeamStep { agent, action: Arc::new(action) })
         };

@@ -42,7 +42,7 @@ impl<T: FromStr<Err: Display>> FromStr for List<T> {
 
 /// A positive logical time.
 pub fn logical_time(text: &str) -> Result<f64, String> {
-    seconds(text).map_err(|_| "expected a positive duration, in the same unit as the makespan".into())
+    seconds(text).map_err(|_| "expected a positive time, in the same unit as the makespan".into())
 }
 
 /// A positive number of seconds.

@@ -97,7 +97,9 @@ fn belief(change: Change, unknown: usize, known: usize) -> String {
     let rest = literals.split_off(MOST_FACTS.min(literals.len())).len();
     literals.extend((rest > 0).then(|| format!("and {rest} more")));
     let believed = if literals.is_empty() { "as before".into() } else { literals.join(" ") };
-    format!("the team believes {believed}; {unknown} facts became unknown and {known} became known")
+    format!(
+        "the team believes {believed}; facts that became unknown: {unknown}; facts that became known: {known}"
+    )
 }
 
 /// A mission's id, state, objective and reason on one line.

@@ -236,7 +236,10 @@ fn check_unread(site: &Site<'_>, positions: &Positions<'_>, fact: &GroundAtom, f
     if lacking.args.len() == fact.args.len() {
         before.push(is(&lacking, false));
     }
-    let remedy = format!("add it as a precondition of `{}`, which can currently run anywhere", schema.name);
+    let remedy = format!(
+        "add a `{}` precondition to `{}`, which can currently run anywhere",
+        fact.predicate, schema.name
+    );
     found.suspect(&Harm::of(schema).given(before), Check::UnusedFact, at, problem, remedy);
 }
 

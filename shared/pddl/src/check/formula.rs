@@ -266,7 +266,9 @@ impl<'d> Checker<'d> {
         let at = name.span();
         let found = match fit {
             Fit::Some => {
-                let message = format!("`{mark}{name}` has type {found_types}, but {wanted} is expected here");
+                let message = format!(
+                    "`{mark}{name}` has type {found_types}, but only objects of type {wanted} match here"
+                );
                 Diagnostic::warning(codes::WRONG_TYPE, at, message)
             }
             _ => {

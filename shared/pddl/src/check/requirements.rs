@@ -131,7 +131,7 @@ impl Checker<'_> {
             let is_declared = |name: &&str| self.domain.requirements.iter().any(|declared| declared == *name);
             if !declared_by.iter().any(is_declared) {
                 let usual = declared_by[0];
-                let message = format!("the domain uses {what} but does not declare `{usual}`");
+                let message = format!("using {what} requires `{usual}`, which the domain does not declare");
                 let found = Diagnostic::warning(codes::UNDECLARED_REQUIREMENT, at, message);
                 self.report.push(found.help(format!("add `{usual}` to (:requirements ...)")));
             }

@@ -121,7 +121,11 @@ fn what_is_out_of_scope_is_refused() {
     }
     let derived = (";ACTIONS", "(:derived (near ?p - place) (lane ?p ?p))");
     refused("[hidden.near]\nseen_when = '(at ?r ?p)'", &[derived], "is a derived predicate");
-    refused(TOTES, &[derived, ("'(at ?r ?p)'", "'(near ?p)'")], "seen_when: the condition cannot use");
+    refused(
+        TOTES,
+        &[derived, ("'(at ?r ?p)'", "'(near ?p)'")],
+        "seen_when: the condition cannot use the derived",
+    );
 }
 
 #[test]

@@ -181,7 +181,10 @@ impl Coordinator {
             Err(
                 NoAllocation::Infeasible(why) | NoAllocation::NotThisWay(why) | NoAllocation::GaveUp(why),
             ) if self.may_wait_for_arrival() => {
-                self.event(EventKind::Note, format!("planning resumes when the next goal arrives: {why}"));
+                self.event(
+                    EventKind::Note,
+                    format!("no plan was found ({why}); planning resumes when the next goal arrives"),
+                );
                 return self.stand_by();
             }
             Err(NoAllocation::Infeasible(why)) => return self.infeasible(&why),

@@ -36,7 +36,7 @@ pub enum ScheduleError {
     #[error(transparent)]
     Step(#[from] StepFault),
     /// A step's first argument is no robot.
-    #[error("no team member is assigned to {0}")]
+    #[error("the first argument of {0} is not a team member")]
     NoActor(GroundAct),
     /// Every step is possible, and yet the goal is not reached.
     #[error("the goal does not hold at the end of the timed plan")]
