@@ -127,15 +127,34 @@ impl TimedInterpreter {
     ) -> Footprint {
         let mut uses = self.discrete_footprint(state, action, at);
         if let Some(during) = &action.during {
-            self.holds(statics, &during.precondition, &mut uses);
+            self.depends_on(statics, &during.precondition, Use::Holds, &mut uses);
             during.effects.iter().for_each(|effect| writes(&effect.outcome, Use::Holds, &mut uses));
         }
         self.with_derived(uses)
     }
 
-    /// What an invariant reads. A disjunction that a static fact makes true depends on nothing else. Otherwise a step with
+    /// What an action's conditions mention only in disjunctions that a static fact makes true. PDDL forbids writing these at
+    /// the very moment of the action's start or end, but their values make no difference to it.
+    pub(super) fn moot_reads(&self, state: &WorldState, action: &TimedAction) -> Footprint {
+        let (mut mentioned, mut needed) = (Footprint::new(), Footprint::new());
+        for half in [Moment::Start, Moment::End].into_iter().filter_map(|at| action.half(at)) {
+            reads(&half.precondition, Use::Reads, &mut mentioned);
+            self.depends_on(Some(state), &half.precondition, Use::Reads, &mut needed);
+            half.effects.iter().for_each(|effect| reads(&effect.condition, Use::Reads, &mut needed));
+        }
+        mentioned.retain(|used| matches!(used.0, Target::Fact(_)) && !needed.contains(used));
+        mentioned
+    }
+
+    /// What a condition reads. A disjunction that a static fact makes true depends on nothing else. Otherwise a step with
     /// `(forall (?p) (imply (post-of ?p ?task) (manned ?p)))` would depend on the posts of all other tasks.
-    fn holds(&self, state: Option<&WorldState>, invariant: &GroundCondition, into: &mut Footprint) {
+    fn depends_on(
+        &self,
+        state: Option<&WorldState>,
+        condition: &GroundCondition,
+        how: Use,
+        into: &mut Footprint,
+    ) {
         let is_settled = |part: &&GroundCondition| {
             let (Some(state), GroundCondition::Literal(Literal { atom, holds })) = (state, part) else {
                 return false;
@@ -144,12 +163,14 @@ impl TimedInterpreter {
                 && !self.derived.contains(&atom.predicate)
                 && state.facts.contains(atom) == *holds
         };
-        match invariant {
-            GroundCondition::And(parts) => parts.iter().for_each(|part| self.holds(state, part, into)),
-            GroundCondition::Or(parts) => {
-                reads(parts.iter().find(is_settled).unwrap_or(invariant), Use::Holds, into)
+        match condition {
+            GroundCondition::And(parts) => {
+                parts.iter().for_each(|part| self.depends_on(state, part, how, into))
             }
-            GroundCondition::Literal(_) | GroundCondition::Compare(..) => reads(invariant, Use::Holds, into),
+            GroundCondition::Or(parts) => {
+                reads(parts.iter().find(is_settled).unwrap_or(condition), how, into)
+            }
+            GroundCondition::Literal(_) | GroundCondition::Compare(..) => reads(condition, how, into),
         }
     }
 

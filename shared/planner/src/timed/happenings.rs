@@ -72,6 +72,12 @@ impl TimedInterpreter {
                     after.extend(latest[step].replace(all.len()));
                 }
                 let mut after_running = running.before(&uses);
+                if let Some((step, _)) = event.step()
+                    && after_running.iter().any(|after| after.earliest > now + SEPARATION)
+                    && let Ok(action) = self.action(&steps[step].act)
+                {
+                    after_running = running.before(&(&uses - &self.moot_reads(state, &action)));
+                }
                 if let Event::Start(step) = event {
                     let ordered =
                         |(step, free)| AfterRunning { step, moment: Moment::End, earliest: seconds(free) };

@@ -138,6 +138,7 @@ impl TimedInterpreter {
             let (loan, uses) = (Loan::of(self, state, &action), self.running_footprints(state, &action));
             scheduler.book(loan, uses, constraints.occupied(&step.act).collect(), step.ticks());
         }
+        scheduler.running = std::mem::take(&mut scheduler.releases);
         let predecessors = constraints.predecessors(plan.len());
         let (mut steps, mut ends) = (Vec::with_capacity(plan.len()), Vec::<Ticks>::with_capacity(plan.len()));
         for (step, (act, chosen)) in plan.iter().enumerate() {
@@ -145,6 +146,9 @@ impl TimedInterpreter {
             let action = self.action(act).map_err(|error| fault(Fault::NoSuchAction(error)))?;
             let length = scheduler.length(&action, *chosen, rounded_down.contains(&step)).map_err(fault)?;
             let actors: Footprint = constraints.occupied(act).collect();
+            if !constraints.running.is_empty() {
+                scheduler.moot = self.moot_reads(state, &action);
+            }
             let after = predecessors[step].iter().filter_map(|&before| ends.get(before)).map(|end| end + 1);
             let after = after.chain(constraints.running_before(step).map(|(_, free)| free));
             let earliest = after.fold(ticks_above(now).max(scheduler.earliest(&actors, None)), Ticks::max);
@@ -166,6 +170,9 @@ struct Scheduler<'a> {
     state: WorldState,
     /// Loans are recorded in `pools` instead.
     releases: BTreeMap<Target, Release>,
+    /// The releases by running steps, and the reads of the step at hand that do not wait for them.
+    running: BTreeMap<Target, Release>,
+    moot: Footprint,
     pools: Pools,
     /// The indices of the timed literals that write each target.
     literals: BTreeMap<Target, Vec<usize>>,
@@ -185,6 +192,8 @@ impl<'a> Scheduler<'a> {
             timed,
             state: state.clone(),
             releases: BTreeMap::new(),
+            running: BTreeMap::new(),
+            moot: Footprint::new(),
             pools: Pools::new(),
             literals,
             written: BTreeMap::new(),
@@ -206,11 +215,12 @@ impl<'a> Scheduler<'a> {
     }
 
     fn earliest(&self, uses: &Footprint, loan: Option<&Loan<'_>>) -> Ticks {
-        let wait = |(target, how): &(Target, Use)| {
+        let wait = |used @ (target, how): &(Target, Use)| {
             let pool =
                 self.pools.get(target.atom()).filter(|_| loan.is_none_or(|loan| loan.pool != target.atom()));
             let releases = self.releases.get(target).into_iter().chain(pool.map(|pool| &pool.release));
-            releases.map(|release| release.earliest(*how)).max()
+            let running = self.running.get(target).filter(|_| !self.moot.contains(used));
+            releases.chain(running).map(|release| release.earliest(*how)).max()
         };
         uses.iter().filter_map(wait).fold(0, Ticks::max)
     }
