@@ -13,7 +13,7 @@ use lamma_pddl::{Name, Source, Timing, parse_condition, parse_domain, parse_grou
 use lamma_planner::Countdown;
 use lamma_protocol::message::{Act, PlanResult};
 use lamma_protocol::timing::{Slot, Time};
-use lamma_timeline::{Goal, Options, PlannedStep, Prices, Robot, Start, Task, TimeLimit, search};
+use lamma_timeline::{Goal, Options, Pending, PlannedStep, Prices, Robot, Start, Task, TimeLimit, search};
 
 use crate::call::{Call, CallError, Terms};
 use crate::cut_short::mark_cut_short;
@@ -66,7 +66,9 @@ impl Rebid {
             facts: Default::default(),
             values: Default::default(),
             now: 0.0,
+            pending: Vec::new(),
             goals: Vec::new(),
+            served: Vec::new(),
             prices: Prices::default(),
             partners_are_busy: false,
             equipment_actions: Vec::new(),
@@ -108,10 +110,21 @@ impl Rebid {
             "after" => task.goals.last_mut()?.after.push(first.parse().ok()?),
             "passing" => task.goals.last_mut()?.is_lasting = false,
             "by" => task.goals.last_mut()?.robots = Some(names(rest)),
-            "robot" => {
-                task.robots.push(Robot { name: Name::new(first), skills: names(others), busy_for: 0.0 })
-            }
+            "robot" => task.robots.push(Robot {
+                name: Name::new(first),
+                skills: names(others),
+                busy_for: 0.0,
+                pace: 1.0,
+            }),
             "busy-for" => task.robots.last_mut()?.busy_for = number()?,
+            "pace" => task.robots.last_mut()?.pace = number()?,
+            "pending" => {
+                let (writable, atom) = others.split_once(' ')?;
+                let (atom, writable) = (parse_ground_atom(atom).ok()?, writable.parse().ok()?);
+                task.pending.push(Pending { atom, readable: number()?, writable });
+            }
+            "served" => task.served.push(Vec::new()),
+            "serves" => task.served.last_mut()?.push(parse_ground_atom(rest).ok()?),
             "kept" => *start = Start::Kept(Vec::new()),
             "rival" => *start = Start::Rival(Vec::new()),
             "step" => {
@@ -148,8 +161,15 @@ impl Rebid {
             writeln!(f, "; function-price {price} {function}")?;
         }
         task.goals.iter().try_for_each(|goal| write_goal(goal, f))?;
-        for Robot { name, skills, busy_for } in &task.robots {
-            writeln!(f, "; robot {name} {}", words(skills))?;
+        for Pending { atom, readable, writable } in &task.pending {
+            writeln!(f, "; pending {readable} {writable} {atom}")?;
+        }
+        for atoms in &task.served {
+            writeln!(f, "; served")?;
+            atoms.iter().try_for_each(|atom| writeln!(f, "; serves {atom}"))?;
+        }
+        for Robot { name, skills, busy_for, pace } in &task.robots {
+            writeln!(f, "; robot {name} {}\n; pace {pace}", words(skills))?;
             if *busy_for > 0.0 {
                 writeln!(f, "; busy-for {busy_for}")?;
             }
@@ -260,7 +280,9 @@ mod tests {
             domain: timed.domain,
             timing: Timing::new(timed.durative, parsed.literals),
             objects: parsed.problem.objects,
-            robots: vec![Robot { name: Name::new("ada"), skills: names("light"), busy_for: 2.5 }],
+            robots: vec![Robot { name: Name::new("ada"), skills: names("light"), busy_for: 2.5, pace: 1.0 }],
+            pending: Vec::new(),
+            served: Vec::new(),
             facts: Default::default(),
             values: [(used.clone(), 0.0)].into(),
             now: 1.5,

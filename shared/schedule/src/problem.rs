@@ -290,6 +290,8 @@ pub struct Passage {
 /// Something that one robot uses at a time.
 #[derive(Clone, Debug, Default)]
 pub struct Resource {
+    /// When a step of an earlier plan gives it back.
+    pub ready: Time,
     /// Its state at the start.
     pub state: usize,
     /// The time from each state to each, which the next user spends waiting. Empty if it has no states.

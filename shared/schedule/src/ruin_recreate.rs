@@ -191,6 +191,9 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
     // The end of a job that needs unloading comes from one order of the unloads, and so bounds nothing.
     let bounding = search.jobs.iter().filter(|&&job| !search.needs_unloading[job]);
     let bound = bounding.map(|&job| search.alone[job]).fold(current.makespan(), Time::max);
+    // Nor does a job's end in the initial routes where other jobs may make room for it. The search is then content with
+    // the makespan of those routes.
+    let enough = if initial.is_some() { current.makespan() } else { bound };
     search.removed = search.jobs.iter().copied().filter(|&job| current.robot_of[job].is_none()).collect();
     if search.removed.is_empty() {
         return Some(current.routes);
@@ -225,7 +228,7 @@ pub(crate) fn search(model: &Model<'_>, effort: Effort<'_>, random: &mut Random)
             complete_since = spent.min(PARAMETERS.persistence);
         }
         let progress = spent - complete_since;
-        let is_optimal = best.left_out.is_empty() && least <= model.problem.makespan_weight * bound as f64;
+        let is_optimal = best.left_out.is_empty() && least <= model.problem.makespan_weight * enough as f64;
         if rounds <= 0.0 || progress >= 1.0 || is_optimal || round % STOP_INTERVAL == 0 && (effort.stop)() {
             break;
         }

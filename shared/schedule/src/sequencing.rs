@@ -110,8 +110,11 @@ impl Clock {
     ) -> bool {
         let problem = model.problem;
         self.resources.clear();
-        self.resources
-            .extend(problem.resources.iter().map(|spec| Use { state: spec.state, ..Use::default() }));
+        self.resources.extend(problem.resources.iter().map(|spec| Use {
+            free: spec.ready,
+            state: spec.state,
+            ..Use::default()
+        }));
         self.waiting.clear();
         self.runnable.clear();
         self.runnable.extend(RobotId::all(itineraries.len()).rev());

@@ -26,5 +26,5 @@ mod time_limit;
 mod value;
 
 pub use stages::search;
-pub use task::{Failure, Goal, Invariant, Options, PlannedStep, Prices, Robot, Start, Task};
+pub use task::{Failure, Goal, Invariant, Options, Pending, PlannedStep, Prices, Robot, Start, Task};
 pub use time_limit::TimeLimit;

@@ -29,10 +29,15 @@ pub struct Task {
     pub values: BTreeMap<GroundAtom, f64>,
     /// The time of the start, on the clock of the timed literals.
     pub now: f64,
+    /// The facts and numbers that steps of an earlier plan still use.
+    pub pending: Vec<Pending>,
     /// What is to be reached.
     pub goals: Vec<Goal>,
     /// What is minimised.
     pub prices: Prices,
+    /// The facts and numbers of each goal whose service time counts. If there are any, the sum of the times at which
+    /// these goals are reached takes the place of the makespan.
+    pub served: Vec<Vec<GroundAtom>>,
     /// Whether a robot among another's parameters is busy meanwhile.
     pub partners_are_busy: bool,
     /// Mutex groups that guide the search. A wrong one costs quality, but makes no plan invalid.
@@ -48,6 +53,19 @@ pub struct Robot {
     pub skills: Vec<Name>,
     /// For how long from the plan's start it is still busy with an earlier step.
     pub busy_for: f64,
+    /// The multiple of their durations that its steps take. The times of the result do not include it.
+    pub pace: f64,
+}
+
+/// A fact or number that a running step uses. [`Task::facts`] and [`Task::values`] have its value after that step.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Pending {
+    /// The fact or number.
+    pub atom: GroundAtom,
+    /// The time from the plan's start until it has that value.
+    pub readable: f64,
+    /// The time from the plan's start until another step may change it.
+    pub writable: f64,
 }
 
 /// A condition that the plan is to reach.

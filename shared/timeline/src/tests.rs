@@ -200,13 +200,20 @@ impl Site {
             domain: timed.domain,
             robots: problem.objects[..self.robots]
                 .iter()
-                .map(|robot| Robot { name: robot.name.clone(), skills: skills.clone(), busy_for: 0.0 })
+                .map(|robot| Robot {
+                    name: robot.name.clone(),
+                    skills: skills.clone(),
+                    busy_for: 0.0,
+                    pace: 1.0,
+                })
                 .collect(),
             objects: problem.objects.clone(),
             facts: Default::default(),
             values: Default::default(),
             now: 0.0,
             goals: vec![Goal::required(problem.goal.clone())],
+            pending: Vec::new(),
+            served: Vec::new(),
             prices: Prices::default(),
             partners_are_busy: true,
             equipment_actions: Vec::new(),

@@ -23,6 +23,8 @@ mod threats;
 use lamma_roadmap::Random;
 
 use crate::ground::relaxation::Relaxation;
+use crate::ids::{Fluent, Map};
+use crate::improve::service_time;
 use crate::plan::timelines::Step;
 use crate::search::model::Model;
 use crate::task::{Options, Task};
@@ -85,7 +87,7 @@ impl ForwardSearch {
         })
     }
 
-    /// The makespan of the best plan, with the costs of its steps.
+    /// The makespan or service time of the best plan, with the costs of its steps.
     pub fn objective(&self) -> Option<Ticks> {
         self.best.as_ref().map(|(objective, _)| *objective)
     }
@@ -127,7 +129,14 @@ impl ForwardSearch {
         let Some((steps, summary)) = result else { return };
         self.costliest = self.costliest.max(model.ground.effort - began);
         let makespan = steps.iter().map(|step| step.end() + 1).max().unwrap_or(0);
-        let objective = makespan + steps.iter().map(|step| step.operator.cost).sum::<Ticks>();
+        let time = match &model.ground.served[..] {
+            [] => makespan,
+            served => {
+                let changes = last_changes(&steps);
+                service_time(served, makespan, |fluent| changes.get(&fluent).copied().unwrap_or(0))
+            }
+        };
+        let objective = time + steps.iter().map(|step| step.operator.cost).sum::<Ticks>();
         // Most changes leave the makespan as it is. The late ends of all steps tell them apart.
         let ends =
             steps.iter().map(|step| (step.end() as f64).powi(4)).sum::<f64>() / steps.len().max(1) as f64;
@@ -139,4 +148,16 @@ impl ForwardSearch {
             self.best = Some((objective, steps));
         }
     }
+}
+
+/// When the steps last write each fluent.
+fn last_changes(steps: &[Step]) -> Map<Fluent, Ticks> {
+    let mut changes: Map<Fluent, Ticks> = Map::default();
+    for step in steps {
+        for write in &step.operator.writes {
+            let last = changes.entry(write.fluent).or_default();
+            *last = (step.start + step.operator.offset(write.at)).max(*last);
+        }
+    }
+    changes
 }

@@ -77,6 +77,11 @@ pub(crate) struct Grounder {
     pub robot_of: Table<Object, Option<RobotId>>,
     /// See [`Robot::busy_for`](crate::Robot::busy_for).
     pub busy_for: Table<RobotId, f64>,
+    paces: Table<RobotId, f64>,
+    /// From when on each [`Pending`](crate::Pending) fluent can be read, and from when on it can be written.
+    pending: Map<Fluent, (f64, f64)>,
+    /// See [`Task::served`].
+    pub served: Vec<Vec<Fluent>>,
     partners_are_busy: bool,
     prices: Map<(Symbol, Arguments), f64>,
     pub scale: Scale,
@@ -122,6 +127,9 @@ impl Grounder {
             robots,
             robot_of,
             busy_for: task.robots.iter().map(|robot| robot.busy_for).collect(),
+            paces: task.robots.iter().map(|robot| robot.pace).collect(),
+            pending: Map::default(),
+            served: Vec::new(),
             partners_are_busy: task.partners_are_busy,
             scale: Scale::exact(!task.timing.is_empty()),
             literals: Vec::new(),
@@ -137,7 +145,22 @@ impl Grounder {
             goal.visit_fluents(&mut |fluent| grounder.fluents[fluent].is_in_goal = true);
             grounder.goals.push(goal);
         }
+        for pending in &task.pending {
+            if let Some(fluent) = grounder.fluent_of(&pending.atom) {
+                grounder.pending.insert(fluent, (pending.readable, pending.writable));
+            }
+        }
+        for atoms in &task.served {
+            let fluents = atoms.iter().filter_map(|atom| grounder.fluent_of(atom)).collect();
+            grounder.served.push(fluents);
+        }
         Ok(grounder)
+    }
+
+    /// `None` for a fact or number that no step can change.
+    fn fluent_of(&mut self, atom: &GroundAtom) -> Option<Fluent> {
+        let (symbol, args) = self.names.atom(atom).ok()?;
+        (!self.symbols[symbol].is_static()).then(|| self.fluent(symbol, args))
     }
 
     /// Numbers the fluents that have a value at the start, and those of timed literals. All later ones start at 0.

@@ -36,9 +36,13 @@ pub(crate) struct Operator {
     pub needs: Vec<Need>,
     /// At most one for each fluent and moment.
     pub writes: Vec<Write>,
-    /// The duration in the domain's unit, and in ticks. If it depends on the state: that in the initial state.
+    /// The duration in the domain's unit, and in ticks at its robots' pace. If it depends on the state: that in the
+    /// initial state.
     pub time: f64,
     pub duration: Ticks,
+    /// The earliest start that the running steps of an earlier plan allow, in the domain's unit and in ticks.
+    pub release: f64,
+    pub earliest: Ticks,
     /// What it adds to the objective, in its unit and in ticks.
     pub price: f64,
     pub cost: Ticks,
@@ -161,6 +165,8 @@ impl Grounder {
             writes: Vec::new(),
             time: 0.0,
             duration: 0,
+            release: 0.0,
+            earliest: 0,
             price: 0.0,
             cost: 0,
             open: None,
@@ -178,6 +184,9 @@ impl Grounder {
                 operator.open.get_or_insert_default().duration = Some(duration);
             }
             self.set_duration(&mut operator, time);
+        } else if !self.scale.is_temporal {
+            // A slow robot stays busy after the tick of its step.
+            operator.duration = self.scale.ticks(self.pace(&operator) - 1.0);
         }
         for (index, effect) in schema.effects.iter().enumerate() {
             if !self.add_constant_effect(&mut operator, effect, &mut binding) {
@@ -186,6 +195,7 @@ impl Grounder {
         }
         operator.cost = self.cost(operator.price);
         operator.binding = binding;
+        self.set_release(&mut operator);
         self.effort += 20;
         operator.price.is_finite().then_some(operator)
     }
@@ -203,7 +213,32 @@ impl Grounder {
 
     fn set_duration(&self, operator: &mut Operator, time: f64) {
         operator.time = ((time / SEPARATION).round() * SEPARATION).max(SEPARATION);
-        operator.duration = self.scale.ticks(operator.time).max(1);
+        operator.duration = self.scale.ticks(operator.time * self.pace(operator)).max(1);
+    }
+
+    /// That of its slowest robot.
+    fn pace(&self, operator: &Operator) -> f64 {
+        operator.robots.iter().map(|&robot| self.paces[robot]).fold(1.0, f64::max)
+    }
+
+    fn set_release(&self, operator: &mut Operator) {
+        if self.pending.is_empty() {
+            return;
+        }
+        let lead = |is_at_end: bool| if is_at_end { operator.time } else { 0.0 };
+        let mut release: f64 = 0.0;
+        for need in &operator.needs {
+            if let Some((readable, _)) = self.pending.get(&need.fluent) {
+                release = release.max(readable - lead(need.phase == Phase::End));
+            }
+        }
+        // Shifts of one number commute.
+        for write in operator.writes.iter().filter(|write| matches!(write.change, Change::Set(_))) {
+            if let Some((_, writable)) = self.pending.get(&write.fluent) {
+                release = release.max(writable - lead(write.at == Moment::End));
+            }
+        }
+        (operator.release, operator.earliest) = (release, self.scale.ticks(release));
     }
 
     /// Adds an effect that is the same in every state. `false` for any other.
@@ -335,6 +370,7 @@ impl Grounder {
             );
         }
         resolved.cost = self.cost(resolved.price);
+        self.set_release(&mut resolved);
         self.effort += 4 + resolved.needs.len() as u64;
         if resolved.price.is_finite() { Ok(resolved) } else { Err(None) }
     }

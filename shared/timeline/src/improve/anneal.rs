@@ -118,7 +118,8 @@ impl Editor<'_> {
 
     fn draw_style(&mut self, current: Score) -> Style {
         // A longer plan can pay as far as it saves costs or penalties.
-        let horizon = current.objective + (SLACK * self.plan.makespan() as f64) as Ticks + 1;
+        let horizon =
+            current.objective.max(self.plan.makespan()) + (SLACK * self.plan.makespan() as f64) as Ticks + 1;
         let is_incomplete = current.missing > 0;
         let random = &mut self.model.random;
         Style {

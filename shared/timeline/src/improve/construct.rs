@@ -1,7 +1,5 @@
 //! A first plan: the open jobs are inserted in a few ways, and the best result is kept.
 
-use std::cmp::Reverse;
-
 use super::insert::{Offer, Style};
 use super::{Editor, Incumbent};
 use crate::ids::JobId;
@@ -47,12 +45,12 @@ impl Editor<'_> {
         let load = ends.iter().sum::<Ticks>() / ends.len().max(1) as Ticks * order.len() as Ticks
             / self.scorer.robots as Ticks;
         self.scorer.reference = ends.into_iter().fold(load.max(1), Ticks::max) as f64;
-        // Goals that hold come first, so that they are protected. Of the others, the longest do.
+        // Goals that hold come first, so that they are protected.
         order.sort_by_cached_key(|&job| {
             let holds = self.jobs[job]
                 .goal
                 .evaluate(&|fluent| self.plan.timelines.final_value(fluent), &mut Vec::new());
-            (!holds, self.jobs[job].penalty.is_some(), Reverse(self.experience[job].length))
+            (!holds, self.jobs[job].penalty.is_some(), self.rank(job))
         });
         let mut best = self.incumbent();
         for _ in 0..=MOST_RESTARTS {

@@ -86,7 +86,7 @@ impl Editor<'_> {
         !round.has_failed
     }
 
-    /// Gives the robot that is free first a job that is near and long, again and again.
+    /// Gives the robot that is free first a job that is near and of low rank, again and again.
     fn dispatch(&mut self, round: &mut Round) {
         let mut robots =
             Vec::from_iter(self.model.ground.robots.ids().filter(|&robot| !self.is_parked(robot)));
@@ -108,7 +108,7 @@ impl Editor<'_> {
             let is_waiting = ready.is_empty();
             let rated = ready.into_iter().filter_map(|job| {
                 let begun = Some(self.beginning(job, robot, round)).filter(|&begun| begun < NEVER)?;
-                Some((begun - self.experience[job].length / 2, job))
+                Some((begun + self.rank(job) / 2, job))
             });
             match rated.min() {
                 Some((_, job)) => {

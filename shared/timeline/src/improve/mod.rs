@@ -28,6 +28,7 @@ use crate::task::{Failure, Options, Task};
 use crate::time_limit::TimeLimit;
 use crate::value::Ticks;
 use bidders::Experience;
+pub(crate) use score::service_time;
 use score::{Score, Scorer};
 
 /// A plan with all that is needed to edit it.
@@ -78,7 +79,11 @@ impl<'a> Editor<'a> {
             plan: Plan::new(&ground, jobs.len()),
             experience: jobs.ids().map(|_| Experience::default()).collect(),
             is_fixed: jobs.ids().map(|_| false).collect(),
-            scorer: Scorer { reference: 1.0, robots: ground.robots.len().min(jobs.len()).max(1) as f64 },
+            scorer: Scorer {
+                reference: 1.0,
+                robots: ground.robots.len().min(jobs.len()).max(1) as f64,
+                minimises_service: !ground.served.is_empty(),
+            },
             model: Model::new(ground, options.seed),
             jobs,
             parking,
@@ -147,7 +152,7 @@ impl<'a> Editor<'a> {
     }
 
     pub fn score(&self) -> Score {
-        self.scorer.score(&self.plan, &self.jobs)
+        self.scorer.score(&self.plan, &self.jobs, &self.model.ground.served)
     }
 
     pub fn incumbent(&self) -> Incumbent {
@@ -157,6 +162,12 @@ impl<'a> Editor<'a> {
     pub fn restore(&mut self, incumbent: &Incumbent) {
         self.plan.set_all(&self.model.ground, &incumbent.jobs);
         self.plan.commit();
+    }
+
+    /// Lower for a job that is better done early: a long one for the makespan, and a short one for service time.
+    fn rank(&self, job: JobId) -> Ticks {
+        let length = self.experience[job].length;
+        if self.scorer.minimises_service { length } else { -length }
     }
 
     fn open_jobs(&self) -> Vec<JobId> {

@@ -129,7 +129,7 @@ impl Editor<'_> {
         let (mut offers, mut free): (Vec<Offer>, Vec<Offer>) = removed.partition(|offer| offer.is_displaced);
         self.model.random.shuffle(&mut free);
         if offers.is_empty() && self.model.random.one_in(2) {
-            free.sort_by_key(|offer| std::cmp::Reverse(self.experience[offer.job].length));
+            free.sort_by_key(|offer| self.rank(offer.job));
             offers.append(&mut free);
         }
         for offer in free {

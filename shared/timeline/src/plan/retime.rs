@@ -75,11 +75,15 @@ impl<'a> Network<'a> {
     pub fn new(plan: &'a Plan, ground: &'a Grounder, scale: Scale, spacing: Spacing) -> Self {
         let mut steps = Vec::from_iter(plan.steps());
         steps.sort_by_key(|step| (step.start, step.id));
-        let duration = |step: &&Step| {
-            if step.operator.duration == 0 { 0 } else { scale.ticks(step.operator.time).max(1) }
+        let duration = |step: &&Step| match spacing {
+            // A printed plan has the domain's durations, also for slow robots.
+            Spacing::Exact if step.operator.time == 0.0 => 0,
+            Spacing::Exact => scale.ticks(step.operator.time).max(1),
+            Spacing::Tight | Spacing::Loose => step.operator.duration,
         };
         let ready = |step: &&Step| {
-            step.operator.robots.iter().map(|&robot| scale.ticks(ground.busy_for[robot])).max().unwrap_or(0)
+            let busy = step.operator.robots.iter().map(|&robot| ground.busy_for[robot]);
+            scale.ticks(busy.fold(step.operator.release, f64::max))
         };
         let mut network = Network {
             durations: steps.iter().map(duration).collect(),

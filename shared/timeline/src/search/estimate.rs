@@ -30,7 +30,7 @@ impl Search<'_> {
                 None => slot.start,
             },
             Err(time) => {
-                let mut start = from;
+                let mut start = from.max(operator.earliest);
                 for need in &operator.needs {
                     let range = operator.required(need).unwrap_or(need.range);
                     start = start.max(match self.start_for(operator, need, time) {
@@ -240,7 +240,7 @@ impl Search<'_> {
                 };
                 time = time.max(ready).min(NEVER);
             }
-            time += operator.duration + 1 + operator.cost;
+            time = time.max(operator.earliest) + operator.duration + 1 + operator.cost;
             for need in operator.needs.iter().filter(|need| need.range == Range::TRUE) {
                 moved.extend(
                     self.model.ground.graph_variable(need.fluent).map(|other| (other, need.fluent, time)),

@@ -60,7 +60,7 @@ impl Search<'_> {
         from: Ticks,
         ignored: Option<Fluent>,
     ) -> Result<Slot, Ticks> {
-        let mut slot = Slot { start: from, wait: None };
+        let mut slot = Slot { start: from.max(operator.earliest), wait: None };
         loop {
             let before = slot.start;
             for &robot in &operator.robots {
