@@ -33,6 +33,8 @@ class Job:
     """The logical time since which the team has known of it."""
     carried: bool = False
     """Whether its load is on board. Only the carrier has a bid then, and it can be neither deferred nor declined."""
+    after: tuple[str, ...] = ()
+    """The ids of the jobs that must be done first, by any robot. The bids assume that they are done."""
 
 
 @dataclass(frozen=True)
@@ -53,7 +55,8 @@ def _job(job: Mapping[str, Any]) -> Job:
         earliest, latest = job["window"]
         window = (earliest, math.inf if latest is None else latest)
     details = job.get("from"), job.get("to"), job.get("work"), window
-    return Job(job["id"], tuple(job["goal"]), job["bids"], *details, job.get("arrived", 0.0), job.get("carried", False))
+    state = job.get("arrived", 0.0), job.get("carried", False), tuple(job.get("after", ()))
+    return Job(job["id"], tuple(job["goal"]), job["bids"], *details, *state)
 
 
 class Situation:

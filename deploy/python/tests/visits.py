@@ -41,9 +41,11 @@ def allocator(command: str) -> str:
 
 
 class Run:
+    SETTINGS = QUICK
+
     def __init__(self, world: str, *options: str, code: int = 0) -> None:
         self.folder = Path(tempfile.mkdtemp(dir="."))
-        done = lamma("run", "--world", world, "--format=json", "--run-dir", self.folder, *QUICK, *options)
+        done = lamma("run", "--world", world, "--format=json", "--run-dir", self.folder, *self.SETTINGS, *options)
         assert done.returncode == code, done.stdout[:2000] + done.stderr
         self.result = json.loads(done.stdout)
         self.makespan = self.result["plan"]["makespan"]

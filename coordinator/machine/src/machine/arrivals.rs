@@ -114,8 +114,13 @@ impl Coordinator {
         request.arrived = auctioned.iter().map(arrival).collect();
         request.minimises_service = self.options.objective == Objective::Metric;
         self.arrivals.auctioned = auctioned;
+        // However many goals are still to come, their quick repairs must fit into the time limit.
+        let is_late = self.now > self.mission.began.after_ms(self.config.time_limit_ms / 2);
+        if is_late && request.improvement.take().is_some() {
+            self.mission.details.plan.cut_short = true;
+        }
         // The next arrival replaces the plan, as a standing team's next mission does.
-        self.start_auction(Request { is_online: true, improvement: None, ..request });
+        self.start_auction(Request { is_online: true, ..request });
     }
 
     /// Gives an auction's sub-goals their numbers in the mission. False if the plan undoes others, which the next auction

@@ -1,4 +1,4 @@
-//! Slow and hanging robots in traffic: when the team plans anew to let others pass, and what that plan allows for.
+//! Slow and hanging robots: when the team plans anew to let others pass or take over, and what that plan allows for.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,7 +40,10 @@ impl Paces {
 
 impl Coordinator {
     fn repairs_delays(&self) -> bool {
-        self.mission.allowance.has_traffic
+        // A standing team's dispatcher gives each job to a robot that is free for it.
+        let moves_jobs =
+            self.fleet.policy.plans_by_itself && !self.is_written() && !self.options.has_frozen_repairs();
+        (moves_jobs || self.mission.allowance.has_traffic)
             && matches!(self.options.recovery, Recovery::Repair | Recovery::Replan)
     }
 
@@ -119,6 +122,8 @@ impl Coordinator {
 
     /// A real step that is overdue while another robot stands.
     fn hanging(&self, following: &Following) -> Option<String> {
+        // Only in traffic can another plan get round a step that hangs.
+        self.mission.allowance.has_traffic.then_some(())?;
         let view = &self.fleet.view;
         let holds_up = |late: &&Attempt| {
             let waits = |agent: AgentId| {
@@ -160,7 +165,10 @@ impl Coordinator {
         let now = now.unwrap_or_else(|| left.map(|step| step.start).fold(f64::INFINITY, f64::min));
         let mean = plan.timeline.iter().map(|step| step.duration).sum::<f64>() / plan.timeline.len() as f64;
         let rest = expected.iter().map(end).fold(0.0, f64::max) - now;
-        (loss > (LONG_STEPS * mean).max(LONG_SHARE * rest).max(running - now)).then(|| {
+        // Without traffic, a new plan disturbs no robot whose steps continue.
+        let is_cheap = self.continuity().is_some() && !self.mission.allowance.has_traffic;
+        let long_steps = if is_cheap { 1.0 } else { LONG_STEPS };
+        (loss > (long_steps * mean).max(LONG_SHARE * rest).max(running - now)).then(|| {
             let others = match slowed.len() - 1 {
                 0 => String::new(),
                 more => format!(", and {more} more are running slowly"),

@@ -94,6 +94,16 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(default)]
     pub steps_continue: bool,
+    /// Repairs are planned as when the frozen fault suites were released. A run without `steps_continue` implies this.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub frozen_repairs: bool,
+}
+
+impl Options {
+    pub(crate) fn has_frozen_repairs(&self) -> bool {
+        self.frozen_repairs || !self.steps_continue
+    }
 }
 
 fn is_normal(effort: &Effort) -> bool {
@@ -172,6 +182,7 @@ impl Default for Options {
             is_model_alone: false,
             is_sequenced: false,
             steps_continue: true,
+            frozen_repairs: false,
         }
     }
 }

@@ -10,6 +10,7 @@
 //! *group* can also do the same work in the present state.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 
 use lamma_bidding::Call;
 use lamma_bidding::internal::price;
@@ -22,8 +23,10 @@ use super::bidding::exchange::Stage;
 use super::bidding::market::{BidRecord, Market};
 use crate::operations::{
     Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Unfit,
-    Whereabouts, crews, solve, tolerated_states,
+    Whereabouts, crews, solve, tolerated_states, unplanned_setup,
 };
+use crate::plan::draft::Draft;
+use crate::plan::keep::kept_plan;
 use crate::plan::request::{KeptStep, LeftOut, Scope};
 use crate::plan::uncertainty::Uncertainty;
 
@@ -61,6 +64,8 @@ struct Tender<'a, 'm> {
     central: BTreeSet<JobId>,
     /// The robots that have been sent a call.
     asked: BTreeSet<RobotId>,
+    /// What still works of the last plan. Computed on demand.
+    still_works: OnceLock<Draft>,
     /// How many kinds of robot there are, and how many groups.
     kinds: usize,
     groups: usize,
@@ -82,15 +87,23 @@ pub(super) async fn hold(
     let state = market.draft.state.clone();
     let analysis = Analysis::new(request, model, &state, &market.task.lots)?;
     let (lots, goals) = jobs(market, &analysis, lots);
+    let setup = unplanned_setup(&analysis, &goals).filter(|_| !request.is_frozen);
+    // The user's allocator must get a bid from every robot that can do a job, whatever its state.
+    if let Some(setup) = setup.clone().filter(|_| request.allocator.is_some()) {
+        return Err(setup);
+    }
     let mut tender = Tender::new(market, &analysis, &goals);
     tender.collect(kept).await?;
+    // The scheduler only estimates the wait for a shared vehicle, such as a lift.
+    let has_only_plain_jobs =
+        setup.is_none() && analysis.map.vehicles.is_empty() && tender.catalogue.has_only_plain_jobs();
     let mut frame = tender.frame(&lots, ending);
     tender.market.assign_jobs(&mut tender.catalogue, &lots, &frame.deadlines);
     frame.turns =
         lots.iter().map(|&lot| market.turn(lot).zip(analysis.robot_of(market.assignee(lot)?))).collect();
     market.exchange.enter(Stage::Planning).await;
     let mut budget = Budget::new(request, countdown, market.task.cancel);
-    if !kept.is_empty() || analysis.has_arrivals {
+    if request.replanning.is_none() && (!kept.is_empty() || analysis.has_arrivals) {
         budget.factor *= repair_share(request.uncertainty.as_deref(), goals.len());
     }
     let solution = solve(&mut tender.catalogue, &frame, budget)?;
@@ -112,6 +125,7 @@ pub(super) async fn hold(
         }
     }
     market.unscheduled = market.unscheduled.take().or(unscheduled);
+    market.has_only_plain_jobs = has_only_plain_jobs && market.unscheduled.is_none();
     market.has_traffic = analysis.map.has_traffic();
     market.joint |= !is_confirmed;
     market.is_scheduled = true;
@@ -214,6 +228,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             common_predecessor: None,
             central: BTreeSet::new(),
             asked: BTreeSet::new(),
+            still_works: OnceLock::new(),
             kinds: BTreeSet::from_iter(analysis.members.iter().map(|&member| market.kinds[member])).len(),
             small: SMALL,
         }
@@ -252,7 +267,7 @@ impl<'a, 'm> Tender<'a, 'm> {
     fn check_fit(&self) -> Result<(), Unfit> {
         let jobs = self.bid_records.len();
         // The jobs of a standing team belong to different missions, so some say nothing about the others.
-        let may_generalise = !self.market.request.is_online;
+        let may_generalise = !self.market.request.is_provisional();
         if let Some(job) = self.common_predecessor.filter(|_| may_generalise) {
             return Err(Unfit::CommonPredecessor { goal: self.catalogue.goals[job].text() });
         }
@@ -291,8 +306,13 @@ impl<'a, 'm> Tender<'a, 'm> {
             JobId::all(self.bid_records.len()).partition(|&job| self.catalogue.carriers[job].is_some());
         for mut jobs in [carried, others] {
             for &job in &jobs {
-                self.bid_records[job].is_kept =
-                    chains.remove(&job).is_some_and(|chain| self.catalogue.add(job, chain).is_ok());
+                let Some(chain) = chains.remove(&job) else { continue };
+                let last = chain.acts().last().cloned();
+                match self.catalogue.add(job, chain) {
+                    Ok(()) => self.bid_records[job].is_kept = true,
+                    Err(unfit) if last.is_some_and(|act| self.must_be_kept(&act)) => return Err(unfit),
+                    Err(_) => {}
+                }
             }
             jobs.retain(|&job| !self.bid_records[job].is_kept);
             for (round, (most, is_wide)) in ROUNDS.into_iter().enumerate() {
@@ -318,6 +338,17 @@ impl<'a, 'm> Tender<'a, 'm> {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Whether a kept step still works, and is better kept by another allocator than bid for again, which would change
+    /// the work of robots that the event does not concern. In traffic, only the scheduler finds good routes.
+    fn must_be_kept(&self, act: &GroundAct) -> bool {
+        let Market { request, model, task, .. } = self.market;
+        let still_works = || kept_plan(request, model, &task.lots, &BTreeSet::new());
+        !request.is_frozen
+            && request.uncertainty.is_none()
+            && !self.catalogue.analysis.map.has_traffic()
+            && self.still_works.get_or_init(still_works).acts().any(|other| other == act)
     }
 
     /// The robots that are asked for a job in a round: one of each class that has not answered. In a large team of few

@@ -36,8 +36,6 @@ pub(crate) struct Analysis<'a> {
     pub routed: &'a [KeptStep],
     /// Goals arrive over time, and so the jobs that are kept may make room for new ones.
     pub has_arrivals: bool,
-    /// The sum of the jobs' ends is minimised, and not the makespan or a metric.
-    pub minimises_service: bool,
     /// By robot.
     running: Vec<Option<(&'a GroundAct, Time)>>,
     robots: BTreeMap<Name, RobotId>,
@@ -227,7 +225,6 @@ impl<'a> Analysis<'a> {
             delays: &request.delays,
             routed: &request.routed,
             has_arrivals: !request.arrived.is_empty(),
-            minimises_service: request.minimises_service && model.objective.is_makespan(),
         };
         analysis.find_relevant(lots);
         analysis.find_owners(lots);

@@ -5,11 +5,13 @@
 use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
+use lamma_planner::partial_order::TeamStep;
 use lamma_structure::{Interval, JobId, Map, Paths, Place, RobotId, Time};
 
 use super::analysis::Analysis;
 use super::catalogue::Catalogue;
 use super::modes::{Mode, Recipe};
+use crate::plan::draft::Draft;
 use crate::plan::own_methods::{JobDetails, TimeMatrix, thousandths};
 
 /// A window that ends later than this has no end.
@@ -45,17 +47,31 @@ impl Catalogue<'_> {
     pub fn details(&mut self, job: JobId, deadline: Option<Time>, now: f64) -> Option<JobDetails> {
         let Catalogue { analysis, recipes, paths, .. } = self;
         let all = analysis.all_robots().filter_map(|robot| quickest(analysis, paths, &recipes[job], robot));
-        let Itinerary { from, here, work, window, .. } = all.min_by_key(|it| (it.work, it.approach))?;
-        let map = &analysis.map;
-        let latest = deadline.map_or(window.until, |deadline| window.until.min(deadline - work));
-        let time = |ticks: Time| thousandths(now + map.clock.units(ticks));
-        let end = (latest < OPEN_END).then(|| time(latest));
-        Some(JobDetails {
-            from: from.map(|place| place_name(map, place)),
-            to: from.and(here).map(|place| place_name(map, place)),
-            work: thousandths(map.clock.units(work)),
-            window: (window.from > 0 || end.is_some()).then(|| (time(window.from.min(latest)), end)),
-        })
+        Some(all.min_by_key(|it| (it.work, it.approach))?.details(&analysis.map, deadline, now))
+    }
+
+    /// The same for a job without a recipe, from a member's whole bid. `None` if the bid has no work.
+    pub fn details_of_bid(&self, member: usize, bid: &Draft, now: f64) -> Option<JobDetails> {
+        let (analysis, map) = (self.analysis, &self.analysis.map);
+        let robot = analysis.robot_of(member)?;
+        let first = bid.steps.iter().position(|step| map.roles.is_work(&step.action.act.action))?;
+        let place_after = |steps: &[TeamStep]| {
+            let reached = steps.iter().rev().find_map(|step| analysis.target_of(&step.action.act, robot));
+            reached.or(map.starts[robot]).filter(|_| map.is_mobile(robot))
+        };
+        let windows = analysis.windows.starts(
+            &analysis.world,
+            &bid.steps[first].action,
+            map.clock.ticks(bid.durations[first]),
+        );
+        let itinerary = Itinerary {
+            from: place_after(&bid.steps[..first]),
+            approach: 0,
+            here: place_after(&bid.steps),
+            work: map.clock.ticks(bid.durations[first..].iter().sum()),
+            window: Interval { from: windows.first()?.from, until: windows.last()?.until },
+        };
+        Some(itinerary.details(map, None, now))
     }
 
     /// The name of the place at which a member is.
@@ -159,6 +175,19 @@ fn work(mode: &Mode) -> Time {
 impl Itinerary {
     fn total(&self) -> Time {
         self.approach + self.work
+    }
+
+    fn details(self, map: &Map, deadline: Option<Time>, now: f64) -> JobDetails {
+        let Itinerary { from, here, work, window, .. } = self;
+        let latest = deadline.map_or(window.until, |deadline| window.until.min(deadline - work));
+        let time = |ticks: Time| thousandths(now + map.clock.units(ticks));
+        let end = (latest < OPEN_END).then(|| time(latest));
+        JobDetails {
+            from: from.map(|place| place_name(map, place)),
+            to: from.and(here).map(|place| place_name(map, place)),
+            work: thousandths(map.clock.units(work)),
+            window: (window.from > 0 || end.is_some()).then(|| (time(window.from.min(latest)), end)),
+        }
     }
 
     /// Goes on through a mode's operations. `None` if there is no way.

@@ -86,6 +86,12 @@ impl<'a> Catalogue<'a> {
         !self.recipes[job].is_empty() || self.included_in[job].is_some()
     }
 
+    /// Whether each job is one robot's from start to end, and independent of the others.
+    pub fn has_only_plain_jobs(&self) -> bool {
+        let is_plain = |recipe: &Recipe| matches!(&recipe.subjobs[..], [only] if !only.is_divisible);
+        self.recipes.iter().flatten().all(is_plain) && self.included_in.iter().all(Option::is_none)
+    }
+
     /// The robots that share a fact with a job's objects.
     pub fn robots_near(&self, job: JobId) -> BTreeSet<RobotId> {
         self.index.robots_near(&self.goals[job])

@@ -57,6 +57,8 @@ pub(super) fn action_of(step: Option<&Replayed>) -> Name {
 pub(super) struct Part {
     pub robot: RobotId,
     pub steps: Vec<usize>,
+    /// Whether another robot could take over between two of the steps.
+    pub is_divisible: bool,
 }
 
 /// A shared fact or number that one step takes and the same or a later one gives back.
@@ -210,23 +212,25 @@ pub(super) fn parts(
     let mut carrier = carrier;
     for (at, step) in steps.iter().enumerate() {
         for &robot in &step.robots {
-            let goes_on = open.get(&robot).is_some_and(|(part, changed)| {
+            let is_bound = open.get(&robot).is_some_and(|(part, changed)| {
                 let last = parts[*part].steps[parts[*part].steps.len() - 1];
                 let is_its = |step: usize| steps[step].robots.contains(&robot);
                 let holding = holds.iter().any(|hold| {
                     (hold.taken..hold.given).contains(&last) && is_its(hold.taken) && is_its(hold.given)
                 });
-                !changed.is_empty()
-                    || carrier == Some(robot)
-                    || holding
-                    || last + 1 == at && analysis.map.is_mobile(robot)
+                !changed.is_empty() || carrier == Some(robot) || holding
             });
+            let has_last_step = open
+                .get(&robot)
+                .is_some_and(|(part, _)| parts[*part].steps.last().is_some_and(|last| last + 1 == at));
+            let goes_on = is_bound || has_last_step && analysis.map.is_mobile(robot);
             if !goes_on {
                 open.insert(robot, (parts.len(), BTreeSet::new()));
-                parts.push(Part { robot, steps: Vec::new() });
+                parts.push(Part { robot, steps: Vec::new(), is_divisible: false });
             }
             let (part, changed) = open.entry(robot).or_default();
             parts[*part].steps.push(at);
+            parts[*part].is_divisible |= goes_on && !is_bound;
             let own =
                 step.deltas.iter().filter(|delta| !delta.is_number && analysis.is_own(&delta.atom, robot));
             let mut lets_go = false;

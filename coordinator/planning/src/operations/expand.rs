@@ -68,7 +68,7 @@ impl<'a> Budget<'a> {
     pub fn new(request: &'a Request, countdown: Countdown, cancel: &'a AtomicBool) -> Self {
         let bought = request.extra_time().map_or(1.0, |time| time.as_secs_f64().max(1.0));
         Budget {
-            factor: request.effort.factor() * bought,
+            factor: request.effort_factor() * bought,
             is_online: request.is_online,
             countdown: countdown.left().map_or(countdown, |left| Countdown::from(left / 2)),
             cut_short: &request.cut_short,

@@ -41,7 +41,7 @@ pub(crate) use outline::Excerpt;
 pub(crate) use problem::{Frame, time_weights};
 pub(crate) use reserve::{Reserves, stranding};
 pub use reserve::{lacks_reserve_in_traffic, strands_a_robot};
-pub(crate) use robot_states::tolerated_states;
+pub(crate) use robot_states::{tolerated_states, unplanned_setup};
 pub use sandbox::{FULL, like};
 pub use survey::Survey;
 pub(crate) use unfit::Unfit;

@@ -50,6 +50,8 @@ pub(super) struct Subjob {
     pub is_loaded: bool,
     /// Whether robots act in it together.
     pub is_joint: bool,
+    /// See [`Part::is_divisible`].
+    pub is_divisible: bool,
 }
 
 #[derive(Clone)]
@@ -167,6 +169,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                 outcome: self.outcome(part, steps),
                 is_loaded: carrier == Some(part.robot)
                     && subjobs.iter().all(|subjob| subjob.robot != part.robot),
+                is_divisible: part.is_divisible,
                 is_joint: last - first >= part.steps.len()
                     || part.steps.iter().any(|&at| steps[at].robots.len() > 1),
             };

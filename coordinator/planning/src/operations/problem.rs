@@ -12,15 +12,16 @@ use lamma_schedule::{ANYWHERE, DIMENSIONS, Leg, Load, NEVER, OfCharge, Operation
 use lamma_structure::{Battery, Edge, Interval, JobId, Paths, Place, Refill, RobotId, Time, personal};
 
 use super::analysis::Analysis;
+use super::chain::Work;
 use super::demands::{Counter, Demands};
 use super::modes::{Mode, Recipe, Subjob};
 use super::reserve::Reserves;
 use super::resources::Resources;
+use crate::plan::pending::{pending, release};
+use crate::plan::value::BESIDE_SERVICE;
 
 /// What a tick of makespan counts for where the metric does not count time, relative to a typical cost.
 const TIE_BREAK: f64 = 1e-9;
-/// What a tick of makespan counts for where service time is minimised, relative to a tick until one job's end.
-const BESIDE_SERVICE: f64 = 0.01;
 /// The most combinations of time windows that one mode is tried in. Each becomes a further mode for the scheduler.
 const MOST_WINDOWS: usize = 16;
 
@@ -102,7 +103,7 @@ pub(super) fn translate<'a>(
     let mut translation =
         Translation { problem: schedule::Problem::default(), modes: Vec::new(), passages: Vec::new() };
     let per_tick = analysis.model.objective.per_tick(analysis.map.clock);
-    let (makespan_weight, urgency) = time_weights(per_tick, analysis.minimises_service);
+    let (makespan_weight, urgency) = time_weights(per_tick, analysis.model.minimises_service);
     for (recipes, deadline) in jobs.iter().zip(&frame.deadlines) {
         let mut job = schedule::Job::default();
         let mut modes = Vec::new();
@@ -133,13 +134,15 @@ pub(super) fn translate<'a>(
                 .map(move |to| vehicle.setup.get(from).and_then(|row| row.get(to)).copied().unwrap_or(NEVER))
         };
         schedule::Resource {
+            ready: 0,
             state: vehicle.state,
             setup: (0..count).map(|from| row(from).collect()).collect(),
         }
     });
     let problem = &mut translation.problem;
-    problem.resources =
-        vehicles.chain((0..translator.resources.count()).map(|_| schedule::Resource::default())).collect();
+    let others =
+        translator.resources.ready_times().map(|ready| schedule::Resource { ready, ..Default::default() });
+    problem.resources = vehicles.chain(others).collect();
     problem.groups = vec![Vec::new(); translator.groups.len()];
     for (robots, group) in translator.groups {
         problem.groups[group] = robots.to_vec();
@@ -187,7 +190,7 @@ impl<'a> Translator<'a> {
             analysis,
             settings: Settings { interleaves, ..settings },
             sites: places.into_iter().zip((1..).map(Site)).collect(),
-            resources: Resources::new(map, jobs),
+            resources: Resources::new(analysis, jobs),
             dimensions,
             groups: BTreeMap::new(),
         }
@@ -225,7 +228,7 @@ impl<'a> Translator<'a> {
                 let latest = deadline.map_or(NEVER, |deadline| deadline + 1 - plain.duration);
                 let within = |before: &Vec<schedule::Operation>, window: &Interval| {
                     let own = schedule::Operation {
-                        earliest: window.from,
+                        earliest: window.from.max(plain.earliest),
                         latest: window.until.min(latest),
                         ..plain.clone()
                     };
@@ -268,7 +271,10 @@ impl<'a> Translator<'a> {
         };
         let floor =
             self.analysis.map.graph(mode.robots[0]).battery.as_ref().map_or(0.0, |battery| battery.floor);
+        let takes = self.resources.of(takes, choice);
+        let units = takes.iter().map(|&resource| self.resources.ready(resource));
         schedule::Operation {
+            earliest: units.fold(self.release(mode, at), Time::max),
             exit: self.site(exit.or(place)),
             cost: *cost,
             load: self
@@ -276,10 +282,23 @@ impl<'a> Translator<'a> {
             most_load: Load(std::array::from_fn(most)),
             energy: *energy,
             least_charge: (least_level - floor).max(0.0),
-            takes: self.resources.of(takes, choice),
+            takes,
             gives: self.resources.of(gives, choice),
             ..schedule::Operation::at(self.site(place), *duration)
         }
+    }
+
+    /// When the running steps have left the facts that an operation uses.
+    fn release(&self, mode: &Mode, at: usize) -> Time {
+        let (analysis, operation) = (self.analysis, &mode.operations[at]);
+        let action = match &operation.work {
+            Some(Work::Act(act)) if !pending(analysis.model).is_empty() => {
+                analysis.action(act, mode.robots[0])
+            }
+            _ => None,
+        };
+        let pools = Vec::from_iter(operation.demands.pools.iter().map(|(counter, _)| counter));
+        action.map_or(0, |action| analysis.map.clock.ticks(release(analysis.model, &action, &pools)))
     }
 
     fn network(

@@ -7,10 +7,11 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Effect};
-use lamma_structure::actions::has_actor;
+use lamma_structure::actions::{atoms, has_actor};
 use lamma_structure::compared;
 
 use super::analysis::{Analysis, Goal};
+use super::unfit::Unfit;
 
 /// The actions that do nothing but change, and change back, facts of their robot that no goal asks for.
 pub(super) fn setup_actions<'a>(
@@ -72,6 +73,22 @@ pub(crate) fn tolerated_states(analysis: &Analysis<'_>, goals: &[Goal]) -> BTree
         states.remove(&restriction.atom.predicate);
     }
     states
+}
+
+/// An action that changes a state of its robot which jobs need and the scheduler does not plan for, such as its tool. The
+/// scheduler then knows only the robots that are in the right state already.
+pub(crate) fn unplanned_setup(analysis: &Analysis<'_>, goals: &[Goal]) -> Option<Unfit> {
+    let (actions, predicates) = setup_actions(analysis, goals);
+    let tolerated = tolerated_states(analysis, goals);
+    let others =
+        analysis.world.domain.actions.iter().filter(|it| actions.iter().all(|setup| setup.name != it.name));
+    let needed =
+        BTreeSet::from_iter(others.flat_map(|it| atoms(&it.precondition)).map(|atom| &atom.predicate));
+    let predicate = predicates
+        .into_iter()
+        .find(|predicate| needed.contains(predicate) && !tolerated.contains(*predicate))?;
+    let action = actions.into_iter().find(|action| adds(action, |added| added == predicate))?;
+    Some(Unfit::RobotLeftChanged { action: action.name.clone(), predicate: predicate.clone() })
 }
 
 fn adds(action: &Action, is_meant: impl Fn(&Name) -> bool) -> bool {

@@ -37,7 +37,7 @@ impl<'a> Traffic<'a> {
         let (mut capacity, zones) = map.capacities(&cells);
         capacity.push(traffic::UNLIMITED);
         let objective = match analysis.model.objective.is_makespan() {
-            true if analysis.minimises_service => traffic::Objective::Service,
+            true if analysis.model.minimises_service => traffic::Objective::Service,
             true if analysis.delays.is_empty() => traffic::Objective::Makespan,
             true => traffic::Objective::Arrivals,
             false => traffic::Objective::Cost,

@@ -80,7 +80,7 @@ fn search(
     let actors = |act: &GroundAct| timed.actors(act);
     let one_at_a_time = Constraints::default().actors(&actors);
     let acts = plan.acts();
-    let work = (PER_STEP_PAIR * (acts.len() as f64).powi(2)).min(MOST_WORK) * request.effort.factor();
+    let work = (PER_STEP_PAIR * (acts.len() as f64).powi(2)).min(MOST_WORK) * request.effort_factor();
     let improving = Improving { acts: &acts, work: work as u64, needs_early_gain };
     let steps = temporal::steps(task, &timed, one_at_a_time, &limits, Some(improving)).ok()?;
     let (schedule, end) = dispatch(&timed, &steps, &one_at_a_time, &goal).ok()?;

@@ -15,7 +15,7 @@ pub struct Draft {
     pub steps: Vec<TeamStep>,
     pub durations: Vec<f64>,
     pub state: WorldState,
-    /// When its last step ends if each starts as early as it can.
+    /// When its last step ends if each starts as early as it can, and goes at its robot's pace.
     pub end: f64,
     /// What its steps cost under the metric.
     pub cost: f64,
@@ -79,7 +79,7 @@ impl Draft {
                 Err(_) if !is_done_already(&self.state, &step.action) => return None,
                 Ok(_) | Err(_) => continue,
             }
-            let end = base.ready(&accesses).max(self.ready(&accesses)) + duration;
+            let end = base.ready(&accesses).max(self.ready(&accesses)) + duration * model.pace(step.agent);
             self.occupy(accesses, end);
             self.end = self.end.max(end);
             self.cost += model.objective.cost(&step.action);

@@ -27,10 +27,13 @@ pub mod lots;
 pub mod model;
 pub mod order;
 pub mod own_methods;
+pub(crate) mod pending;
 pub(crate) mod postpone;
+pub(crate) mod prerequisites;
 pub mod request;
 mod resource;
 pub mod retime;
+pub(crate) mod round_trips;
 pub(crate) mod running;
 pub(crate) mod side_effects;
 pub mod stages;
@@ -41,6 +44,7 @@ pub mod timed;
 pub(crate) mod timelines;
 pub(crate) mod trace;
 pub mod uncertainty;
+pub(crate) mod value;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -58,6 +62,7 @@ use timed::{ScheduleError, TimedTask};
 use trace::Trace;
 
 /// A valid plan for a [`DecomposedTask`].
+#[derive(Clone)]
 pub struct Plan {
     /// In a valid order.
     pub steps: Vec<TeamStep>,
@@ -142,7 +147,7 @@ impl Plan {
 
     pub fn score(&self, model: &Model) -> Score {
         Score {
-            objective: model.objective.between(&model.start, &self.end, self.makespan()),
+            objective: self.objective(model),
             makespan: self.makespan(),
             work: self.schedule.timeline.iter().map(|step| step.duration).sum(),
         }

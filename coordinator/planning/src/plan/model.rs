@@ -17,6 +17,7 @@ use lamma_roles::Roles;
 use lamma_structure::{Objective, Statics, fillers};
 
 use super::derived::inline_in_moves;
+use super::pending::Pending;
 use super::request::{Request, RunningStep};
 use super::resource::Occupation;
 use super::time_limit::TimeLimit;
@@ -57,6 +58,12 @@ pub struct Model {
     pub running: Vec<RunningStep>,
     /// Computed on demand; see [`occupations`](super::running::occupations).
     pub(super) occupations: OnceLock<Vec<Occupation>>,
+    /// Computed on demand; see [`pending`](super::pending::pending).
+    pub(super) pending: OnceLock<Pending>,
+    /// By slow member: the multiple of their durations that its steps take.
+    pub paces: BTreeMap<usize, f64>,
+    /// Whether the sum of the jobs' ends is minimised. `objective` is then the makespan, which breaks ties.
+    pub minimises_service: bool,
     pub time_limit: TimeLimit,
     /// What is minimised, and why the metric is not, if there is one.
     pub objective: Objective,
@@ -126,7 +133,12 @@ impl Model {
             .metric
             .as_ref()
             .map_or(Ok(Objective::default()), |metric| Objective::of(metric, fixed, effects));
+        let slow = request.delays.iter().filter(|(_, delay)| delay.pace > 1.0 && !request.is_frozen);
+        let has_metric = objective.as_ref().is_ok_and(|objective| !objective.is_makespan());
         Ok(Model {
+            pending: OnceLock::new(),
+            paces: slow.map(|(&member, delay)| (member, delay.pace)).collect(),
+            minimises_service: request.minimises_service && !has_metric,
             interpreter: if is_rewritten { team.interpreter()? } else { plain },
             roles,
             members: team.members.iter().enumerate().map(|(at, m)| (m.name.clone(), at)).collect(),
@@ -150,6 +162,15 @@ impl Model {
             derived,
             premises,
         })
+    }
+
+    pub fn pace(&self, member: usize) -> f64 {
+        self.paces.get(&member).copied().unwrap_or(1.0)
+    }
+
+    /// Whether a plan is judged by its own makespan alone, as lower bounds and exact searches assume.
+    pub fn minimises_makespan(&self) -> bool {
+        self.objective.is_makespan() && !self.minimises_service && self.paces.is_empty()
     }
 
     pub fn member(&self, name: &Name) -> Option<usize> {

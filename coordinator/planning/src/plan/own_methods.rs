@@ -52,7 +52,10 @@ pub struct OpenJob {
     /// Whether its load is on board, so that it can be neither deferred nor declined.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub carried: bool,
-    /// Only the scheduler knows these.
+    /// The ids of the jobs that must be done before it. Its bids assume that they are.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub after: Vec<String>,
+    /// These are known only in a world with a recognised map.
     #[serde(flatten)]
     pub details: Option<JobDetails>,
 }

@@ -76,6 +76,10 @@ pub struct Request {
     pub running: Vec<RunningStep>,
     /// The kept steps' starts count from `now`, and they keep their times if they still reach the goal.
     pub may_resume: bool,
+    /// Set while the allocators and improvers try to beat a quick repair: their share of a first plan's effort.
+    pub replanning: Option<f64>,
+    /// The run belongs to a frozen suite, whose results depend on the repairs with which it was released.
+    pub is_frozen: bool,
     pub scope: Scope,
     /// More work follows, and may replace the plan at any step. So it is made quickly, and strands no robot.
     pub is_online: bool,
@@ -140,6 +144,8 @@ impl Request {
             busy_for: BTreeMap::new(),
             running: Vec::new(),
             may_resume: false,
+            replanning: None,
+            is_frozen: false,
             scope: Scope::Everything,
             is_online: false,
             energy: None,
@@ -177,6 +183,16 @@ impl Request {
         let foreign =
             facts.filter(|fact| fact.args.iter().all(is_foreign) && self.state.facts.contains(fact));
         self.goal_facts.among(&foreign.collect())
+    }
+
+    /// Whether the plan is wanted quickly rather than well, since more work will soon replace it.
+    pub(crate) fn is_provisional(&self) -> bool {
+        self.is_online && self.replanning.is_none()
+    }
+
+    /// The multiple of their normal work that searches get.
+    pub(crate) fn effort_factor(&self) -> f64 {
+        self.effort.factor() * self.replanning.unwrap_or(1.0)
     }
 
     /// The extra time that the user allows for finding a better plan.
@@ -221,7 +237,7 @@ pub struct Hinted {
     pub functions: Vec<Name>,
 }
 
-/// How late a robot is. The scheduler and the router allow for it; the plan's own times do not.
+/// How late a robot is. The planners allow for it; the plan's own times do not.
 #[derive(Clone, Debug)]
 pub struct Delay {
     /// The multiple of their durations that its steps take.

@@ -3,16 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, Domain};
+use lamma_pddl::ast::{Condition, Domain, GroundAtom};
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::Constraints;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_structure::Objective;
-use lamma_timeline::{Goal, PlannedStep, Prices, Robot};
+use lamma_timeline::{Goal, Pending, PlannedStep, Prices, Robot};
 
 use super::Plan;
+use super::access::{Accesses, Resource, reads};
 use super::draft::Draft;
 use super::lots::Lot;
+use super::pending::pending;
 use super::request::LeftOut;
 use super::running;
 use super::task::DecomposedTask;
@@ -29,7 +31,13 @@ impl DecomposedTask<'_> {
             name: model.name(member).clone(),
             skills: model.skills(member).map(|action| action.name.clone()).collect(),
             busy_for: running::occupying(model, member).map(|(_, left)| left).fold(0.0, f64::max),
+            pace: model.pace(member),
         };
+        let pending = pending(model).iter().map(|(atom, available)| Pending {
+            atom: atom.clone(),
+            readable: available.readable,
+            writable: available.writable,
+        });
         lamma_timeline::Task {
             domain: Domain::clone(&model.team.domain),
             timing: model.timing.clone(),
@@ -39,11 +47,27 @@ impl DecomposedTask<'_> {
             facts: request.state.facts.clone(),
             values: request.state.values.clone(),
             now: request.now,
+            pending: pending.collect(),
             goals: self.goals(),
+            served: if model.minimises_service { self.served() } else { Vec::new() },
             prices: Prices { time: model.objective.time, functions: model.objective.prices.clone() },
             partners_are_busy: model.partners_are_busy || !model.timing.is_empty(),
             invariants: lamma_structure::invariants(&model.team.domain),
         }
+    }
+
+    /// The facts and numbers of each lot that is to be reached.
+    fn served(&self) -> Vec<Vec<GroundAtom>> {
+        let atoms = |lot: usize| {
+            let mut used = Accesses::new();
+            reads(self.model, &self.lots[lot].ground, None, &mut used);
+            let atoms = used.into_iter().filter_map(|(resource, _)| match resource {
+                Resource::Atom(atom) => Some(atom),
+                Resource::Robot(_) | Resource::Derived => None,
+            });
+            atoms.collect()
+        };
+        self.wanted().map(atoms).collect()
     }
 
     /// The first has all that is only required at the end. Each sub-goal with an order or named robots is one more.

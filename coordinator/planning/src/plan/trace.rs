@@ -11,6 +11,7 @@ use super::lots::Lot;
 use super::model::Model;
 use crate::mission::understand::Subgoal;
 
+#[derive(Clone)]
 pub struct Trace {
     /// For each lot that comes to hold in its turn: the steps that made it so.
     pub achievers: Vec<Option<BTreeSet<usize>>>,

@@ -83,6 +83,13 @@ pub fn resolve_frozen(campaign: &Campaign) -> Result<Tasks, Failure> {
     Ok(tasks)
 }
 
+/// As [`resolve`], for the frozen suite 1, whose figures are defined with the repairs of its release.
+pub fn resolve_with_frozen_repairs(campaign: &Campaign) -> Result<Tasks, Failure> {
+    let mut tasks = resolve(campaign)?;
+    tasks.subjects.iter_mut().for_each(|subject| subject.spec.options.frozen_repairs = true);
+    Ok(tasks)
+}
+
 /// How many of the keys are given that say where the task is.
 fn sources(campaign: &Campaign) -> usize {
     [&campaign.scene, &campaign.world, &campaign.codmap].into_iter().flatten().count()

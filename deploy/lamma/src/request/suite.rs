@@ -9,7 +9,7 @@ use lamma_experiments::fault::frozen::{FAULTS_1, FAULTS_2, SEEDS_2};
 use lamma_experiments::fault::internal::{DEADLINE_3, FrozenCase, OPTIONS_3};
 use lamma_team::error::Failure;
 
-use super::campaign::{resolve, resolve_frozen};
+use super::campaign::{resolve_frozen, resolve_with_frozen_repairs};
 use super::ranking::Request;
 use crate::cli::SuiteArgs;
 
@@ -94,5 +94,6 @@ fn suite_1(args: &SuiteArgs) -> Result<Program, Failure> {
         options: options.flat_map(|(flag, value)| [flag.to_string(), value]).collect(),
         ..Campaign::default()
     };
-    campaign.program(FAULTS_1.iter().map(|line| vec![(*line).to_string()]).collect(), resolve)
+    campaign
+        .program(FAULTS_1.iter().map(|line| vec![(*line).to_string()]).collect(), resolve_with_frozen_repairs)
 }

@@ -68,6 +68,7 @@ impl Coordinator {
             kept: self.mission.kept.clone(),
             running: self.running_steps(),
             may_resume,
+            is_frozen: self.options.has_frozen_repairs(),
             routed: if may_resume { self.mission.kept.clone() } else { Vec::new() },
             may_withhold: self.fleet.policy.plans_by_itself,
             declined_goals: self.mission.declined_goals.clone(),

@@ -27,7 +27,9 @@ impl Market<'_> {
         let mut is_by_model = false;
         for (lot, steps) in steps_of {
             let (record, subgoal) = (&self.bid_records[lot], self.task.lots[lot].subgoal);
-            if record.winners.is_empty() && plan.origin == Origin::Robots {
+            if record.winners.is_empty()
+                && (plan.origin == Origin::Robots || self.request.replanning.is_some())
+            {
                 // Kept from the last plan.
                 continue;
             }

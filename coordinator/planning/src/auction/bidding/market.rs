@@ -24,6 +24,7 @@ use crate::plan::draft::Draft;
 use crate::plan::focus::{Focus, problem};
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
+use crate::plan::prerequisites::Order;
 use crate::plan::request::Request;
 use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::ground_act;
@@ -86,6 +87,12 @@ pub(crate) struct Market<'a> {
     pub scheduled_steps: usize,
     /// Whether the scheduler has found that robots can be in each other's way.
     pub has_traffic: bool,
+    /// Whether the scheduler has planned all jobs, and none of them could be split or needs a set-up.
+    pub has_only_plain_jobs: bool,
+    /// Whether insertion has searched from the plan at hand, so that reinsertion would repeat that.
+    pub has_inserted: bool,
+    /// The order among the lots of a user's allocator.
+    pub order: Order,
     /// For each member a number, equal for those with the same actions.
     pub kinds: Vec<usize>,
 }
@@ -106,6 +113,9 @@ impl<'a> Market<'a> {
             is_scheduled: false,
             scheduled_steps: 0,
             has_traffic: false,
+            has_only_plain_jobs: false,
+            has_inserted: false,
+            order: Order::new(),
             kinds: kinds(model),
             task,
             request,

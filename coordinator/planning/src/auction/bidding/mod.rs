@@ -7,5 +7,6 @@ mod explain;
 mod factored;
 pub(super) mod local;
 pub(super) mod market;
+mod ordered_jobs;
 mod own_allocator;
 pub(super) mod stage_log;

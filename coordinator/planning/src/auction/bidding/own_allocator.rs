@@ -3,18 +3,20 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
+use lamma_planner::WorldState;
 use lamma_structure::{JobId, Time};
 
 use super::exchange::{Assigned, Decision};
 use super::market::{Market, View};
-use crate::operations::Catalogue;
+use crate::operations::{Analysis, Catalogue, Goal};
 use crate::plan::Plan;
+use crate::plan::draft::Draft;
 use crate::plan::own_methods::{AllocatorRequest, OfferedRobot, OpenJob, Withheld, thousandths};
 use crate::plan::request::{LeftOut, Scope};
 use crate::plan::running::occupying;
 
-/// A lot, and by member how long it would take.
-type Tabled = (usize, BTreeMap<usize, f64>);
+/// A lot, and each member's whole bid for it.
+type Tabled = (usize, BTreeMap<usize, Draft>);
 
 impl Market<'_> {
     /// The member that the user's allocator has given a lot to.
@@ -31,9 +33,17 @@ impl Market<'_> {
         self.decision(lot)?.ok()
     }
 
-    /// Why the user's allocator has given a lot to no robot.
+    /// Why the user's allocator has given a lot, or one that must come before it, to no robot.
     pub fn withheld(&self, lot: usize) -> Option<Withheld> {
-        self.decision(lot)?.err()
+        self.request.allocator.as_ref()?;
+        let (mut open, mut seen) = (vec![lot], BTreeSet::new());
+        while let Some(lot) = open.pop() {
+            if let Some(Err(withheld)) = self.decision(lot) {
+                return Some(withheld);
+            }
+            open.extend(self.awaited_by(lot).filter(|&other| seen.insert(other)));
+        }
+        None
     }
 
     fn decision(&self, lot: usize) -> Option<Decision> {
@@ -101,7 +111,7 @@ impl Market<'_> {
             let bids = durations.map(|(robot, time)| (analysis.members[robot], time)).collect();
             let details = catalogue.details(job, deadlines[job.0], self.request.now);
             let carried = catalogue.carriers[job].is_some();
-            jobs.insert(lot, OpenJob { details, carried, ..self.open_job(&(lot, bids)) });
+            jobs.insert(lot, OpenJob { details, carried, ..self.open_job(lot, bids) });
         }
         self.ask_allocator(jobs, Some(&mut *catalogue));
         for (job, &lot) in JobId::each(lots) {
@@ -125,26 +135,74 @@ impl Market<'_> {
                 self.fill_in(&mut table, view).await;
             }
         }
-        self.ask_allocator(table.iter().map(|row| (row.0, self.open_job(row))).collect(), None);
+        if !table.is_empty() {
+            self.offer_table(&table);
+        }
         self.leave_out_withheld(lots);
+    }
+
+    /// Asks the allocator about whole bids. They get their places from the map, if the world has one.
+    fn offer_table(&self, table: &[Tabled]) {
+        let has_map = self.request.knowledge.is_empty() && !self.request.is_frozen;
+        let analysis =
+            has_map.then(|| Analysis::new(self.request, self.model, &self.draft.state, &[]).ok()).flatten();
+        let as_job = |&(lot, _): &Tabled| {
+            Some((lot, analysis.as_ref()?.goal(&self.task.lots[lot], &self.request.available)?))
+        };
+        let (lots, goals): (Vec<usize>, Vec<Goal>) = table.iter().filter_map(as_job).unzip();
+        let mut catalogue = analysis.as_ref().map(|analysis| Catalogue::new(analysis, &goals));
+        let carriers = lots.iter().zip(catalogue.iter().flat_map(|catalogue| &catalogue.carriers));
+        let carried =
+            BTreeSet::from_iter(carriers.filter(|(_, carrier)| carrier.is_some()).map(|(lot, _)| lot));
+        let mut jobs = BTreeMap::new();
+        for (lot, bids) in table {
+            let time =
+                |member: usize, bid: &Draft| self.wait_of(member) + self.model.pace(member) * bid.work();
+            let times = bids.iter().map(|(&member, bid)| (member, time(member, bid))).collect();
+            let details = bids.iter().filter_map(|(&member, bid)| {
+                catalogue.as_ref()?.details_of_bid(member, bid, self.request.now)
+            });
+            let details = details.min_by(|a, b| a.work.total_cmp(&b.work));
+            jobs.insert(
+                *lot,
+                OpenJob { details, carried: carried.contains(lot), ..self.open_job(*lot, times) },
+            );
+        }
+        self.ask_allocator(jobs, catalogue.as_mut());
     }
 
     /// Calls for bids on the lots that have none.
     async fn fill_in(&mut self, table: &mut [Tabled], view: View) {
+        let rows = (0..table.len()).filter(|&row| table[row].1.is_empty());
+        let (ordered, free): (Vec<usize>, Vec<usize>) =
+            rows.partition(|&row| self.awaited_by(table[row].0).next().is_some());
+        self.call_for(table, &free, self.draft.state.clone(), view).await;
+        for row in ordered {
+            let state = self.state_before(table[row].0);
+            self.call_for(table, &[row], state, view).await;
+        }
+    }
+
+    async fn call_for(&mut self, table: &mut [Tabled], rows: &[usize], state: WorldState, view: View) {
         let mut rows_and_members = Vec::new();
-        for (row, &(lot, _)) in table.iter().enumerate().filter(|(_, (_, bids))| bids.is_empty()) {
+        for &row in rows {
+            let lot = table[row].0;
             let (members, _) = self.named_among(lot, self.task.eligible(self.task.lots[lot].subgoal));
             rows_and_members.extend(members.into_iter().map(|member| (row, member)));
         }
         let calls = Vec::from_iter(
             rows_and_members.iter().map(|&(row, member)| (member, &self.task.lots[table[row].0])),
         );
-        let answers = self.ask(&calls, &self.draft.state, view).await;
+        let answers = self.ask(&calls, &state, view).await;
+        let start = Draft::at(&state);
         for ((row, member), answer) in rows_and_members.into_iter().zip(answers) {
             let (lot, bids) = &mut table[row];
-            match answer.map(|acts| self.trial(&self.task.lots[*lot], &acts)) {
-                Ok(Some(trial)) => {
-                    bids.insert(member, self.wait_of(member) + trial.work());
+            let reaches = |trial: &Draft| self.task.lots[*lot].holds(self.model, &trial.state);
+            match answer.map(|acts| start.trial(self.model, &acts).filter(reaches)) {
+                Ok(Some(mut trial)) => {
+                    // The table has a bid of each robot for each lot, and needs none of their final states.
+                    trial.state = WorldState::default();
+                    bids.insert(member, trial);
                     self.bid_records[*lot].refusals.remove(&member);
                 }
                 Ok(None) => self.focus.all_robots = true,
@@ -161,6 +219,10 @@ impl Market<'_> {
     /// Has the jobs assigned, which are given by lot. The map is that of the catalogue.
     fn ask_allocator(&self, mut jobs: BTreeMap<usize, OpenJob>, mut catalogue: Option<&mut Catalogue<'_>>) {
         jobs.retain(|_, job| !job.bids.is_empty());
+        let offered = BTreeSet::from_iter(jobs.keys().copied());
+        for (&lot, job) in &mut jobs {
+            job.after = self.awaited_by(lot).filter(|other| offered.contains(other)).map(job_id).collect();
+        }
         let Some(allocator) = &self.request.allocator else { return };
         if jobs.is_empty() || self.exchange.failure().is_some() {
             return;
@@ -197,13 +259,15 @@ impl Market<'_> {
         }
     }
 
-    fn open_job(&self, (lot, bids): &Tabled) -> OpenJob {
-        let subgoal = &self.request.subgoals[self.task.lots[*lot].subgoal];
+    /// `bids` has the time that each member would take.
+    fn open_job(&self, lot: usize, bids: BTreeMap<usize, f64>) -> OpenJob {
+        let subgoal = &self.request.subgoals[self.task.lots[lot].subgoal];
         OpenJob {
             arrived: thousandths(self.request.arrived.get(&subgoal.id).copied().unwrap_or(0.0)),
             carried: false,
-            id: format!("j{}", lot + 1),
-            goal: self.task.lots[*lot].goal.conjuncts().into_iter().map(ToString::to_string).collect(),
+            after: Vec::new(),
+            id: job_id(lot),
+            goal: self.task.lots[lot].goal.conjuncts().into_iter().map(ToString::to_string).collect(),
             bids: bids
                 .iter()
                 .map(|(&m, &time)| (self.model.name(m).to_string(), thousandths(time)))
@@ -211,4 +275,8 @@ impl Market<'_> {
             details: None,
         }
     }
+}
+
+fn job_id(lot: usize) -> String {
+    format!("j{}", lot + 1)
 }

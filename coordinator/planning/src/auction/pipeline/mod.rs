@@ -1,16 +1,19 @@
 //! The course of an auction: allocators until one has a plan, and then the improvers.
 
+mod concern;
 mod constrained;
 mod delays;
+mod frozen;
 mod on_request;
 mod recharging;
-mod repair;
+mod replanning;
 mod resume;
 mod search;
 pub(super) mod sorted;
 mod sparing;
 mod tidy;
 
+use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
 use lamma_planner::Countdown;
@@ -25,7 +28,7 @@ use super::stages::allocators::{
 };
 use super::stages::attempts::{Attempts, Failure, Sold};
 use super::stages::improver::{Grounding, Improvement, Improver, LocalSearch};
-use super::stages::insertion::{Insertion, Reinsertion, value};
+use super::stages::insertion::{self, Insertion, Reinsertion, value};
 use super::stages::prospects::Prospects;
 use crate::conduct::restore::Unrestored;
 use crate::mission::bans::Ban;
@@ -60,7 +63,7 @@ fn allocators(attempts: &Attempts<'_>) -> &'static [&'static dyn Allocator] {
 const IMPROVERS: [&dyn Improver; 7] =
     [&Grounding, &optimise::JointSearch, &Windows, &Shortest, &Relocation, &Reinsertion, &LocalSearch];
 
-/// Allocates and improves. If the result repairs the last plan and is poor, it competes with a plan made from scratch.
+/// Allocates and improves. For a repair, see [`replanning`].
 pub(super) async fn plan(
     request: &Request,
     exchange: &Exchange,
@@ -75,7 +78,7 @@ pub(super) async fn plan(
             |it: &Planned| it.left_out.is_empty() && it.unrestored.len() < planned.unrestored.len();
         planned = tidier.filter(is_tidier).unwrap_or(planned);
     }
-    if planned.allocator == resume::RESUMED || !repair::is_poor(request, &planned) {
+    if planned.allocator == resume::RESUMED || !frozen::is_poor(request, &planned) {
         return Ok(planned);
     }
     let timer = StageTimer::start();
@@ -83,7 +86,7 @@ pub(super) async fn plan(
     let time = countdown.left().map_or(request.time, |left| left / 2);
     let afresh = Request { kept: Vec::new(), routed: Vec::new(), may_resume: false, time, ..request.clone() };
     let fresh = allocate_and_improve(&afresh, Search::Full, exchange, cancel).await.ok();
-    let (chosen, entry) = repair::choose(planned, fresh, timer.entry_named("replanning"));
+    let (chosen, entry) = frozen::choose(planned, fresh, timer.entry_named("replanning"));
     exchange.stage_log().add(entry);
     Ok(chosen)
 }
@@ -104,13 +107,15 @@ async fn allocate_and_improve(
 ) -> Result<Planned, NoAllocation> {
     let countdown = Countdown::from(request.time);
     let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
+    let (asked, quick, afresh) = (request, replanning::quick_request(request), OnceLock::new());
+    let request = quick.as_ref().unwrap_or(asked);
     let mut declined = Vec::new();
     let mut attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
     if let Some(Sold { market, plan }) = resume::resume(&attempts) {
         let (plan, unrestored) = tidy::go_on(&market, plan).await;
         return Ok(explained(&market, plan, declined, unrestored));
     }
-    let Sold { mut market, plan } = match search {
+    let Sold { market, plan } = match search {
         Search::Full => allocate(attempts, &mut declined).await?,
         Search::OneAttempt => {
             let sold = SequentialAuction::once(&mut attempts).await;
@@ -123,6 +128,17 @@ async fn allocate_and_improve(
     } else {
         recharging::with_reserves(&market, plan, cancel, countdown).await?
     };
+    let mut sold = Sold { market, plan };
+    if quick.is_some() {
+        // Where steps continue, `resume` has tried the rest of the last plan already.
+        if !request.may_resume {
+            insertion::resume(&mut sold.market, &mut sold.plan, countdown);
+        }
+        if let Some(request) = replanning::request(asked, &sold, countdown) {
+            sold = replanning::replan(sold, afresh.get_or_init(|| request)).await;
+        }
+    }
+    let Sold { mut market, plan } = sold;
     exchange.enter(Stage::Combining).await;
     let (plan, unrestored) = polish_and_tidy(&mut market, plan, countdown).await;
     declined.retain(|other| other.allocator != market.allocator);
@@ -187,9 +203,11 @@ fn may_change(request: &Request) -> bool {
     request.scope != Scope::KeptOnly && !request.has_own_method()
 }
 
-/// A plan with a bound comes from joint search, which has improved it. Improvers know nothing of delays.
+/// A plan with a bound comes from joint search, which has improved it. So has replanning.
 fn is_to_be_improved(request: &Request, plan: &Plan) -> bool {
-    plan.bound == 0.0 && may_change(request) && request.improvement.is_some() && request.delays.is_empty()
+    let is_improved = plan.bound > 0.0 || request.replanning.is_some();
+    let is_barred = request.is_frozen && !request.delays.is_empty();
+    may_change(request) && request.improvement.is_some() && !is_improved && !is_barred
 }
 
 /// The plan after the improvers, without needless side effects.
@@ -218,6 +236,14 @@ async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Countdown) -> P
         // These move one job or step at a time, which seldom beats a search that orders whole crews, and takes longer.
         let is_piecemeal = matches!(stage, PlanningStage::Reinsertion | PlanningStage::LocalSearch);
         if has_crews && is_piecemeal && task.request.effort != Effort::Thorough {
+            continue;
+        }
+        // The others search for the shortest plan at the robots' usual speeds.
+        let knows_objective = stage == PlanningStage::Reinsertion
+            || !task.model.minimises_service && task.model.paces.is_empty();
+        // It does not see the running steps, and would take longer than all other stages of an arrival together.
+        let is_too_slow = stage == PlanningStage::LocalSearch && task.request.is_online;
+        if !knows_objective || is_too_slow {
             continue;
         }
         let (timer, before) = (StageTimer::start(), value(&work.market.task, &work.plan));

@@ -55,7 +55,8 @@ impl Market<'_> {
             // It conflicts with a plan awarded since. Only this robot plans again.
             trial = self.best_of(slot.job, &lot, &[slot.robot], View::Focused).await;
         }
-        if trial.as_ref().is_some_and(|trial| trial.work() <= slot.time * OVERRUN + 2.0) {
+        let pace = self.model.pace(slot.robot);
+        if trial.as_ref().is_some_and(|trial| pace * trial.work() <= slot.time * OVERRUN + 2.0) {
             return trial;
         }
         let other = self.open_call(slot.job, &lot, View::Focused).await;
@@ -72,7 +73,11 @@ impl Market<'_> {
             let profile = self.profile_for(index, member, &own[member]);
             let time = profile
                 .map(|p| self.classes.estimate(&self.bid_records[index].profiles[p], &own[member].facts));
-            ranked.push((time.is_none(), self.draft.free(member) + time.unwrap_or(0.0), member));
+            ranked.push((
+                time.is_none(),
+                self.draft.free(member) + self.model.pace(member) * time.unwrap_or(0.0),
+                member,
+            ));
         }
         ranked.sort_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
         // Of robots that nothing is known to speak for, one of each kind.

@@ -70,42 +70,59 @@ impl Market<'_> {
             wave.retain(|&lot| {
                 self.may_start(lot) && !self.task.lots[lot].holds(self.model, &self.draft.state)
             });
-            if let Method::Scheduled(countdown) = method
-                && !wave.is_empty()
-            {
-                let staying = self.task.lasting().filter(|_| depth == deepest);
-                let ending: Vec<usize> = wave.iter().copied().chain(staying).collect();
-                match tender::hold(self, &wave, &ending, &[], countdown).await {
-                    Ok(()) => {}
-                    Err(unfit) if !self.is_scheduled && (unfit.is_of_the_world() || depth == deepest) => {
-                        return Err(Unsold::Unfit(unfit));
-                    }
-                    Err(unfit) => {
-                        let total = self.task.lots.len();
-                        let cause = Box::new(unfit);
-                        self.unscheduled.get_or_insert(Unfit::SomeJobs { count: wave.len(), total, cause });
-                    }
-                }
-                wave.retain(|&lot| {
-                    !self.task.left_out.contains_key(&lot)
-                        && !self.task.lots[lot].holds(self.model, &self.draft.state)
-                });
-            }
-            for &lot in first.iter().filter(|lot| wave.contains(lot)) {
-                self.sell(lot, reached).await?;
-            }
-            wave.retain(|lot| !first.contains(lot));
-            // Where a robot shall be in the end is seen to after its other work.
-            let (work, own): (Vec<usize>, Vec<usize>) = wave
-                .iter()
-                .partition(|&&lot| self.model.members_in(&self.task.lots[lot].objects).next().is_none());
-            for lots in work.chunks(MOST_AT_ONCE).chain(own.chunks(MOST_AT_ONCE)) {
-                self.sell_wave(lots, reached).await?;
+            let stages = self.stages(wave).await;
+            let count = stages.len();
+            for (number, stage) in (1..).zip(stages) {
+                self.sell_stage(stage, depth == deepest && number == count, first, reached, method).await?;
             }
         }
         self.exchange.enter(Stage::Planning).await;
         while let Some(undone) = self.undone() {
             self.sell(undone, Reached::Protected).await?;
+        }
+        Ok(())
+    }
+
+    /// Sells lots that need not follow each other.
+    async fn sell_stage(
+        &mut self,
+        mut wave: Vec<usize>,
+        is_last: bool,
+        first: &[usize],
+        reached: Reached,
+        method: Method,
+    ) -> Result<(), Unsold> {
+        if let Method::Scheduled(countdown) = method
+            && !wave.is_empty()
+        {
+            let staying = self.task.lasting().filter(|_| is_last);
+            let ending: Vec<usize> = wave.iter().copied().chain(staying).collect();
+            match tender::hold(self, &wave, &ending, &[], countdown).await {
+                Ok(()) => {}
+                Err(unfit) if !self.is_scheduled && (unfit.is_of_the_world() || is_last) => {
+                    return Err(Unsold::Unfit(unfit));
+                }
+                Err(unfit) => {
+                    let total = self.task.lots.len();
+                    let cause = Box::new(unfit);
+                    self.unscheduled.get_or_insert(Unfit::SomeJobs { count: wave.len(), total, cause });
+                }
+            }
+            wave.retain(|&lot| {
+                !self.task.left_out.contains_key(&lot)
+                    && !self.task.lots[lot].holds(self.model, &self.draft.state)
+            });
+        }
+        for &lot in first.iter().filter(|lot| wave.contains(lot)) {
+            self.sell(lot, reached).await?;
+        }
+        wave.retain(|lot| !first.contains(lot));
+        // Where a robot shall be in the end is seen to after its other work.
+        let (work, own): (Vec<usize>, Vec<usize>) = wave
+            .iter()
+            .partition(|&&lot| self.model.members_in(&self.task.lots[lot].objects).next().is_none());
+        for lots in work.chunks(MOST_AT_ONCE).chain(own.chunks(MOST_AT_ONCE)) {
+            self.sell_wave(lots, reached).await?;
         }
         Ok(())
     }

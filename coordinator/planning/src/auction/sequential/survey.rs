@@ -142,7 +142,7 @@ impl Market<'_> {
         let robots = (0..own.len())
             .map(|member| Start { ready: self.draft.free(member), situation: number[member] })
             .collect();
-        let minimises_service = self.request.minimises_service && self.model.objective.is_makespan();
+        let minimises_service = self.model.minimises_service;
         let slots =
             Assignment { robots, jobs, estimates, time_price: self.model.objective.time, minimises_service }
                 .solve(self.task.cancel);

@@ -57,6 +57,7 @@ async fn schedule<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> 
     // Without an order among the sub-goals, kept steps are scheduled anew with the rest. With one, each wave of lots is
     // scheduled after the steps before it.
     let is_one_wave = depths(&request.subgoals).iter().all(|&depth| depth == 0)
+        && attempts.order.is_empty()
         && (request.is_online || request.subgoals.iter().all(|subgoal| subgoal.lasting));
     let sold = if is_one_wave {
         let mut market = attempts.market();

@@ -8,6 +8,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_planner::Countdown;
+use lamma_timeline::PlannedStep;
 
 use crate::auction::bidding::barred::Bar;
 use crate::auction::bidding::exchange::Exchange;
@@ -20,7 +21,8 @@ use crate::plan::eliminate::without_needless_steps;
 use crate::plan::keep::kept_plan;
 use crate::plan::lots::{Lot, lots};
 use crate::plan::model::Model;
-use crate::plan::request::{LeftOut, Request};
+use crate::plan::prerequisites::{Order, divided};
+use crate::plan::request::{LeftOut, Request, Scope};
 use crate::plan::task::DecomposedTask;
 use crate::plan::{Invalid, Plan};
 
@@ -58,6 +60,10 @@ pub(crate) struct Attempts<'a> {
     pub countdown: Countdown,
     pub cut: Cut,
     pub lots: Vec<Lot>,
+    /// The order among the lots of a user's allocator.
+    pub order: Order,
+    /// The steps of a plan that is to be beaten, if there is one.
+    pub rival: Vec<PlannedStep>,
     /// The name of the allocator at work.
     pub allocator: &'static str,
     /// Lots that are not offered again.
@@ -84,8 +90,17 @@ impl<'a> Attempts<'a> {
     ) -> Result<Self, NoAllocation> {
         // A team of one has nothing to divide.
         let cut = if request.ma_pddl && request.team.members.len() == 1 { Cut::Whole } else { request.cut };
+        let lots = lots(model, &request.subgoals, cut)?;
+        let is_divided = request.allocator.is_some()
+            && cut == Cut::Parts
+            && request.scope != Scope::KeptOnly
+            && !request.is_frozen;
+        let (lots, order) =
+            if is_divided { divided(model, &request.subgoals, lots) } else { (lots, Order::new()) };
         Ok(Attempts {
-            lots: lots(model, &request.subgoals, cut)?,
+            lots,
+            order,
+            rival: Vec::new(),
             request,
             model,
             exchange,
@@ -126,6 +141,7 @@ impl<'a> Attempts<'a> {
             Market::new(DecomposedTask { left_out: self.dropped.clone(), ..task }, self.exchange);
         market.expansions = market.expansions.min(QUICK);
         market.allocator = self.allocator;
+        market.order.clone_from(&self.order);
         market
     }
 

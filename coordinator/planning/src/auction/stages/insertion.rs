@@ -27,7 +27,8 @@ use crate::mission::result::Origin;
 use crate::operations::Unfit;
 use crate::plan::Plan;
 use crate::plan::allocation::Cut;
-use crate::plan::request::{Request, Scope};
+use crate::plan::request::{KeptStep, Request, Scope};
+use crate::plan::round_trips::without_round_trips;
 use crate::plan::stages::PlanningStage;
 use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::ground_act;
@@ -101,7 +102,9 @@ impl Insertion {
                 Err(_) => market = Market { allocator: Insertion.name(), ..attempts.market() },
             }
         }
-        let fresh = ask(&market, Start::Empty, attempts.countdown).await.map_err(Failure::Declined)?;
+        let start =
+            if attempts.rival.is_empty() { Start::Empty } else { Start::Rival(attempts.rival.clone()) };
+        let fresh = ask(&market, start, attempts.countdown).await.map_err(Failure::Declined)?;
         let plan = accept(&mut market, fresh);
         Ok(Sold { market, plan })
     }
@@ -138,7 +141,7 @@ fn rest_of_last_plan<'a>(market: &Market<'a>) -> Option<(Vec<PlannedStep>, Check
 fn suits(request: &Request, lots: usize) -> bool {
     let effects = request.written().team.domain.actions.iter().flat_map(|action| effects(&action.effect));
     // One lot, such as a total, may be work for many robots. The sequential auction would give it to one, or search jointly.
-    let is_large_team = request.available.len() >= LARGE_TEAM && !request.is_online;
+    let is_large_team = request.available.len() >= LARGE_TEAM && !request.is_provisional();
     let has_amounts = !request.state.values.is_empty() || !request.timing.is_empty();
     (lots > FEW_LOTS || is_large_team && has_amounts)
         && effects.filter(|effect| matches!(effect, Effect::When(..))).count() <= MANY_CONDITIONAL_EFFECTS
@@ -186,17 +189,18 @@ async fn improve(
 ) -> bool {
     let (request, model) = (market.request, market.model);
     let is_optimal =
-        model.objective.is_makespan() && plan.makespan() <= plan.bound || prospects.is_at_the_bound(plan);
-    let is_open = request.improvement.is_some() && market.task.left_out.is_empty();
+        model.minimises_makespan() && plan.makespan() <= plan.bound || prospects.is_at_the_bound(plan);
+    let is_open =
+        request.improvement.is_some() && (market.task.left_out.is_empty() || request.replanning.is_some());
     let has_choice = !market.task.optional_goals().is_empty();
-    let is_wanted = is_open && (has_choice || !is_optimal) && market.allocator != Insertion.name();
+    let is_wanted = is_open && (has_choice || !is_optimal) && !market.has_inserted;
     if !is_wanted || objection(request, model, request.cut).is_some() {
         return false;
     }
     if !request.kept.is_empty() {
         return resume(market, plan, countdown);
     }
-    if !suits(request, market.task.lots.len()) && market.task.has_demands() {
+    if !suits(request, market.task.lots.len()) && market.task.has_demands() && model.paces.is_empty() {
         return false;
     }
     let Some(limit) = probe_effort(market, plan, prospects.utilisation(plan), has_choice) else {
@@ -204,7 +208,7 @@ async fn improve(
     };
     let mut rebid = call(market, Start::Rival(plan.planned_steps()), countdown);
     rebid.options.limit = Some(limit);
-    let to_beat = WORTHWHILE * value(&market.task, plan);
+    let to_beat = to_beat(&market.task, plan);
     let probed = check(market, &rebid, rebid.answer(market.task.cancel), Origin::Improved).ok();
     let probed = probed.filter(|probed| probed.value < to_beat);
     if probed.is_none() && !prospects.is_poor(plan) {
@@ -222,11 +226,11 @@ async fn improve(
 
 /// Goes on with the last plan where that is still possible, and better than another allocator's repair. Such a repair
 /// lacks what the improvers had done for that plan.
-fn resume(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> bool {
-    let kept = &market.request.kept;
-    let start = kept.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
-    let time_left = kept.iter().map(|step| step.start + step.duration - start).fold(0.0, f64::max);
-    if market.model.objective.is_makespan() && WORTHWHILE * plan.makespan() <= time_left {
+pub(crate) fn resume(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> bool {
+    let Market { request, model, .. } = *market;
+    let is_as_short =
+        model.objective.is_makespan() && WORTHWHILE * plan.makespan() <= time_left(&request.kept);
+    if is_as_short || market.has_inserted || objection(request, model, request.cut).is_some() {
         return false;
     }
     let Some((steps, mut resumed)) = rest_of_last_plan(market) else { return false };
@@ -244,13 +248,19 @@ fn resume(market: &mut Market<'_>, plan: &mut Plan, countdown: Countdown) -> boo
     true
 }
 
+/// How long the rest of the last plan would have taken.
+pub(crate) fn time_left(kept: &[KeptStep]) -> f64 {
+    let start = kept.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
+    kept.iter().map(|step| step.start + step.duration - start).fold(0.0, f64::max)
+}
+
 /// The effort for a probe of this plan; `None` where a better plan is unlikely.
 fn probe_effort(market: &Market<'_>, plan: &Plan, utilisation: f64, has_choice: bool) -> Option<u64> {
     let effort = (PROBE_PER_STEP * plan.steps.len() as u64).max(LEAST_PROBE);
     if utilisation < IDLE_TEAM || has_choice {
         return Some(4 * effort.min(MOST_PROBE));
     }
-    let is_tight = utilisation > BUSY_TEAM && market.is_scheduled && market.model.objective.is_makespan();
+    let is_tight = utilisation > BUSY_TEAM && market.is_scheduled && market.model.minimises_makespan();
     (!is_tight && effort <= MOST_PROBE).then_some(effort)
 }
 
@@ -267,13 +277,25 @@ pub(crate) fn value(task: &DecomposedTask<'_>, plan: &Plan) -> f64 {
     score.objective + task.penalties(&plan.end) + 1e-9 * score.makespan
 }
 
+/// The [`value`] below which another plan is clearly better. Under service time, the margin is that of one job, however many
+/// others are open.
+pub(crate) fn to_beat(task: &DecomposedTask<'_>, plan: &Plan) -> f64 {
+    match task.model.minimises_service {
+        true => {
+            value(task, plan)
+                - (1.0 - WORTHWHILE) * task.model.objective.time * plan.expected_makespan(task.model)
+        }
+        false => WORTHWHILE * value(task, plan),
+    }
+}
+
 fn call(market: &Market<'_>, start: Start, countdown: Countdown) -> Rebid {
     let request = market.request;
     let bought = request.extra_time().map_or(1.0, |time| time.as_secs_f64().max(1.0));
-    let part = if request.is_online || matches!(start, Start::Kept(_)) { REPAIR } else { 1.0 };
+    let part = if request.is_provisional() || matches!(start, Start::Kept(_)) { REPAIR } else { 1.0 };
     let options = Options {
         seed: 0,
-        share: request.effort.factor() * bought * part,
+        share: request.effort_factor() * bought * part,
         limit: None,
         keeps_reserve: request.is_online || market.is_scheduled,
         uses_forward_search: !PlanningStage::ForwardSearch.is_off(),
@@ -284,7 +306,9 @@ fn call(market: &Market<'_>, start: Start, countdown: Countdown) -> Rebid {
 
 /// The best of the searchers' answers.
 async fn ask<'a>(market: &Market<'a>, start: Start, countdown: Countdown) -> Result<Checked<'a>, String> {
-    let searchers = Vec::from_iter(market.request.available.iter().copied().take(SEARCHERS));
+    // Each searcher begins with a first plan of its own, which would take most of the effort for a replanning.
+    let count = if market.request.replanning.is_some() { 1 } else { SEARCHERS };
+    let searchers = Vec::from_iter(market.request.available.iter().copied().take(count));
     let mut rebid = call(market, start, countdown);
     rebid.options.share /= searchers.len().max(1) as f64;
     // Searchers that share a process take turns. With half of the time each, the last would be too late, and count as lost.
@@ -328,10 +352,16 @@ fn check<'a>(
             return Err(why);
         }
     };
-    let mut task = market.task.clone();
-    let plan = task.plan_of(&steps, &rebid.task.goals, origin);
-    let plan = plan.map_err(|why| format!("its plan is not valid: {why}"))?;
-    Ok(Checked { value: value(&task, &plan), task, plan })
+    let checked = |steps: &[PlannedStep]| {
+        let mut task = market.task.clone();
+        let plan = task.plan_of(steps, &rebid.task.goals, origin);
+        let plan = plan.map_err(|why| format!("its plan is not valid: {why}"))?;
+        Ok::<_, String>(Checked { value: value(&task, &plan), task, plan })
+    };
+    let whole = checked(&steps)?;
+    let shorter = without_round_trips(market.model, &steps).filter(|_| !market.request.is_frozen);
+    let shorter = shorter.and_then(|steps| checked(&steps).ok());
+    Ok(shorter.filter(|shorter| shorter.value <= whole.value).unwrap_or(whole))
 }
 
 /// Enters who has won each lot. Lots that only kept steps serve have no winners.
@@ -348,5 +378,6 @@ fn accept<'a>(market: &mut Market<'a>, Checked { task, plan, .. }: Checked<'a>) 
         }
     }
     market.task = task;
+    market.has_inserted = true;
     plan
 }

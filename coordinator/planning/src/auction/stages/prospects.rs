@@ -42,7 +42,7 @@ impl<'w, 'a> Prospects<'w, 'a> {
 
     /// Whether no plan is noticeably better.
     pub fn is_at_the_bound(&self, plan: &Plan) -> bool {
-        self.task.model.objective.is_makespan() && plan.makespan() <= AT_THE_BOUND * self.bound()
+        self.task.model.minimises_makespan() && plan.makespan() <= AT_THE_BOUND * self.bound()
     }
 
     /// Whether a plan is far above the critical path while robots stand idle, and no bottleneck explains that.

@@ -101,12 +101,12 @@ pub(crate) fn needs_at_places(task: &DecomposedTask<'_>) -> Vec<(usize, Vec<Grou
 fn actions<'a>(task: &DecomposedTask<'a>) -> Option<Actions<'a>> {
     let (request, model) = (task.request, task.model);
     let is_first_plan = request.kept.is_empty() && request.delays.is_empty() && request.busy_for.is_empty();
-    let is_plain = !request.is_online
+    let is_plain = !request.is_provisional()
         && !request.has_own_method()
         && request.uncertainty.is_none()
         && request.hinted.is_none()
         && request.constraints.optional.is_empty()
-        && model.objective.is_makespan();
+        && model.minimises_makespan();
     let has_durations = !model.timing.durative.is_empty() && model.timing.literals.is_empty();
     if !is_first_plan || !is_plain || !has_durations || task.lots.len() > MOST_TASKS || task.has_demands() {
         return None;

@@ -1,8 +1,5 @@
-//! When a repair gives way to a plan that keeps nothing of the last one.
-//!
-//! A repair is quick because it leaves robots their steps, and so skips the improvers that would replace them. Where the
-//! last plan owed its quality to these, as when they have shared out a total, the repair can be many times as long,
-//! unless the rest of that plan still works.
+//! The replanning with which the frozen fault suites were released, and on which their results depend: only a repair that
+//! is much longer than expected is compared with a fresh plan. All other runs use `replanning`.
 
 use crate::auction::bidding::stage_log::StageEntry;
 use crate::plan::model::Model;
@@ -13,7 +10,8 @@ const TOLERATED: f64 = 1.25;
 
 /// Whether planning afresh is worth its time.
 pub(super) fn is_poor(request: &Request, planned: &Planned) -> bool {
-    let may_replan = request.improvement.is_some()
+    let may_replan = request.is_frozen
+        && request.improvement.is_some()
         && request.scope != Scope::KeptOnly
         && request.delays.is_empty()
         && !request.has_own_method();

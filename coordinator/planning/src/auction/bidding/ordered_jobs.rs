@@ -1,0 +1,72 @@
+//! Jobs of a user's allocator that have prerequisites: how robots bid for them, and in which order they are planned.
+//!
+//! The allocator assigns all of them in one request. They are then planned in *stages*, each after the stages before it.
+
+use std::collections::BTreeSet;
+
+use lamma_planner::WorldState;
+
+use super::exchange::Assigned;
+use super::market::Market;
+use crate::plan::prerequisites::facts_of;
+
+impl Market<'_> {
+    /// The lots that must be reached before this one, and are not yet.
+    pub(super) fn awaited_by(&self, lot: usize) -> impl Iterator<Item = usize> {
+        let earlier = self.order.get(lot).into_iter().flatten().copied();
+        earlier.filter(|&other| !self.task.lots[other].holds(self.model, &self.draft.state))
+    }
+
+    /// The state from which robots bid for a lot: as if its prerequisites were reached.
+    pub(super) fn state_before(&self, lot: usize) -> WorldState {
+        let mut state = self.draft.state.clone();
+        state.facts.extend(self.awaited_by(lot).flat_map(|other| facts_of(&self.task.lots[other])));
+        state
+    }
+
+    /// Divides lots that are due into stages. Each lot follows its prerequisites, and those that the allocator has listed
+    /// before it for the same robot.
+    pub async fn stages(&mut self, mut lots: Vec<usize>) -> Vec<Vec<usize>> {
+        if self.order.is_empty() {
+            return vec![lots];
+        }
+        self.assign_lots(&lots).await;
+        lots.retain(|&lot| self.withheld(lot).is_none());
+        lots.sort_by_cached_key(|&lot| self.turn(lot));
+        let mut stages = Vec::new();
+        while !lots.is_empty() {
+            let open = BTreeSet::from_iter(lots.iter().copied());
+            let is_ready = |lot: usize| !self.awaited_by(lot).any(|other| open.contains(&other));
+            let (mut stage, mut waiting_robots) = (Vec::new(), BTreeSet::new());
+            for &lot in &lots {
+                let robot = self.turn(lot).and(self.assignee(lot));
+                if is_ready(lot) && robot.is_none_or(|robot| !waiting_robots.contains(&robot)) {
+                    stage.push(lot);
+                } else {
+                    waiting_robots.extend(robot);
+                }
+            }
+            if stage.is_empty() {
+                let lot = lots.iter().copied().find(|&lot| is_ready(lot)).unwrap_or(lots[0]);
+                self.take_out_of_turn(lot);
+                stage.push(lot);
+            }
+            let planned = BTreeSet::from_iter(stage.iter().copied());
+            lots.retain(|lot| !planned.contains(lot));
+            stages.push(stage);
+        }
+        stages
+    }
+
+    /// No plan can keep an order that contradicts the prerequisites, as that of an allocator which ignores them may.
+    fn take_out_of_turn(&mut self, lot: usize) {
+        let Some(member) = self.turn(lot).and(self.assignee(lot)) else { return };
+        let lot = &self.task.lots[lot];
+        self.exchange.assign(lot, Ok(Assigned { member, turn: None }));
+        let (robot, goal) = (self.model.name(member), &lot.goal);
+        let note = format!(
+            "{robot} does {goal} earlier than the allocator has listed it, since other jobs wait for it"
+        );
+        self.task.notes.push(note);
+    }
+}
