@@ -25,6 +25,7 @@ class Benchmark:
 
 
 FLEETS, TEAMS, PLANNER = (f"tests/benchmarks/{folder}" for folder in ("fleets", "teams", "planner"))
+CHANGING = "tests/benchmarks/changing"
 STANDING = "deploy/python/tests"
 VARYING = 0.1
 
@@ -45,6 +46,11 @@ fresh = Benchmark(
     f"{FLEETS}/fresh.py",
     lower=("mean",),
     times=("most CPU, s",),
+)
+mixed_teams = Benchmark(
+    "random sites with mixed teams, with arrivals and kills, beside a greedy scheduler",
+    f"{CHANGING}/mixed_teams.py",
+    lower=("known", "arrivals", "kill"),
 )
 depot = Benchmark(
     "deliveries by 16 and 100 robot processes",
@@ -131,6 +137,13 @@ BENCHMARKS = {
         f"{TEAMS}/arrivals.py dense",
         lower=("service time", "makespan"),
     ),
+    "modes": Benchmark(
+        "bursts of arrivals and a failed step in 40 worlds, beside the plan with all goals known",
+        f"{CHANGING}/modes.py",
+        lower=("burst", "service", "failure"),
+    ),
+    "mixed-teams": mixed_teams,
+    "mixed-teams-large": variant(mixed_teams, "the same with 18 robots", "--size=3 --seeds=9"),
     "repair-cost": Benchmark(
         "the cost of 500 arrivals, and of kills among 300 robots", f"{TEAMS}/arrivals.py cost", times=("CPU, s",)
     ),
