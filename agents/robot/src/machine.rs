@@ -12,10 +12,10 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
 use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::internal::{
-    Ack, Directive, Input, Interest, Order, Output, Payload, Report, Request, Step, released_methods,
+    Ack, Directive, Entry, Input, Interest, Order, Output, Payload, Report, Request, Step, released_methods,
 };
 use lamma_protocol::message::{Act, Package, PackageReport, PlanResult, Share};
-use lamma_protocol::record::{Entry, Ordered};
+use lamma_protocol::record::Ordered;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{
     AgentId, Awaits, Epoch, Frame, JobId, Machine, PackageId, Repeat, Revision, StepIndex, Tick,

@@ -43,10 +43,9 @@ use lamma_planner::internal::Snapshot;
 use lamma_planner::interpreter::{ActError, Change, InterpretError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::internal::{
-    Input, ObjectChanges, Output, Payload, Readiness, Refusal, Stage, released_methods,
+    Entry, Input, ObjectChanges, Output, Payload, Readiness, Refusal, Stage, released_methods,
 };
 use lamma_protocol::message::Grant;
-use lamma_protocol::record::StepEntry;
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Epoch, Machine, Revision, StepIndex, Tick};
@@ -301,7 +300,7 @@ impl Arbiter {
         };
         arbiter.write(arbiter.start.tell());
         for entry in arbiter.start.tell_timing(&arbiter.state, arbiter.timed.literals()) {
-            arbiter.write_step(&entry);
+            arbiter.write(entry);
         }
         arbiter.hide();
         arbiter.watch_problem().map_err(invalid)?;
@@ -363,7 +362,7 @@ impl Arbiter {
     fn befall(&mut self, recording: &Recording, act: &GroundAct, before: Option<AgentId>) {
         let action = self.interpreter.instantiate_in(&self.state, act);
         if let Err(limit @ ActError::TooLarge { .. }) = &action {
-            self.write(record::Entry::Fault { text: format!("the simulator cannot apply {act}: {limit}") });
+            self.write(Entry::Fault { text: format!("the simulator cannot apply {act}: {limit}") });
         }
         let done = action
             .map_err(|e| e.to_string())
@@ -384,12 +383,8 @@ impl Arbiter {
         }
     }
 
-    fn write(&mut self, entry: record::Entry) {
+    fn write(&mut self, entry: Entry) {
         self.outputs.push_back(Output::Record(Box::new(entry)));
-    }
-
-    fn write_step(&mut self, entry: &StepEntry) {
-        self.write(record::Entry::extension(entry));
     }
 
     /// Updates what is derived from the state, which has changed between two logical times.
@@ -405,7 +400,7 @@ impl Arbiter {
         self.publish_belief();
         self.watch(to, change);
         for sample in self.numbers.change(from, to, &change.values) {
-            self.write_step(&sample);
+            self.write(sample);
         }
         change.added.iter().chain(&change.deleted).for_each(|fact| self.open.keep_on_abort(fact));
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
-use lamma_protocol::record::StepEntry;
+use lamma_protocol::internal::Entry;
 use lamma_protocol::timing::Time;
 
 /// Follows the changes, so that a frame does not carry constants such as a table of distances.
@@ -40,7 +40,7 @@ impl Numbers {
     }
 
     /// Values have moved linearly between two times, which are equal for a jump. Gives the samples to record.
-    pub fn change(&mut self, from: Time, to: Time, values: &[(GroundAtom, f64)]) -> Vec<StepEntry> {
+    pub fn change(&mut self, from: Time, to: Time, values: &[(GroundAtom, f64)]) -> Vec<Entry> {
         let (mut before, mut after) = (BTreeMap::new(), BTreeMap::new());
         for (term, value) in values {
             let sample = Sample { term: term.to_string(), time: to, value: *value };
@@ -53,7 +53,7 @@ impl Numbers {
             after.insert(term.to_string(), *value);
         }
         let samples = [(from, before), (to, after)].into_iter().filter(|(_, values)| !values.is_empty());
-        samples.map(|(time, values)| StepEntry::Numbers { time: time.units(), values }).collect()
+        samples.map(|(time, values)| Entry::Numbers { time: time.units(), values }).collect()
     }
 
     /// An object is gone. Its numbers count as changed if it is added again.

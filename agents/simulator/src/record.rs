@@ -8,10 +8,9 @@ use lamma_pddl::multi_agent::own_name;
 use lamma_pddl::{Name, TimedLiteral};
 use lamma_planner::interpreter::{self, WorldState};
 use lamma_protocol::Epoch;
-use lamma_protocol::internal::{Cause, Refusal, Request};
+use lamma_protocol::internal::{Cause, Entry, Refusal, Request};
 use lamma_protocol::message::Act;
-pub(crate) use lamma_protocol::record::Entry;
-use lamma_protocol::record::{Applied, Change, Happened, Refused, StepEntry, TimedFact};
+use lamma_protocol::record::{Applied, Change, Happened, Refused, TimedFact};
 
 /// The most initial facts, and the most initial numbers, that the event log lists. A household scene has a
 /// few hundred facts.
@@ -52,16 +51,16 @@ impl Start {
     }
 
     /// The initial values of the numbers that may change, and the timed literals; nothing for a classical world.
-    pub fn tell_timing(&self, state: &WorldState, literals: &[TimedLiteral]) -> Vec<StepEntry> {
+    pub fn tell_timing(&self, state: &WorldState, literals: &[TimedLiteral]) -> Vec<Entry> {
         let is_plotted = |name: &Name| self.changing.contains(name) && *name != "total-cost";
         let values = state.values.iter().filter(|(term, _)| is_plotted(&term.predicate)).take(MAX_FACTS);
         let values: BTreeMap<_, _> = values.map(|(term, value)| (term.to_string(), *value)).collect();
         let fact = |l: &TimedLiteral| TimedFact { time: l.time, fact: l.atom.to_string(), holds: l.holds };
         let literals: Vec<_> = literals.iter().map(fact).collect();
-        let numbers = (!values.is_empty()).then_some(StepEntry::Numbers { time: 0.0, values });
+        let numbers = (!values.is_empty()).then_some(Entry::Numbers { time: 0.0, values });
         numbers
             .into_iter()
-            .chain((!literals.is_empty()).then_some(StepEntry::TimedLiterals { literals }))
+            .chain((!literals.is_empty()).then_some(Entry::TimedLiterals { literals }))
             .collect()
     }
 

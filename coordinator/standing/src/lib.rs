@@ -46,8 +46,7 @@ mod vocabulary;
 use lamma_machine::machine::service::{Activity, Service};
 use lamma_machine::machine::work::{Done, WorkDone};
 use lamma_machine::machine::{Coordinator, map_job};
-use lamma_protocol::internal::{Input, Output, released_methods};
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{ApiObject, Entry, Input, Output, released_methods};
 use lamma_protocol::{JobId, Machine, Tick};
 
 pub use api::{
@@ -259,7 +258,7 @@ impl Standing {
             }
         }
         for status in missions.take_news() {
-            cx.core.write(Entry::extension(&MissionEntry::Mission(status.clone())));
+            cx.core.write(Entry::Mission(ApiObject::of(&status)));
             outbox.notices.push_back(Notice::Mission(status));
         }
     }

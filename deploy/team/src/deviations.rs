@@ -6,8 +6,8 @@ use lamma_coordinator::result::{Deviation, DeviationCode, MemberLoss};
 use lamma_protocol::internal::{EQUIPMENT, is_channel};
 
 use crate::fault::grammar::{Blow, Fault, Whom};
-use crate::inject::evidence::gather;
-use crate::inject::story::Story;
+use crate::inject::evidence::gather_typed;
+use crate::inject::run_log::RunLog;
 use crate::record::ProcessRecord;
 use crate::run::spec::RunSpec;
 use crate::run::storage;
@@ -50,7 +50,7 @@ impl ExpectedLosses {
             return expected;
         }
         // Faults of processes and links leave their evidence beside the event log, but only on their own host.
-        let evidence = gather(spec, &faults, folder, &Story::default());
+        let evidence = gather_typed(spec, &faults, folder, &RunLog::default());
         for (fault, evidence) in
             faults.iter().zip(evidence).filter(|(_, it)| it.landed || !spec.away.is_empty())
         {

@@ -61,6 +61,7 @@ use typed::Arrival;
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::driver::typed::{Settings, Sink};
     pub use crate::typed::{Arrival, receive_released};
 }
 

@@ -15,13 +15,13 @@
 //! # Ok::<(), codec::CodecError>(())
 //! ```
 
-mod annotation;
 pub mod attempt;
 mod cause;
 pub mod codec;
 mod compat;
 pub mod control;
 mod equipment;
+mod event;
 pub mod frame;
 mod hold;
 pub mod id;
@@ -62,6 +62,9 @@ pub mod internal {
     pub use crate::cause::Cause;
     pub use crate::codec::packets::{decode, decode_header, encode, encode_header, is_same_payload};
     pub use crate::equipment::{EQUIPMENT, channel_name, encloses_steps, is_channel};
+    pub use crate::event::{
+        ApiObject, Entry, Line, MapEntry, RawLine, Restriction, RestrictionCause, StageEntry,
+    };
     pub use crate::hold::Hold;
     pub use crate::link::{Link, LinkHeader, Note};
     pub use crate::look_ahead::{MAX_AHEAD, Readiness, Stage};

@@ -1,9 +1,9 @@
 //! Inputs and outputs with typed messages. lamma's own machines and drivers use these.
 
+use crate::event::Entry;
 use crate::frame::Frame;
 use crate::id::{AgentId, JobId};
 use crate::payload::{Packet, Payload};
-use crate::record::Entry;
 use crate::topic::Topic;
 
 /// What a driver feeds to a machine. The variants are those of [`crate::Input`].

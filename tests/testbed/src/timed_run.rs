@@ -12,9 +12,8 @@ use lamma_coordinator::{
     Understanding, WorkDone,
 };
 use lamma_planner::MakespanLimits;
-use lamma_protocol::internal::{Input, Output, Packet, Payload};
+use lamma_protocol::internal::{Entry, Input, Output, Packet, Payload};
 use lamma_protocol::liveness::Liveness;
-use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::{Robot, RobotDone};

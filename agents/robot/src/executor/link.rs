@@ -13,8 +13,7 @@ use std::collections::VecDeque;
 
 use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
-use lamma_protocol::internal::{Hold, MAX_AHEAD, Readiness};
-use lamma_protocol::record::{Entry, StepEntry};
+use lamma_protocol::internal::{Entry, Hold, MAX_AHEAD, Readiness};
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::{AgentId, Frame, Tick};
 
@@ -427,7 +426,7 @@ impl Link {
             fraction.map(|f| format!("{:.0} %", f * 100.0)).into_iter().chain(text).collect();
         if !words.is_empty() && now >= open.told.next_progress {
             open.told.next_progress = now.after_ms(PROGRESS_MS);
-            self.entries.push(Entry::extension(&StepEntry::Progress { attempt: id, text: words.join(" ") }));
+            self.entries.push(Entry::Progress { attempt: id, text: words.join(" ") });
         }
     }
 

@@ -8,9 +8,8 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
 use lamma_planner::interpreter::Change;
 use lamma_planner::timed::SEPARATION;
-use lamma_protocol::internal::{Cause, OperatorInput};
+use lamma_protocol::internal::{Cause, Entry, OperatorInput};
 use lamma_protocol::message::Grant;
-use lamma_protocol::record::StepEntry;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, Revision, StepIndex};
 
@@ -143,7 +142,7 @@ impl Arbiter {
         let source = spec.name.to_string();
         let change = self.impose(&Observation { facts, ..Observation::default() });
         if change != Change::default() {
-            self.write_step(&StepEntry::Observed { source, change: record::change(&change) });
+            self.write(Entry::Observed { source, change: record::change(&change) });
         }
     }
 

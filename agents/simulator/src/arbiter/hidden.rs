@@ -10,7 +10,7 @@ use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{Change, GroundAction, WorldState};
 use lamma_planner::timed::TimedAction;
 use lamma_protocol::AgentId;
-use lamma_protocol::record::StepEntry;
+use lamma_protocol::internal::Entry;
 use lamma_structure::{PartialState, requirements};
 use serde::{Deserialize, Serialize};
 
@@ -73,7 +73,7 @@ impl Arbiter {
             return;
         }
         let truth = self.hidden_truth();
-        self.write_step(&StepEntry::Truth { facts: record::texts(&truth) });
+        self.write(Entry::Truth { facts: record::texts(&truth) });
         for fact in &truth {
             self.belief.learn(fact, true);
         }
@@ -224,7 +224,7 @@ impl Arbiter {
     }
 
     fn write_belief(&mut self, news: &News) {
-        self.write_step(&StepEntry::Belief {
+        self.write(Entry::Belief {
             time: self.changed_at.units(),
             change: record::change(&news.believed),
             unknown: record::texts(&news.unknown.added),

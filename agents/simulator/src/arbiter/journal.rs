@@ -29,7 +29,7 @@ const FACTS_PER_RECORD: usize = 8;
 const WHOLE_HEAD: &str = "{\"whole\":";
 
 /// An entry of the event log, with the time at which it was made.
-pub type LogEntry = (Tick, Box<lamma_protocol::record::Entry>);
+pub type LogEntry = (Tick, Box<lamma_protocol::internal::Entry>);
 
 /// Shows that a record is being applied. Only this module can make one, and a new version needs one.
 pub(super) struct Recording(());

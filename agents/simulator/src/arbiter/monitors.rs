@@ -15,7 +15,7 @@ use lamma_planner::interpreter::ActError;
 use lamma_planner::interpreter::{Change, InterpretError, WorldState};
 use lamma_planner::timed::TimedAction;
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{InstanceRecord, MonitorRecord, Prohibition, Request, Stage};
+use lamma_protocol::internal::{Entry, InstanceRecord, MonitorRecord, Prohibition, Request, Stage};
 use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
 use thiserror::Error;
@@ -23,7 +23,6 @@ use thiserror::Error;
 use super::Arbiter;
 use crate::open_step::{OpenStep, ground_act};
 use crate::open_steps::StepKey;
-use crate::record::Entry;
 use crate::reservation::Reservation;
 
 /// The rules are limited in number and size, since every published world state carries them.

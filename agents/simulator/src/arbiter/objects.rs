@@ -12,8 +12,7 @@ use lamma_pddl::{Name, Timing};
 use lamma_planner::interpreter::{Change, InterpretError, Interpreter};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::codec::MAX_FACT_TABLE_BYTES;
-use lamma_protocol::internal::{AddedRobot, EQUIPMENT, Object, ObjectChanges, ObjectEdit, is_channel};
-use lamma_protocol::record::StepEntry;
+use lamma_protocol::internal::{AddedRobot, EQUIPMENT, Entry, Object, ObjectChanges, ObjectEdit, is_channel};
 use lamma_protocol::{AgentId, StepIndex};
 use thiserror::Error;
 
@@ -376,6 +375,6 @@ impl Arbiter {
         self.publish_belief();
         self.steps.disturbances += 1;
         self.publisher.table.objects_changed(self.now, &self.facts);
-        self.write_step(&StepEntry::Observed { source: "operator".into(), change: record::change(change) });
+        self.write(Entry::Observed { source: "operator".into(), change: record::change(change) });
     }
 }

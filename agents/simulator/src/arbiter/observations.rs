@@ -14,8 +14,7 @@ use lamma_planner::interpreter::Change;
 use lamma_planner::timed::{Target, Use};
 use lamma_protocol::AgentId;
 use lamma_protocol::attempt::Ending;
-use lamma_protocol::internal::Stage;
-use lamma_protocol::record::{Entry, StepEntry};
+use lamma_protocol::internal::{Entry, Stage};
 
 use super::Arbiter;
 use crate::complements::negation;
@@ -136,7 +135,7 @@ impl Arbiter {
         if self.completes_observations {
             self.stop_contradicted(source, &change);
         }
-        self.write_step(&StepEntry::Observed { source: name, change: record::change(&change) });
+        self.write(Entry::Observed { source: name, change: record::change(&change) });
         Ok(())
     }
 
@@ -260,7 +259,7 @@ impl Arbiter {
         let change = self.impose(&observation);
         if change != Change::default() {
             self.disturbed(Some(agent));
-            self.write_step(&StepEntry::Observed { source, change: record::change(&change) });
+            self.write(Entry::Observed { source, change: record::change(&change) });
         }
     }
 

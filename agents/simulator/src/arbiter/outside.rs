@@ -5,8 +5,7 @@
 
 use lamma_protocol::attempt::{AttemptState, Ending, ExecutorReport};
 use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::{Cause, OperatorInput, Readiness, Stage};
-use lamma_protocol::record::StepEntry;
+use lamma_protocol::internal::{Cause, Entry, OperatorInput, Readiness, Stage};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Tick};
 use thiserror::Error;
@@ -222,7 +221,7 @@ impl Arbiter {
         }
         for attempt in doubted {
             let robot = self.agents[agent.index()].name.to_string();
-            self.write_step(&StepEntry::InDoubt { robot, attempt, reason: reason.clone() });
+            self.write(Entry::InDoubt { robot, attempt, reason: reason.clone() });
         }
     }
 

@@ -12,8 +12,7 @@ use lamma_planner::internal::Breach;
 use lamma_planner::interpreter::{ActError, Change, Violation, WorldState};
 use lamma_planner::timed::{Fault, SEPARATION, TimedAction};
 use lamma_protocol::AgentId;
-use lamma_protocol::internal::{Ack, Cause, Refusal, Request, Stage, UNRANKED, Verdict};
-use lamma_protocol::record::{Entry, StepEntry};
+use lamma_protocol::internal::{Ack, Cause, Entry, Refusal, Request, Stage, UNRANKED, Verdict};
 use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::timing::Time;
 use thiserror::Error;
@@ -183,7 +182,7 @@ impl Arbiter {
         let name = &self.agents[begun.agent.index()].name;
         let step = record::step(name, &begun.request, (begun.start.units(), begun.end.units()), change);
         let attempt = begun.attempt.as_ref().map(|attempt| attempt.id.clone());
-        self.write_step(&StepEntry::Begun { step, attempt });
+        self.write(Entry::Begun { step, attempt });
     }
 
     /// In a world with timed literals, takes the number of a plan's steps from the rank of its last one. Only
@@ -303,7 +302,7 @@ impl Arbiter {
         let (agent, times) = (begun.agent, (begun.start.units(), begun.reached.units()));
         let change = begun.undo.in_state(&self.state).apply(&mut self.state);
         let step = record::step(&self.agents[agent.index()].name, &begun.request, times, &change);
-        self.write_step(&StepEntry::Aborted { step, reason: cause.reason(details) });
+        self.write(Entry::Aborted { step, reason: cause.reason(details) });
         self.excuse(begun.reached, &change);
         self.follow(begun.reached, begun.reached, &change);
         if is_repeated {

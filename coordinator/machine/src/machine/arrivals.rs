@@ -9,10 +9,9 @@ use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::auction::{Planned, Request};
 use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::team_plan::TeamPlan;
+use lamma_protocol::internal::Entry;
 use lamma_protocol::message::EventKind;
-use lamma_protocol::record::Entry;
 use lamma_protocol::timing::Time;
-use serde_json::json;
 
 use crate::machine::{Coordinator, Objective};
 
@@ -78,8 +77,7 @@ impl Coordinator {
             let Subgoal { id, goal, .. } = &self.subgoals()[subgoal];
             let (time, goal) = (time.units(), goal.to_string());
             let text = format!("{id} arrives at time {time}: {goal}");
-            let entry = json!({ "kind": "arrived", "time": time, "subtask": id, "goal": goal });
-            self.write(Entry::extension(&entry));
+            self.write(Entry::Arrived { time, subtask: id.clone(), goal });
             self.event(EventKind::Note, text);
         }
     }

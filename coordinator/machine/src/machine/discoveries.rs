@@ -12,9 +12,8 @@ use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::team_plan::{TimedStep, ground_act};
 use lamma_planning::plan::uncertainty::Uncertainty;
-use lamma_protocol::internal::OperatorInput;
+use lamma_protocol::internal::{Entry, OperatorInput};
 use lamma_protocol::message::EventKind;
-use lamma_protocol::record::Entry;
 use lamma_structure::{PartialState, requirements};
 
 use crate::machine::Coordinator;

@@ -9,9 +9,8 @@ use lamma_planning::mission::Mission;
 use lamma_planning::mission::result::{FaultResult, OutcomeKind};
 use lamma_planning::plan::allocation::Allocation;
 use lamma_protocol::control::MAX_INTERVENTIONS;
-use lamma_protocol::internal::{Directive, OperatorInput, Order, Output, Payload, Refusal};
+use lamma_protocol::internal::{Directive, Entry, OperatorInput, Order, Output, Payload, Refusal};
 use lamma_protocol::message::{Event, EventKind, Grant, Outcome};
-use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, Epoch, JobId, SaidToEach, Tick};
 
 use crate::fleet::receipts::Receipts;

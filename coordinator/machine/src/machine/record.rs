@@ -3,8 +3,8 @@
 use lamma_pddl::multi_agent::own_name;
 use lamma_planning::mission::result::RunResult;
 use lamma_planning::plan::team_plan::{PackageEnd, TeamPlan, TimedStep};
-use lamma_protocol::internal::{Output, Report, Step};
-use lamma_protocol::record::{Entry, Gate, Outcome, Plan, PlannedStep, Subtask, Understood};
+use lamma_protocol::internal::{Entry, Output, Report, Step};
+use lamma_protocol::record::{Gate, Outcome, Plan, PlannedStep, Subtask, Understood};
 
 use crate::machine::Coordinator;
 
@@ -36,7 +36,7 @@ impl Coordinator {
             bans: understanding.bans.iter().map(ToString::to_string).collect(),
         }));
         if let Some(text) = &self.mission.details.understood.read_back {
-            self.write(Entry::extension(&serde_json::json!({"kind": "read_back", "text": text})));
+            self.write(Entry::ReadBack { text: text.clone() });
         }
     }
 

@@ -7,12 +7,10 @@ use std::collections::{BTreeMap, VecDeque};
 
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::Name;
-use lamma_protocol::internal::Stage;
+use lamma_protocol::internal::{ApiObject, Entry, Stage};
 use lamma_protocol::message::Act;
-use lamma_protocol::record::Entry;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Tick};
-use serde::Serialize;
 
 use crate::api::{EventKind, MissionStatus, State};
 use crate::context::Context;
@@ -28,13 +26,6 @@ const LOOK_MS: u64 = 100;
 /// The record gets the figures this often while the team works, and more rarely while they only age.
 const RECORD_MS: u64 = 2_000;
 const RECORD_IDLE_MS: u64 = 300_000;
-
-/// A line of the run's record.
-#[derive(Serialize)]
-#[serde(tag = "kind", rename_all = "snake_case")]
-enum MetricsEntry {
-    Metrics(Metrics),
-}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Doing {
@@ -198,7 +189,7 @@ impl Meter {
         self.recorded = present;
         self.is_ageing = metrics.done + metrics.done_without_steps + metrics.failed > 0
             || metrics.shares.working + metrics.shares.driving > 0.0;
-        Some(Entry::extension(&MetricsEntry::Metrics(metrics)))
+        Some(Entry::Metrics(ApiObject::of(&metrics)))
     }
 
     pub fn metrics(&self, core: &ServiceView, missions: &Missions) -> Metrics {

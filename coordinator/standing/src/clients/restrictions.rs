@@ -6,9 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
 use lamma_protocol::Tick;
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Entry, Restriction, RestrictionCause as Cause};
 use lamma_rolling::Outage;
-use serde::Serialize;
 
 use super::interventions::list_rules;
 use super::robots::robot_statuses;
@@ -19,41 +18,6 @@ use crate::missions::Missions;
 /// The pause between two looks. It grows with the list, which bounds the bytes written in a second.
 const PAUSE_MS: u64 = 200;
 const PAUSE_PER_ITEM_MS: u64 = 10;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "snake_case")]
-enum Cause {
-    Overdue,
-    InDoubt,
-    Failing,
-    Unavailable,
-    Closed,
-    Rule,
-    Paused,
-    Held,
-    NotHeld,
-    Staying,
-    Resting,
-    Stranded,
-    OffDuty,
-}
-
-#[derive(Debug, PartialEq, Serialize)]
-struct Restriction {
-    cause: Cause,
-    text: String,
-    /// The robot that it stops.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    robot: Option<String>,
-    /// What it names, such as a door or the ends of a lane.
-    objects: BTreeSet<String>,
-}
-
-#[derive(Serialize)]
-#[serde(tag = "kind", rename = "restrictions")]
-struct RestrictionsEntry<'a> {
-    restrictions: &'a [Restriction],
-}
 
 #[derive(Debug, Default)]
 pub(crate) struct RestrictionRecord {
@@ -73,7 +37,8 @@ impl RestrictionRecord {
         if self.written.as_ref() == Some(&restrictions) {
             return None;
         }
-        Some(Entry::extension(&RestrictionsEntry { restrictions: self.written.insert(restrictions) }))
+        self.written = Some(restrictions.clone());
+        Some(Entry::Restrictions { restrictions })
     }
 }
 

@@ -8,7 +8,8 @@ use lamma_pddl::internal::{Constraint, Formula, Tracked};
 use lamma_planner::internal::{Breach, Monitors, PROBLEM, Snapshot};
 use lamma_planner::interpreter::{Change, InterpretError};
 use lamma_planner::{GroundCondition, Interpreter, WorldState};
-use lamma_protocol::record::{Applied, Entry, StepEntry};
+use lamma_protocol::internal::Entry;
+use lamma_protocol::record::Applied;
 
 /// As in the coordinator: the thousandths between dependent steps make no run late.
 pub const TOLERANCE: f64 = 0.05;
@@ -89,11 +90,11 @@ impl Watch {
             return Ok(());
         }
         let change = difference(&std::mem::replace(&mut self.last, state.clone()), state);
-        let (actor, time, is_excused) = match (entry, entry.as_extension()) {
-            (Entry::Applied(step), _) => (Some(step.clone()), step.end, false),
-            (_, Some(StepEntry::Begun { step, .. })) => (Some(step.clone()), step.start, false),
-            (_, Some(StepEntry::Aborted { .. })) | (Entry::Epoch { .. }, _) => (None, self.time, true),
-            (Entry::Happened(happened), _) => match literal_time(&happened.what) {
+        let (actor, time, is_excused) = match entry {
+            Entry::Applied(step) => (Some(step.clone()), step.end, false),
+            Entry::Begun { step, .. } => (Some(step.clone()), step.start, false),
+            Entry::Aborted { .. } | Entry::Epoch { .. } => (None, self.time, true),
+            Entry::Happened(happened) => match literal_time(&happened.what) {
                 Some(time) => (None, time, false),
                 None => (None, self.time, happened.before.is_none()),
             },

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use lamma_pddl::{Name, parse_ground_atom};
-use lamma_protocol::record::{Applied, Entry, Line, StepEntry};
+use lamma_protocol::internal::{Entry, Line};
+use lamma_protocol::record::Applied;
 use lamma_protocol::timing::Time;
 use lamma_team::error::Failure;
 use lamma_team::inject::internal::Arrivals;
-use lamma_team::record::internal::MapEntry;
 use lamma_team::run::account::Account;
 use lamma_team::run::world::World;
 use serde::{Deserialize, Serialize};
@@ -33,8 +33,7 @@ pub struct RunMeasures {
 }
 
 impl RunMeasures {
-    /// `log` is the text of the event log in `folder`.
-    pub(super) fn of(trial: &Trial, is_completed: bool, log: &str, folder: &Path) -> Result<Self, Failure> {
+    pub(super) fn of(trial: &Trial, is_completed: bool, folder: &Path) -> Result<Self, Failure> {
         let (lines, parts) = (&trial.story.lines, &trial.audit.parts);
         let robots = BTreeSet::from_iter(trial.spec.source.robot_names());
         let lost = BTreeSet::from_iter(lines.iter().filter_map(|line| match &line.entry {
@@ -47,7 +46,7 @@ impl RunMeasures {
                     step.action.eq_ignore_ascii_case(HOUSEHOLD_MOVE).then(|| Name::new(&step.robot)),
                 )
             })),
-            World::Team(_) => positions(log).map(|positions| travel(lines, |step| moved(step, &positions))),
+            World::Team(_) => positions(lines).map(|positions| travel(lines, |step| moved(step, &positions))),
         };
         // A predicate may give the places of loads too.
         let of_robots = |times: BTreeMap<Name, Time>| {
@@ -72,10 +71,11 @@ impl RunMeasures {
 }
 
 /// The predicates that say where a robot is, with the index of its argument. None in a world without them.
-fn positions(log: &str) -> Option<BTreeMap<Name, usize>> {
-    let mut maps =
-        log.lines().filter(|line| line.contains("\"robot_at\"")).flat_map(serde_json::from_str::<MapEntry>);
-    let map = maps.find(|map| !map.robot_at.is_empty())?;
+fn positions(lines: &[Line]) -> Option<BTreeMap<Name, usize>> {
+    let map = lines.iter().find_map(|line| match &line.entry {
+        Entry::Map(map) if !map.robot_at.is_empty() => Some(map),
+        _ => None,
+    })?;
     Some(map.robot_at.iter().map(|(predicate, at)| (Name::new(predicate), *at)).collect())
 }
 
@@ -90,8 +90,8 @@ fn travel(lines: &[Line], moved: impl Fn(&Applied) -> Vec<Name>) -> BTreeMap<Nam
     let key = |step: &Applied| (step.robot.clone(), step.epoch, step.step);
     let (mut at_begin, mut times) = (BTreeMap::new(), BTreeMap::<Name, Time>::new());
     for line in lines {
-        if let Some(StepEntry::Begun { step, .. }) = line.entry.as_extension() {
-            at_begin.insert(key(&step), (moved(&step), step.change.deleted));
+        if let Entry::Begun { step, .. } = &line.entry {
+            at_begin.insert(key(step), (moved(step), step.change.deleted.clone()));
         } else if let Entry::Applied(step) = &line.entry {
             let (earlier, taken) = at_begin.remove(&key(step)).unwrap_or_default();
             // Work may take its robot's place away while it lasts.

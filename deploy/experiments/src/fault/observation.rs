@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_coordinator::result::{Deviation, DeviationCode, OutcomeKind};
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Entry, Line};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap};
@@ -111,8 +111,6 @@ impl Observation {
         // A fault that has not landed does not explain why the mission failed.
         let own_failure = failure.filter(|_| judged.tried.score.verdict == Verdict::NotLanded);
         let progress = judged.response.map(|response| Progress::of(&trial, &faults, &ongoing, response));
-        let file = folder.join(lamma_team::record::FILE);
-        let log = std::fs::read_to_string(&file).map_err(|e| Failure::io("read", &file, &e))?;
         Ok(Observation {
             outcome: trial.result.outcome,
             verdict: judged.tried.score.verdict,
@@ -126,8 +124,8 @@ impl Observation {
             progress,
             deviations,
             reading: own_reading(spec, &trial.mission),
-            stages: Some(stages(&log)),
-            measures: Some(RunMeasures::of(&trial, is_completed, &log, folder)?),
+            stages: Some(stages(&trial.story.lines)),
+            measures: Some(RunMeasures::of(&trial, is_completed, folder)?),
         })
     }
 
@@ -189,15 +187,11 @@ fn reference(
 }
 
 /// The names of the stages in a run's event log, in alphabetical order.
-fn stages(log: &str) -> String {
-    #[derive(Deserialize)]
-    #[serde(tag = "kind", rename_all = "snake_case")]
-    enum Logged {
-        Stage { stage: String },
-    }
-    // Most lines are not worth parsing.
-    let entries = log.lines().filter(|line| line.contains("\"stage\"")).flat_map(serde_json::from_str);
-    let names = BTreeSet::from_iter(entries.map(|Logged::Stage { stage }| stage.replace(' ', "-")));
+fn stages(lines: &[Line]) -> String {
+    let names = BTreeSet::from_iter(lines.iter().filter_map(|line| match &line.entry {
+        Entry::Stage(entry) => Some(entry.stage.replace(' ', "-")),
+        _ => None,
+    }));
     Vec::from_iter(names).join(" ")
 }
 

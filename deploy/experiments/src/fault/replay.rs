@@ -12,8 +12,8 @@ use lamma_planner::GroundAct;
 use lamma_planner::interpreter::{ActError, Interpreter, WorldState};
 use lamma_planner::timed::TimedInterpreter;
 use lamma_protocol::attempt::FAILED;
-use lamma_protocol::internal::is_channel;
-use lamma_protocol::record::{Applied, Change, Entry, Happened, Line, StepEntry};
+use lamma_protocol::internal::{Entry, Line, is_channel};
+use lamma_protocol::record::{Applied, Change, Happened};
 use lamma_team::fault::capability;
 use lamma_team::inject::disturbance;
 use lamma_team::inject::gaps::Unrecorded;
@@ -142,23 +142,20 @@ impl<'a> Replay<'a> {
                 .happened(happened)
                 .map_err(|why| format!("EFFECT-EXACT: {} cannot have happened: {why}", happened.what)),
             Entry::WorldEnd(change) => self.ends_as(change),
-            other => match other.as_extension() {
-                Some(StepEntry::Begun { step, attempt }) => {
-                    self.step(&step, Some(attempt.map_or(CarriedOut::Simulated, |_| CarriedOut::ByExecutor)))
+            Entry::Begun { step, attempt } => {
+                let by = if attempt.is_some() { CarriedOut::ByExecutor } else { CarriedOut::Simulated };
+                self.step(step, Some(by))
+            }
+            Entry::Aborted { step, reason } => {
+                if reason.starts_with(FAILED) {
+                    self.running.reach_failure(step);
                 }
-                Some(StepEntry::Aborted { step, reason }) => {
-                    if reason.starts_with(FAILED) {
-                        self.running.reach_failure(&step);
-                    }
-                    self.aborted.insert((step.robot.clone(), step.epoch, step.step));
-                    self.running.abort(&mut self.state, &step)
-                }
-                Some(StepEntry::Observed { change, .. }) => impose(&mut self.state, &change),
-                Some(StepEntry::Numbers { time, values }) => {
-                    self.running.sample(&mut self.state, time, &values)
-                }
-                _ => Ok(()),
-            },
+                self.aborted.insert((step.robot.clone(), step.epoch, step.step));
+                self.running.abort(&mut self.state, step)
+            }
+            Entry::Observed { change, .. } => impose(&mut self.state, change),
+            Entry::Numbers { time, values } => self.running.sample(&mut self.state, *time, values),
+            _ => Ok(()),
         }
     }
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use lamma_protocol::record::{Entry, Line};
+use lamma_protocol::internal::{Entry, Line};
 use lamma_team::fault::grammar::{Blow, Fault, Whom};
 use lamma_team::fault::internal::Slowdown;
 use lamma_team::inject::evidence::Evidence;

@@ -1,4 +1,4 @@
-//! Makes one run of a fault experiment or a study (a `Trial`), and audits it by replaying its event log (`Story`)
+//! Makes one run of a fault experiment or a study (a `Trial`), and audits it by replaying its event log (`RunLog`)
 //! against the mission. The judge then gives the verdict, against the clean run of the same task and seed (the `Twin`).
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,14 +10,14 @@ use lamma_coordinator::decompose::score_goal;
 use lamma_coordinator::result::{Deviation, DeviationCode, FullResult, OutcomeKind};
 use lamma_pddl::ast::{Condition, GroundAtom};
 use lamma_planner::internal::Snapshot;
+use lamma_protocol::internal::{Entry, Line};
 use lamma_protocol::message::Act;
-use lamma_protocol::record::{Entry, Line, StepEntry};
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::fault::internal::{Injection, slowdowns};
 use lamma_team::fault::sweep::Course;
-use lamma_team::inject::evidence::{Evidence, gather};
-use lamma_team::inject::story::Story;
+use lamma_team::inject::evidence::{Evidence, gather_typed};
+use lamma_team::inject::internal::RunLog;
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::{World, WorldSource};
@@ -71,7 +71,7 @@ pub(super) struct Trial {
     pub spec: RunSpec,
     pub world: Arc<World>,
     pub result: FullResult,
-    pub story: Story,
+    pub story: RunLog,
     pub cost: Cost,
     pub evidence: Vec<Evidence>,
     pub mission: Understanding,
@@ -185,9 +185,9 @@ impl Trial {
         if let Some(lack) = result.details.deviations.iter().find(|it| it.code == DeviationCode::Host) {
             return Err(Failure::of(lack.clone()));
         }
-        let story = Story::read(folder, &spec.source.names())
+        let story = RunLog::read(folder, &spec.source.names())
             .map_err(|e| Failure::io("read the record in", folder, &e))?;
-        let evidence = gather(&spec, faults, folder, &story);
+        let evidence = gather_typed(&spec, faults, folder, &story);
         let understood = artefacts::mission(folder).or_else(|| twin.map(|twin| twin.mission.clone()));
         let mission = mission(&spec, &world, understood)?;
         let replay = Replay::new(&spec, &world, &story.unrecorded).map_err(Failure::fault)?;
@@ -250,7 +250,7 @@ fn mission(
 fn audit(
     spec: &RunSpec,
     mut replay: Replay<'_>,
-    story: &Story,
+    story: &RunLog,
     mission: &Understanding,
     faults: &[Fault],
     evidence: &[Evidence],
@@ -315,15 +315,15 @@ fn follow(
 
 /// The logical time at which a step changes the state.
 fn time_of(entry: &Entry) -> Option<f64> {
-    match (entry, entry.as_extension()) {
-        (Entry::Applied(step), _) => Some(step.end),
-        (_, Some(StepEntry::Begun { step, .. })) => Some(step.start),
+    match entry {
+        Entry::Applied(step) => Some(step.end),
+        Entry::Begun { step, .. } => Some(step.start),
         _ => None,
     }
 }
 
 /// The index of the first line of the simulator that follows all faults.
-fn end_of_faults(story: &Story, faults: &[Fault], evidence: &[Evidence]) -> usize {
+fn end_of_faults(story: &RunLog, faults: &[Fault], evidence: &[Evidence]) -> usize {
     let outside = evidence.iter().zip(faults).filter(|(_, fault)| !matches!(fault, Fault::World(..)));
     let last_us = outside.filter_map(|(one, _)| one.at_ms).fold(0.0, f64::max) * 1e3;
     let is_earlier = |line: &Line| match &line.entry {

@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{Settings, drive, drive_crowd};
+use lamma_bus::driver::drive_typed;
+use lamma_bus::internal::Settings;
 use lamma_protocol::internal::{Input, Output, Packet, Payload, released_methods};
 use lamma_protocol::{AgentId, Machine, Node, Tick};
 use lamma_robot::{Robot, RobotConfig};
@@ -67,15 +68,16 @@ fn join(args: &RallyProcess, rally: &Rally, node: Node) -> Result<Box<dyn Bus>, 
 fn settings<Done>(args: &RallyProcess, rally: &Rally) -> Settings<'static, Done> {
     let start = Instant::now();
     let team = (0..rally.agents).map(|agent| Rally::name(AgentId(agent))).collect();
-    let sink = Pen::join(&args.child.run_dir).map(|pen| pen.sink(start, team));
+    let sink = Pen::join(&args.child.run_dir).map(|pen| pen.sink_typed(start, 0, team));
     Settings { start, sink, ..Settings::default() }
 }
 
 fn coordinator(args: &RallyProcess) -> Result<(), Failure> {
     let rally = Rally::read(&args.child.run_dir)?;
-    let mut machine = RallyCoordinator::new(rally, args.limit_ms);
+    let machine = RallyCoordinator::new(rally, args.limit_ms);
     let mut bus = join(args, &rally, Node::Coordinator)?;
-    drive(&mut machine, bus.as_mut(), settings(args, &rally), Vec::new()).map_err(Failure::fault)?;
+    drive_typed(&mut [(bus.node(), machine)], bus.as_mut(), settings(args, &rally), Vec::new(), None)
+        .map_err(Failure::fault)?;
     Ok(())
 }
 
@@ -114,9 +116,11 @@ fn simulator(args: &RallyProcess) -> Result<(), Failure> {
     let domain = Rally::domain(&args.child.run_dir).map_err(Failure::fault)?;
     let arbiter = Arbiter::new(rally.world(domain)).map_err(Failure::fault)?.with_batched_frames();
     let arbiter = arbiter.repeating_after(lossless_repeat_ms(rally.agents).unwrap_or(0));
-    let mut machine = TimedArbiter { arbiter, asked: Vec::new() };
+    let mut machines = [(Node::Simulator, TimedArbiter { arbiter, asked: Vec::new() })];
     let mut bus = join(args, &rally, Node::Simulator)?;
-    drive(&mut machine, bus.as_mut(), settings(args, &rally), Vec::new()).map_err(Failure::fault)?;
+    drive_typed(&mut machines, bus.as_mut(), settings(args, &rally), Vec::new(), None)
+        .map_err(Failure::fault)?;
+    let [(_, machine)] = machines;
     let path = args.child.run_dir.join(LEAD_FILE);
     let text = serde_json::to_string(&machine.asked).map_err(Failure::fault)?;
     std::fs::write(&path, text).map_err(|e| Failure::io("write", &path, &e))
@@ -140,6 +144,6 @@ fn robots(args: &RallyProcess) -> Result<(), Failure> {
     let mut robots: Vec<(Node, Robot)> = seat(&args.child).map(AgentId).map(robot).collect();
     let mut bus = join(args, &rally, Node::Robot(first))?;
     let workers = vec![planner()];
-    drive_crowd(&mut robots, bus.as_mut(), settings(args, &rally), workers).map_err(Failure::fault)?;
+    drive_typed(&mut robots, bus.as_mut(), settings(args, &rally), workers, None).map_err(Failure::fault)?;
     Ok(())
 }

@@ -5,7 +5,6 @@ use std::io::{IsTerminal, Write};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use anstyle::{AnsiColor, Style};
-use lamma_protocol::record::Entry;
 use lamma_report::look::event::describe;
 use lamma_report::look::find;
 use lamma_report::look::reader::Reader;
@@ -38,15 +37,11 @@ pub fn top(args: &TopArgs) -> Result<u8, Failure> {
     let folder = find::going_on(args.run.run.as_deref())?;
     let mut reader = Reader::open(&folder)?;
     let mut team = Team::new(&reader.begin.run);
-    let mut started = Vec::new();
     let mut client = TeamDir::at(&folder).map(Client::new);
     let (mut before, mut height): (Option<Instant>, usize) = (None, 0);
     loop {
-        let events = reader.events();
-        team.learn(&events);
-        let lines = events.into_iter().map(|event| event.line);
-        started.extend(lines.filter(|line| matches!(line.entry, Entry::Started { .. } | Entry::End { .. })));
-        let over = !find::goes_on(&reader.begin, &started);
+        team.catch_up(&mut reader);
+        let over = !team.goes_on(&reader.begin);
         if !over {
             team.elapsed_ms = since(reader.begin.clock.unix_us);
         }

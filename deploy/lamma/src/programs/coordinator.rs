@@ -10,7 +10,7 @@ use lamma_coordinator::{Responsive, Work, WorkDone};
 use lamma_protocol::Node;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
-use lamma_team::standing::{TeamDir, coordinate};
+use lamma_team::standing::{TeamDir, coordinate_typed};
 use lamma_team::team::journals::Kept;
 use lamma_team::team::large_result::AnyResult;
 use lamma_team::team::machines::{Parts, coordinator_parts};
@@ -37,7 +37,7 @@ pub fn main(args: &CoordinatorArgs) -> Result<u8, Failure> {
     if let Some(team) = TeamDir::at(&args.child.run_dir) {
         let mut bus = enter(&args.child, &spec, Node::Coordinator)?;
         let settings = settings(&args.child, &spec, kept.journal.start(), 0..0);
-        return coordinate(team, &spec, kept, bus.as_mut(), settings).map(|()| exit::SUCCESS);
+        return coordinate_typed(team, &spec, kept, bus.as_mut(), settings).map(|()| exit::SUCCESS);
     }
     let parts = coordinator_parts(&spec, &args.child.run_dir, Some(&kept), || spec.world().map(Arc::new))?;
     #[cfg(feature = "zenoh")]

@@ -4,7 +4,8 @@ use std::ops::Range;
 use std::time::Instant;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{Settings, birth_by_clock, drive};
+use lamma_bus::driver::{birth_by_clock, drive_typed};
+use lamma_bus::internal::Settings;
 use lamma_bus::journal::Journal;
 use lamma_protocol::{Machine, Node, Revision};
 use lamma_team::error::Failure;
@@ -28,7 +29,7 @@ pub(super) fn settings<Done>(
     let birth = birth(args, spec);
     let first = usize::from(robots.start);
     let names = spec.source.names().into_iter().skip(first).take(robots.len()).map(String::from).collect();
-    let sink = spec.pen(&args.run_dir).map(|pen| pen.sink_from(start, first, names));
+    let sink = spec.pen(&args.run_dir).map(|pen| pen.sink_typed(start, first, names));
     Settings { start, sink, incarnation: birth.incarnation, number: birth.number, ..Settings::default() }
 }
 
@@ -75,10 +76,11 @@ where
     M::Done: Send + 'static,
 {
     let mut bus = enter(args, spec, node)?;
-    let Parts { mut machine, workers } = parts;
+    let Parts { machine, workers } = parts;
     let start = journal.start();
     let settings = Settings { journal: Some(journal), ..settings(args, spec, start, 0..0) };
-    drive(&mut machine, bus.as_mut(), settings, workers).map_err(Failure::fault)?;
+    drive_typed(&mut [(bus.node(), machine)], bus.as_mut(), settings, workers, None)
+        .map_err(Failure::fault)?;
     Usage::write(&args.run_dir, bus.as_ref());
     Ok(exit::SUCCESS)
 }

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use lamma_protocol::{AgentId, Node};
 use lamma_team::error::Failure;
-use lamma_team::executor::{drive_robots, reserve_ledgers};
+use lamma_team::executor::{drive_robots_typed, reserve_ledgers};
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::standing::TeamDir;
@@ -51,7 +51,7 @@ pub fn main(args: &ChildArgs) -> Result<u8, Failure> {
     let settings = settings(args, &spec, Instant::now(), seat);
     // The spec holds the names of the whole team, so it is freed before the long run.
     drop(spec);
-    drive_robots(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner)
+    drive_robots_typed(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner)
         .map_err(Failure::fault)?;
     Ok(exit::SUCCESS)
 }

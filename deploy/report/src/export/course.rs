@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::record::{Entry, Gate, Line, Plan, PlannedStep, Robot, Task};
+use lamma_protocol::internal::{Entry, Line};
+use lamma_protocol::record::{Gate, Plan, PlannedStep, Robot, Task};
 
 /// What was done in a run; of a run that stopped at the plan, what was planned.
 #[derive(Clone, Debug, Default)]
@@ -33,13 +34,13 @@ type Key = (u64, String, u32);
 
 impl Course {
     /// The course of the run with these lines.
-    pub fn of(lines: &[Line]) -> Course {
+    pub fn of(lines: impl IntoIterator<Item = Line>) -> Course {
         let mut course = Course::default();
-        let mut plans: Vec<&Plan> = Vec::new();
+        let mut plans: Vec<Plan> = Vec::new();
         let mut done = Vec::new();
         for line in lines {
-            match &line.entry {
-                Entry::Task(task) => course.task = task.clone(),
+            match line.entry {
+                Entry::Task(task) => course.task = task,
                 Entry::Plan(plan) => plans.push(plan),
                 Entry::Applied(applied) => done.push(applied),
                 _ => {}
@@ -121,6 +122,8 @@ impl Course {
 /// A run of two robots for the tests of the formats, with names that each format must escape.
 #[cfg(test)]
 pub mod sample {
+    use lamma_protocol::internal::RawLine;
+
     use super::*;
 
     /// What a person may type: quotes, markup, a line break, other scripts.
@@ -140,7 +143,7 @@ pub mod sample {
 {"t":35,"by":"simulator","kind":"applied","robot":"b-2","epoch":2,"step":1,"action":"PutObject","args":["Egg_1","Fridge_1"],"start":1,"end":2}"#;
         std::iter::once(task.to_string())
             .chain(text.lines().map(String::from))
-            .map(|line| serde_json::from_str(&line).expect("a line of a record"))
+            .map(|line| RawLine::new(&line).and_then(RawLine::parse).expect("a line of a record"))
             .collect()
     }
 }
@@ -152,14 +155,14 @@ mod tests {
     #[test]
     fn steps_come_after_what_they_waited_for() {
         let mut lines = sample::lines();
-        let course = Course::of(&lines);
+        let course = Course::of(lines.clone());
         let order: Vec<(usize, Vec<usize>)> =
             course.steps.iter().map(|s| (s.robot, s.after.clone())).collect();
         assert_eq!(order, [(0, vec![]), (1, vec![0])], "the second plan begins behind the first");
         assert!(course.is_awaited(0) && !course.is_awaited(1));
         lines.retain(|line| !matches!(line.entry, Entry::Applied(_)));
         lines.retain(|line| !matches!(&line.entry, Entry::Plan(plan) if plan.epoch == 2));
-        let planned = Course::of(&lines);
+        let planned = Course::of(lines.clone());
         assert_eq!(planned.steps[1].after, [0], "without a step done, it is the plan");
     }
 }

@@ -11,8 +11,7 @@ use lamma_pddl::ast::{
 use lamma_pddl::internal::{Constraint, Formula, released};
 use lamma_pddl::multi_agent::TeamTask;
 use lamma_pddl::{Name, Source, parse_problem};
-use lamma_protocol::internal::is_channel;
-use lamma_protocol::record::{Entry, Line};
+use lamma_protocol::internal::{Entry, Line, is_channel};
 use lamma_team::error::Failure;
 use lamma_team::run::artefacts;
 use lamma_team::run::spec::RunSpec;
@@ -20,7 +19,10 @@ use lamma_team::run::world::{World, WorldSource};
 
 /// Domain and problem. What never changes in a world is too much for a record: it is made again from `run.json`, by
 /// which the processes of the run made it.
-pub fn task(folder: &Path, lines: &[Line]) -> Result<(String, String), Failure> {
+pub fn task(
+    folder: &Path,
+    lines: impl DoubleEndedIterator<Item = Line>,
+) -> Result<(String, String), Failure> {
     let spec = RunSpec::read(folder)?;
     let mut timing = spec.timing()?;
     let mut mission = artefacts::mission(folder);
@@ -215,8 +217,11 @@ fn facts(init: Vec<Init>) -> Vec<Init> {
 }
 
 /// The mission of a run without `mission.json`. The record does not tell intermediate goals from final ones.
-fn recorded_mission(lines: &[Line], domain: &Name) -> Result<Understanding, Failure> {
-    let meaning = lines.iter().rev().find_map(|line| match &line.entry {
+fn recorded_mission(
+    lines: impl DoubleEndedIterator<Item = Line>,
+    domain: &Name,
+) -> Result<Understanding, Failure> {
+    let meaning = lines.rev().find_map(|line| match line.entry {
         Entry::Understood(meaning) if !meaning.subtasks.is_empty() => Some(meaning),
         _ => None,
     });

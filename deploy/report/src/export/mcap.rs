@@ -3,27 +3,28 @@
 use std::collections::BTreeMap;
 use std::io::Cursor;
 
+use lamma_protocol::internal::{Line, RawLine};
 use lamma_protocol::record::Begin;
 use mcap::records::MessageHeader;
 use mcap::{McapResult, WriteOptions, Writer};
 use serde_json::{Map, Value, json};
 
-use crate::look::event::Event;
-use crate::look::words::Level;
+use crate::look::wording::{Level, sentence};
 
 /// The file. Times are those of the day.
-pub fn recording(begin: &Begin, events: &[Event]) -> McapResult<Vec<u8>> {
+pub fn recording(begin: &Begin, lines: Vec<RawLine>) -> McapResult<Vec<u8>> {
     let options = WriteOptions::new().compression(None).library(format!("lamma {}", begin.lamma));
     let mut writer = Writer::with_options(Cursor::new(Vec::new()), options)?;
     let mut schemas: BTreeMap<String, Value> = BTreeMap::new();
-    let messages: Vec<(String, &Event, Value)> = events
-        .iter()
-        .filter_map(|event| {
-            let json = viewable(event.json.clone());
+    let messages: Vec<(String, Line, Value)> = lines
+        .into_iter()
+        .filter_map(|line| {
+            let json = viewable(line.json()?);
+            let line = line.parse()?;
             let kind = json["kind"].as_str()?.to_string();
             let schema = schemas.entry(kind.clone()).or_insert_with(|| json!({}));
             describe(schema, &json);
-            Some((kind, event, json))
+            Some((kind, line, json))
         })
         .collect();
     let mut channels = BTreeMap::new();
@@ -38,11 +39,11 @@ pub fn recording(begin: &Begin, events: &[Event]) -> McapResult<Vec<u8>> {
     }
     let log = writer.add_schema("foxglove.Log", "jsonschema", log_schema().to_string().as_bytes())?;
     let log = writer.add_channel(log, "/log", "json", &BTreeMap::new())?;
-    for (sequence, (kind, event, json)) in (0..).zip(&messages) {
-        let time = (begin.clock.unix_us + event.line.t) * 1000;
+    for (sequence, (kind, line, json)) in (0..).zip(&messages) {
+        let time = (begin.clock.unix_us + line.t) * 1000;
         let header = |channel_id| MessageHeader { channel_id, sequence, log_time: time, publish_time: time };
         writer.write_to_known_channel(&header(channels[kind.as_str()]), json.to_string().as_bytes())?;
-        if let Some((level, text)) = event.sentence() {
+        if let Some((level, text)) = sentence(&line.entry) {
             // The levels of `foxglove.Log`: 1 debug, 2 info, 3 warning.
             let level = match level {
                 Level::Debug => 1,
@@ -50,7 +51,7 @@ pub fn recording(begin: &Begin, events: &[Event]) -> McapResult<Vec<u8>> {
                 Level::Warn => 3,
             };
             let timestamp = json!({"sec": time / 1_000_000_000, "nsec": time % 1_000_000_000});
-            let said = json!({"timestamp": timestamp, "level": level, "message": text, "name": event.line.by, "file": "", "line": 0});
+            let said = json!({"timestamp": timestamp, "level": level, "message": text, "name": line.by, "file": "", "line": 0});
             writer.write_to_known_channel(&header(log), said.to_string().as_bytes())?;
         }
     }

@@ -13,11 +13,13 @@ mod protobuf;
 
 use std::path::Path;
 
+use lamma_protocol::internal::RawLine;
+use lamma_protocol::record::Begin;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 
-use crate::look::reader::read;
+use crate::look::reader::Reader;
 use course::Course;
 use overlap::StartWaits;
 
@@ -73,9 +75,11 @@ fn warn_of_truth(folder: &Path, subject: &str) -> Option<String> {
 
 /// What the run in `folder` is in another tool's format: one file, or a domain and a problem.
 pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
-    let (begin, lines) = read(folder)?;
-    let course = || {
-        let course = Course::of(&lines);
+    let mut reader = Reader::open(folder)?;
+    let lines = reader.raw_lines();
+    let parsed = |lines: Vec<RawLine>| lines.into_iter().filter_map(RawLine::parse);
+    let course = |lines| {
+        let course = Course::of(parsed(lines));
         match course.steps.is_empty() {
             true => Err(Failure::bad_input(
                 "this run has no executed or planned steps: there is nothing to export",
@@ -84,16 +88,16 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
         }
     };
     Ok(match to {
-        ExportTo::Perfetto => one("trace.pftrace", perfetto::trace(&begin, &lines)),
+        ExportTo::Perfetto => one("trace.pftrace", perfetto::trace(&reader.begin, parsed(lines))),
         ExportTo::Mcap => {
-            let recording = recording(folder)?;
+            let recording = recording(&reader.begin, lines)?;
             warn_of_truth(folder, "the recording");
             one("run.mcap", recording)
         }
-        ExportTo::Dot => one("plan.dot", dot::graph(&course()?)),
-        ExportTo::Ai2thor => one("plan.py", ai2thor::module(&course()?)),
+        ExportTo::Dot => one("plan.dot", dot::graph(&course(lines)?)),
+        ExportTo::Ai2thor => one("plan.py", ai2thor::module(&course(lines)?)),
         ExportTo::Bt => {
-            let course = course()?;
+            let course = course(lines)?;
             behaviour_tree::check(&course).map_err(Failure::bad_input)?;
             let waits = start_waits(folder, &course).unwrap_or_else(|failure| {
                 eprintln!(
@@ -105,7 +109,7 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
             one("plan.xml", behaviour_tree::tree(&course, &waits))
         }
         ExportTo::Mapddl => {
-            let (domain, mut problem) = ma_pddl::task(folder, &lines)?;
+            let (domain, mut problem) = ma_pddl::task(folder, parsed(lines))?;
             if let Some(warning) = warn_of_truth(folder, "problem.pddl") {
                 problem.insert_str(0, &format!("; {warning}\n"));
             }
@@ -118,14 +122,12 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
 }
 
 #[cfg(feature = "mcap")]
-fn recording(folder: &Path) -> Result<Vec<u8>, Failure> {
-    let mut reader = crate::look::reader::Reader::open(folder)?;
-    let events = reader.events();
-    mcap::recording(&reader.begin, &events).map_err(Failure::fault)
+fn recording(begin: &Begin, lines: Vec<RawLine>) -> Result<Vec<u8>, Failure> {
+    mcap::recording(begin, lines).map_err(Failure::fault)
 }
 
 #[cfg(not(feature = "mcap"))]
-fn recording(_folder: &Path) -> Result<Vec<u8>, Failure> {
+fn recording(_begin: &Begin, _lines: Vec<RawLine>) -> Result<Vec<u8>, Failure> {
     Err(Failure::bad_input(
         "lamma was built without MCAP support; to enable it, run: cargo build --release -p lamma --features mcap",
     ))

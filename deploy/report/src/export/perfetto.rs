@@ -3,11 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::record::{Begin, Entry, Gate, Line};
+use lamma_protocol::internal::{Entry, Line};
+use lamma_protocol::record::{Begin, Gate};
 use lamma_team::text::plain;
 
 use super::protobuf::Message;
-use crate::look::words::{act, sentence, task};
+use crate::look::wording::{act, sentence, task};
 
 /// `TrackEvent.Type`
 #[derive(Clone, Copy)]
@@ -27,17 +28,18 @@ const CLEARED: u64 = 1;
 const EXPLICIT: u64 = 3;
 
 /// The trace file.
-pub fn trace(begin: &Begin, lines: &[Line]) -> Vec<u8> {
+pub fn trace(begin: &Begin, lines: impl Iterator<Item = Line>) -> Vec<u8> {
     let mut score = Score::default();
     score.track("coordinator");
+    let (mut about, mut end) = (None, 0);
     for line in lines {
-        score.take(line);
+        score.take(&line);
+        end = line.t;
+        if let Entry::Task(asked) = &line.entry {
+            about.get_or_insert_with(|| task(asked));
+        }
     }
-    score.finish(lines.last().map_or(0, |line| line.t));
-    let about = lines.iter().find_map(|line| match &line.entry {
-        Entry::Task(about) => Some(task(about)),
-        _ => None,
-    });
+    score.finish(end);
     let name = format!("{}: {}", begin.run, about.unwrap_or_default());
     let root = Message::default().int(1, RUN).bytes(2, name).int(11, EXPLICIT);
     let mut packets = vec![Message::default().int(10, SEQUENCE).int(13, CLEARED).bytes(60, root)];
@@ -160,7 +162,7 @@ impl Score {
 
     /// A moment on somebody's track, in the words of the logs.
     fn remark(&mut self, line: &Line, track: &str, category: &str) {
-        if let Some((_, text)) = sentence(line) {
+        if let Some((_, text)) = sentence(&line.entry) {
             self.event(line.t, track, Kind::Instant, category, &text);
         }
     }

@@ -4,14 +4,15 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use lamma_domains::nearest;
-use lamma_protocol::record::{Begin, Entry, Line};
+use lamma_protocol::internal::{Entry, RawLine};
+use lamma_protocol::record::{Begin, Line};
 use lamma_team::error::Failure;
 use lamma_team::record::FILE;
 use lamma_team::run::folder::RUNS;
 use serde::Serialize;
 
+use super::lifecycle::Lifecycle;
 use super::reader::Reader;
-use super::usage::Process;
 
 /// A run below the current folder.
 #[derive(Clone, Debug, Serialize)]
@@ -50,37 +51,25 @@ pub fn all() -> Vec<Run> {
 
 fn look(run: String, folder: PathBuf) -> Result<Run, Failure> {
     let mut reader = Reader::open(&folder)?;
-    let lines = reader.more();
-    let ended = end(&lines).map(|outcome| outcome.replace('_', " "));
-    let task = lines.iter().find_map(|line| match &line.entry {
-        Entry::Task(task) => Some(super::words::task(task)),
-        _ => None,
-    });
-    let outcome = ended.or_else(|| (!goes_on(&reader.begin, &lines)).then(|| "broken off".to_string()));
+    let (mut lifecycle, mut task) = (Lifecycle::default(), None);
+    for entry in reader.raw_lines().iter().filter_map(RawLine::entry) {
+        lifecycle.learn(&entry);
+        if let Entry::Task(about) = &entry {
+            task.get_or_insert_with(|| super::words::task(about));
+        }
+    }
+    let ended = lifecycle.outcome.as_ref().map(|outcome| outcome.replace('_', " "));
+    let outcome = ended.or_else(|| (!lifecycle.goes_on(&reader.begin)).then(|| "broken off".to_string()));
     Ok(Run { run, outcome, task: task.unwrap_or_default(), folder })
-}
-
-/// The outcome, unless the team was resumed afterwards.
-fn end(lines: &[Line]) -> Option<&str> {
-    let mut since_start = lines.iter().rev().take_while(|line| !matches!(line.entry, Entry::Started { .. }));
-    since_start.find_map(|line| match &line.entry {
-        Entry::End { outcome, .. } => Some(outcome.as_str()),
-        _ => None,
-    })
 }
 
 /// Whether somebody of the run is alive: before the first has started, its launcher, whose number is in the run's id.
 pub fn goes_on(begin: &Begin, lines: &[Line]) -> bool {
-    let started = lines.iter().filter_map(|line| match &line.entry {
-        Entry::Started { pid, .. } => Some(*pid),
-        _ => None,
-    });
-    let mut pids: Vec<u32> = started.collect();
-    if pids.is_empty() {
-        pids.extend(begin.run.split('-').nth(2).and_then(|pid| pid.parse::<u32>().ok()));
+    let mut lifecycle = Lifecycle::default();
+    for line in lines {
+        lifecycle.learn(&line.entry.clone().into());
     }
-    let ended = end(lines).is_some();
-    !ended && pids.into_iter().any(|pid| Process::of(pid).is_some())
+    lifecycle.goes_on(begin)
 }
 
 /// The folder of the run that is meant.
@@ -120,13 +109,8 @@ pub fn going_on(run: Option<&str>) -> Result<PathBuf, Failure> {
     if run.is_some() {
         return folder(run);
     }
-    let alive = |path: &PathBuf| {
-        Reader::open(path).is_ok_and(|mut reader| {
-            let lines = reader.more();
-            goes_on(&reader.begin, &lines)
-        })
-    };
-    folders().into_iter().map(|(_, path)| path).rev().find(alive).ok_or_else(|| {
+    let mut runs = folders().into_iter().rev().filter_map(|(run, folder)| look(run, folder).ok());
+    runs.find(|run| run.outcome.is_none()).map(|run| run.folder).ok_or_else(|| {
         Failure::bad_input(format!(
             "no run is active in {RUNS}: start a run from this folder, or specify an existing run \
              (see `lamma list runs`)"

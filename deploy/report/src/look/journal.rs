@@ -4,15 +4,14 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
-use lamma_protocol::internal::is_channel;
-use lamma_protocol::record::{Entry, Line};
+use lamma_protocol::internal::{Entry, is_channel};
 use lamma_team::error::Failure;
 use lamma_team::text::plain;
 use serde_json::{Value, json};
 
-use super::find::goes_on;
+use super::lifecycle::Lifecycle;
 use super::reader::{Reader, grown};
-use super::words::Level;
+use super::wording::{Level, about, sentence};
 
 /// Who writes the record, as logs name it.
 const PEN: &str = "::record::pen: {";
@@ -41,10 +40,7 @@ pub struct Journal {
     logs: BTreeMap<String, Log>,
     /// Who may speak.
     pub names: Vec<String>,
-    /// Whether the run has said that it is over.
-    over: bool,
-    /// The lines that say who takes part.
-    started: Vec<Line>,
+    lifecycle: Lifecycle,
 }
 
 /// How far a process's log is read.
@@ -65,43 +61,31 @@ impl Journal {
             reader,
             logs: BTreeMap::new(),
             names,
-            over: false,
-            started: Vec::new(),
+            lifecycle: Lifecycle::default(),
         })
     }
 
     /// Whether somebody of the run is alive.
     pub fn goes_on(&self) -> bool {
-        !self.over && goes_on(&self.reader.begin, &self.started)
+        self.lifecycle.goes_on(&self.reader.begin)
     }
 
     /// What was said since the last time, in the order of time.
     pub fn more(&mut self) -> Vec<Said> {
         let mut said = Vec::new();
-        for event in self.reader.events() {
-            let line = &event.line;
-            match &line.entry {
-                Entry::Task(task) => self.names.extend(task.team.iter().map(|robot| robot.name.clone())),
-                Entry::Started { .. } => {
-                    self.over = false;
-                    self.started.push(line.clone());
-                }
-                Entry::End { .. } => self.over = true,
-                _ => {}
+        for line in self.reader.raw_lines() {
+            let Some(entry) = line.entry() else { continue };
+            let by = line.by.to_string();
+            self.lifecycle.learn(&entry);
+            if let Entry::Task(task) = &entry {
+                self.names.extend(task.team.iter().map(|robot| robot.name.clone()));
             }
-            if is_channel(&line.by) && !self.names.contains(&line.by) {
-                self.names.push(line.by.clone());
+            if is_channel(&by) && !self.names.contains(&by) {
+                self.names.push(by.clone());
             }
-            if let Some((level, text)) = event.sentence() {
-                said.push(Said {
-                    t: line.t,
-                    level,
-                    text,
-
-                    about: event.about(),
-                    by: event.line.by,
-                    json: event.json,
-                });
+            if let Some((level, text)) = sentence(&entry) {
+                let json = line.json().unwrap_or_default();
+                said.push(Said { t: line.t, by, level, text, json, about: about(&entry) });
             }
         }
         let files = std::fs::read_dir(self.folder.join("logs")).into_iter().flatten().flatten();

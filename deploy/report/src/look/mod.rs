@@ -3,7 +3,9 @@
 pub mod event;
 pub mod find;
 pub mod journal;
+pub(crate) mod lifecycle;
 pub mod reader;
 pub mod team;
 pub mod usage;
+pub(crate) mod wording;
 pub mod words;

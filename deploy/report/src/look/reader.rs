@@ -1,47 +1,38 @@
 //! Reading a record, also while it grows.
 
 use std::fs::File;
-use std::io::{BufRead, BufReader, Read, Seek};
-use std::os::unix::fs::MetadataExt;
-use std::path::{Path, PathBuf};
+use std::io::{Read, Seek};
+use std::path::Path;
 
-use lamma_protocol::record::{Begin, Entry, Line, VERSION};
+use lamma_protocol::internal::{Entry, RawLine};
+use lamma_protocol::record::{Begin, Line, VERSION};
 use lamma_team::error::Failure;
 use lamma_team::record::FILE;
-use serde::de::DeserializeOwned;
+use lamma_team::record::internal::LogReader;
 use serde_json::Value;
 
 use super::event::Event;
 
 /// A record from its first line to the last that is there.
 pub struct Reader {
-    path: PathBuf,
-    file: BufReader<File>,
+    log: LogReader,
     /// What the record says of itself.
     pub begin: Begin,
-    /// A line that is not whole yet.
-    part: Vec<u8>,
 }
 
 impl Reader {
     /// Opens the record of the run in `folder`.
     pub fn open(folder: &Path) -> Result<Reader, Failure> {
         let path = folder.join(FILE);
-        let file = File::open(&path).map_err(|e| {
+        let mut log = LogReader::open(folder).map_err(|e| {
             let at = folder.display();
             Failure::bad_input(format!(
                 "{at} does not contain a recorded run ({FILE}: {e}); use `lamma list runs` to list \
                  the recorded runs"
             ))
         })?;
-        let mut reader = Reader {
-            path: path.clone(),
-            file: BufReader::new(file),
-            begin: Begin::default(),
-            part: Vec::new(),
-        };
         // All that is sure of a later version's first line is what it says of its version.
-        let first: Value = reader.next().unwrap_or_default();
+        let first = log.next_json().ok().flatten().unwrap_or_default();
         let theirs = first["record"].as_u64().filter(|_| first["kind"] == "begin").unwrap_or(0);
         if theirs > u64::from(VERSION) {
             let (path, program) = (path.display(), first["lamma"].as_str().unwrap_or("of that version"));
@@ -50,76 +41,48 @@ impl Reader {
                  {VERSION}: use lamma {program} or later"
             )));
         }
-        match serde_json::from_value(first) {
-            Ok(Line { entry: Entry::Begin(begin), .. }) => reader.begin = begin,
-            _ => {
-                let path = path.display();
-                return Err(Failure::bad_input(format!(
-                    "{path} is not an event log: its first line is not a `begin` event"
-                )));
-            }
-        }
-        Ok(reader)
+        let Some(Entry::Begin(begin)) = Entry::from_json(&first) else {
+            let path = path.display();
+            return Err(Failure::bad_input(format!(
+                "{path} is not an event log: its first line is not a `begin` event"
+            )));
+        };
+        Ok(Reader { log, begin })
     }
 
-    /// Lines that have come since, in the order of time. What is no line of a record is passed over.
-    pub fn more(&mut self) -> Vec<Line> {
-        let mut lines: Vec<Line> = std::iter::from_fn(|| self.next()).collect();
+    /// The lines that have come since, in the order of time and across the rotations of a standing team's record.
+    pub(crate) fn raw_lines(&mut self) -> Vec<RawLine> {
+        let mut lines = Vec::new();
+        // What cannot be read now may be later.
+        let _ = self.log.follow(&mut lines);
         lines.sort_by_key(|line| line.t);
         lines
     }
 
-    /// Like [`Reader::more`], with every kind of line, and across the rotations of a standing team's record.
+    /// Lines that have come since, in the order of time. What is no line of a record is passed over.
+    pub fn more(&mut self) -> Vec<Line> {
+        self.raw_lines().into_iter().filter_map(|line| serde_json::from_str(line.text()).ok()).collect()
+    }
+
+    /// Like [`Reader::more`], with every kind of line.
     pub fn events(&mut self) -> Vec<Event> {
-        let inode = |file: &File| file.metadata().map(|data| data.ino()).ok();
-        let rotated = File::open(&self.path).ok().filter(|file| inode(file) != inode(self.file.get_ref()));
-        let mut events: Vec<Event> = std::iter::from_fn(|| self.next()).collect();
-        if let Some(file) = rotated {
-            (self.file, self.part) = (BufReader::new(file), Vec::new());
-            // The new file opens with a summary of the old one, which ends with the world state.
-            let is_summary = |event: &Event| event.json["kind"] != "world";
-            events.extend(std::iter::from_fn(|| self.next()).skip_while(is_summary).skip(1));
-        }
-        events.sort_by_key(|event| event.line.t);
-        events
-    }
-
-    fn next<L: DeserializeOwned>(&mut self) -> Option<L> {
-        loop {
-            // What cannot be read now may be later.
-            self.file.read_until(b'\n', &mut self.part).ok().filter(|read| *read > 0)?;
-            if self.part.last() != Some(&b'\n') {
-                return None;
-            }
-            let line = serde_json::from_slice(&self.part);
-            self.part.clear();
-            if let Ok(line) = line {
-                return Some(line);
-            }
-        }
-    }
-
-    /// All that is left of a record that grows no more: its last line may have no end.
-    fn rest<L: DeserializeOwned>(&mut self) -> Vec<L> {
-        let mut lines: Vec<L> = std::iter::from_fn(|| self.next()).collect();
-        lines.extend(serde_json::from_slice(&self.part));
-        lines
+        self.raw_lines().into_iter().filter_map(|line| serde_json::from_str(line.text()).ok()).collect()
     }
 }
 
 /// A whole record: what it says of itself, and its lines in the order of time.
 pub fn read(folder: &Path) -> Result<(Begin, Vec<Line>), Failure> {
     let mut reader = Reader::open(folder)?;
-    let mut lines: Vec<Line> = reader.rest();
-    lines.sort_by_key(|line| line.t);
+    let lines = reader.more();
     Ok((reader.begin, lines))
 }
 
 /// The same as it was written, from the first line on, with what this version does not know.
 pub fn read_raw(folder: &Path) -> Result<Vec<Value>, Failure> {
-    let mut reader = Reader::open(folder)?;
-    reader.file.rewind().map_err(|e| Failure::unreadable(&folder.join(FILE), &e))?;
-    let mut lines: Vec<Value> = reader.rest();
+    // Refuses a file that is no event log.
+    Reader::open(folder)?;
+    let mut log = LogReader::open(folder).map_err(|e| Failure::unreadable(&folder.join(FILE), &e))?;
+    let mut lines = Vec::from_iter(std::iter::from_fn(|| log.next_json().ok()?));
     lines.sort_by_key(|line| line["t"].as_u64().unwrap_or(0));
     Ok(lines)
 }

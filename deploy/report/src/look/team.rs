@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use lamma_coordinator::standing::MissionStatus;
-use lamma_protocol::internal::shell_word;
-use lamma_protocol::record::{Entry, Line, Ordered, PlannedStep};
+use lamma_protocol::internal::{Entry, Line, RawLine, shell_word};
+use lamma_protocol::record::{Begin, Ordered, PlannedStep};
 use serde::Serialize;
-use serde_json::Value;
 
 use super::event::Event;
+use super::lifecycle::Lifecycle;
+use super::reader::Reader;
 use super::usage::Process;
 use super::words;
 
@@ -39,6 +40,8 @@ pub struct Team {
     plan: BTreeMap<(String, u32), PlannedStep>,
     #[serde(skip)]
     plan_epoch: Option<u64>,
+    #[serde(skip)]
+    lifecycle: Lifecycle,
 }
 
 /// What a member does.
@@ -124,29 +127,36 @@ impl Team {
 
     /// Updates the team with new events of the event log.
     pub fn learn(&mut self, events: &[Event]) {
-        self.update(events.iter().filter_map(Event::mission).collect());
-        for Event { line, json } in events {
+        self.learn_lines(events.iter().map(Event::typed));
+    }
+
+    /// Updates the team with what has been written since.
+    #[doc(hidden)]
+    pub fn catch_up(&mut self, reader: &mut Reader) {
+        self.learn_lines(reader.raw_lines().into_iter().filter_map(RawLine::parse));
+    }
+
+    /// Whether one of the run's processes is alive.
+    #[doc(hidden)]
+    pub fn goes_on(&self, begin: &Begin) -> bool {
+        self.lifecycle.goes_on(begin)
+    }
+
+    fn learn_lines(&mut self, lines: impl Iterator<Item = Line>) {
+        let mut missions = Vec::new();
+        for line in lines {
             self.elapsed_ms = self.elapsed_ms.max(line.t as f64 / 1e3);
-            self.hear(line);
-            self.track_doubt(json);
-            if json["kind"] == "removed" {
-                self.members.retain(|member| json["name"] != member.name);
+            self.lifecycle.learn(&line.entry);
+            self.hear(&line);
+            if let Entry::Mission(status) = &line.entry {
+                missions.extend(status.read::<MissionStatus>());
             }
         }
+        self.update(missions);
         let plan = std::mem::take(&mut self.plan);
         let done: BTreeMap<String, u32> = self.members.iter().map(|m| (m.name.clone(), m.step)).collect();
         self.members.iter_mut().for_each(|member| member.place(&plan, &done));
         self.plan = plan;
-    }
-
-    /// A step is in doubt until it is applied or aborted.
-    fn track_doubt(&mut self, event: &Value) {
-        let text = |key: &str| event[key].as_str().unwrap_or_default();
-        match text("kind") {
-            "in_doubt" => self.member(text("robot")).attempt_in_doubt = Some(text("attempt").into()),
-            "applied" | "aborted" => self.member(text("robot")).attempt_in_doubt = None,
-            _ => {}
-        }
     }
 
     /// Puts the mission that has changed last first. All changes are taken at once, since thousands may be open.
@@ -220,7 +230,13 @@ impl Team {
                 member.enter(applied.epoch);
                 member.step = member.step.max(applied.step);
                 member.messages += 1;
+                member.attempt_in_doubt = None;
             }
+            Entry::Aborted { step, .. } => self.member(&step.robot).attempt_in_doubt = None,
+            Entry::InDoubt { robot, attempt, .. } => {
+                self.member(robot).attempt_in_doubt = Some(attempt.clone())
+            }
+            Entry::Removed { name } => self.members.retain(|member| member.name != *name),
             Entry::Refused(refused) => self.member(&refused.robot).messages += 1,
             Entry::Heard { robot, .. } => {
                 let member = self.member(robot);

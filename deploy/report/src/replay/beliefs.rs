@@ -1,6 +1,6 @@
 //! What the team believed of hidden predicates over time, beside the truth.
 
-use lamma_protocol::record::{Change, StepEntry};
+use lamma_protocol::record::Change;
 
 use super::facts::Facts;
 use super::names::{Names, words};
@@ -13,22 +13,18 @@ pub(crate) struct Beliefs {
 }
 
 impl Beliefs {
-    /// Takes in an entry, and adds to `truth` what the `world` entry may have left out.
-    pub fn learn(&mut self, now: f64, entry: StepEntry, truth: &mut Facts) {
-        match entry {
-            StepEntry::Truth { facts } => {
-                self.note_predicates(&facts);
-                self.believed.end_all(now);
-                self.unknown.end_all(now);
-                truth.apply(now, &Change { added: facts, deleted: Vec::new() });
-            }
-            StepEntry::Belief { time, change, unknown, known } => {
-                self.note_predicates(change.added.iter().chain(&unknown));
-                self.believed.apply(time, &change);
-                self.unknown.apply(time, &Change { added: unknown, deleted: known });
-            }
-            _ => {}
-        }
+    /// Begins anew with the hidden facts, and adds them to `truth`, since the `world` entry may have left them out.
+    pub fn start(&mut self, now: f64, facts: Vec<String>, truth: &mut Facts) {
+        self.note_predicates(&facts);
+        self.believed.end_all(now);
+        self.unknown.end_all(now);
+        truth.apply(now, &Change { added: facts, deleted: Vec::new() });
+    }
+
+    pub fn change(&mut self, time: f64, believed: &Change, unknown: &Change) {
+        self.note_predicates(believed.added.iter().chain(&unknown.added));
+        self.believed.apply(time, believed);
+        self.unknown.apply(time, unknown);
     }
 
     fn note_predicates<'a>(&mut self, facts: impl IntoIterator<Item = &'a String>) {

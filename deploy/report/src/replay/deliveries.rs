@@ -39,9 +39,9 @@ pub(crate) fn deliveries(run: &Run, motion: &Motion) -> Vec<Spans> {
 
 #[cfg(test)]
 mod tests {
+    use lamma_protocol::internal::RawLine;
     use serde_json::{Value, json};
 
-    use super::super::log::RawLine;
     use super::*;
 
     fn order(place: &str) -> Value {
@@ -61,7 +61,7 @@ mod tests {
         let mut run = Run::default();
         for mut line in [map].into_iter().chain(lines) {
             line["t"] = json!(0);
-            run.learn(&RawLine::new(line.to_string().as_bytes()).unwrap()).unwrap();
+            run.learn(&RawLine::new(&line.to_string()).unwrap()).unwrap();
         }
         let spans = deliveries(&run, run.motion.as_ref().unwrap()).remove(0);
         [0.0, 1.0, 2.0, 3.0, 4.0].map(|time| spans.contains(time))
@@ -99,13 +99,13 @@ mod tests {
     fn a_goal_without_a_place_delivers_its_load_once_it_holds() {
         let order =
             json!({"kind": "understood", "subtasks": [{"id": "s1", "text": "", "goal": "(served box)"}]});
-        let served = json!({"kind": "observed", "added": ["(served box)"]});
+        let served = json!({"kind": "observed", "source": "r", "added": ["(served box)"]});
         assert_eq!(delivered([order, carry(2, "a", "b"), served]), [false, false, true, true, true]);
     }
 
     #[test]
     fn a_goal_that_arrives_counts_from_its_arrival() {
-        let arrival = json!({"kind": "arrived", "time": 3, "goal": "(on box a)"});
+        let arrival = json!({"kind": "arrived", "time": 3, "subtask": "s1", "goal": "(on box a)"});
         assert_eq!(delivered([order("a"), arrival]), [false, false, false, true, true]);
     }
 }

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use lamma_pddl::ast::Condition;
 use lamma_pddl::parse_condition;
 use lamma_protocol::record::{Change, Understood};
-use serde::Deserialize;
 
 use super::names::{Names, words};
 
@@ -82,13 +81,6 @@ pub(crate) struct Goal {
     has_arrived: bool,
 }
 
-/// The `arrived` event.
-#[derive(Deserialize)]
-pub(crate) struct Arrival {
-    pub time: f64,
-    goal: String,
-}
-
 #[derive(Default)]
 pub(crate) struct Facts {
     facts: Names,
@@ -159,9 +151,9 @@ impl Facts {
         }
     }
 
-    pub fn arrive(&mut self, arrival: &Arrival) {
-        for index in self.literals_of(&arrival.goal) {
-            self.goals[index].wanted = Spans::between(arrival.time, None);
+    pub fn arrive(&mut self, time: f64, goal: &str) {
+        for index in self.literals_of(goal) {
+            self.goals[index].wanted = Spans::between(time, None);
             self.goals[index].has_arrived = true;
         }
     }

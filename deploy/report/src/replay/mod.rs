@@ -6,7 +6,6 @@ pub(crate) mod deliveries;
 pub(crate) mod facts;
 mod household;
 pub(crate) mod layout;
-mod log;
 pub(crate) mod missions;
 pub(crate) mod motion;
 pub(crate) mod names;
@@ -21,20 +20,20 @@ pub(crate) mod ways;
 
 use std::path::{Path, PathBuf};
 
+use lamma_protocol::internal::RawLine;
 use lamma_protocol::record::Begin;
 use lamma_team::error::Failure;
+use lamma_team::record::internal::LogReader;
 
 use self::analysis::{Analysis, Bottleneck};
-use self::log::Log;
 use self::missions::Missions;
 use self::run::Run;
-use crate::look::find;
 use crate::look::reader::Reader;
 
 /// A run as far as its event log has been read.
 pub struct Replay {
     pub(crate) folder: PathBuf,
-    log: Log,
+    log: LogReader,
     begin: Begin,
     pub(crate) run: Run,
 }
@@ -43,12 +42,19 @@ impl Replay {
     /// Reads the event log in a run's folder.
     pub fn open(folder: &Path) -> Result<Replay, Failure> {
         let begin = Reader::open(folder)?.begin;
-        let mut run = Run::with_missions(Missions::archived(folder));
-        let (log, lines) = Log::open(folder).map_err(|e| Failure::unreadable(folder, &e))?;
-        for line in lines {
-            run.learn(&line);
-        }
-        Ok(Replay { folder: folder.into(), log, begin, run })
+        let run = Run::with_missions(Missions::archived(folder));
+        let mut log = LogReader::open(folder).map_err(|e| Failure::unreadable(folder, &e))?;
+        let lines = log.read_with_rotated().map_err(|e| Failure::unreadable(folder, &e))?;
+        let mut replay = Replay { folder: folder.into(), log, begin, run };
+        replay.learn(lines);
+        Ok(replay)
+    }
+
+    /// Says whether a report shows any of the lines.
+    fn learn(&mut self, mut lines: Vec<RawLine>) -> bool {
+        // In logs up to 15a6256, other lines have the time 0.
+        lines.sort_by_key(|line| (!line.is_preamble(), line.t));
+        lines.into_iter().filter_map(|line| self.run.learn(&line)).count() > 0
     }
 
     /// Reads what has been written since, and says whether a report shows any of it.
@@ -58,12 +64,12 @@ impl Replay {
             *self = Replay::open(&self.folder)?;
             return Ok(true);
         }
-        let lines = self.log.more().map_err(|e| Failure::unreadable(&self.folder, &e))?;
-        Ok(lines.iter().filter_map(|line| self.run.learn(line)).count() > 0)
+        let lines: Result<_, _> = self.log.by_ref().collect();
+        Ok(self.learn(lines.map_err(|e| Failure::unreadable(&self.folder, &e))?))
     }
 
     pub(crate) fn is_running(&self) -> bool {
-        find::goes_on(&self.begin, &self.run.lifecycle)
+        self.run.lifecycle.goes_on(&self.begin)
     }
 
     /// What limited the makespan most; `None` if no step took any time.

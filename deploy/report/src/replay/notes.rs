@@ -26,12 +26,13 @@ impl Notes {
         *count
     }
 
-    pub fn add(&mut self, kind: &str, mut line: Value) {
-        let most = match kind {
+    pub fn add(&mut self, mut line: Value) {
+        let kind = kind_of(&line);
+        let most = match kind.as_str() {
             "awarded" | "plan" | "model" | "stage" => MOST_OTHERS,
             _ => MOST_FAILURES,
         };
-        if self.count(kind) > most {
+        if self.count(&kind) > most {
             return;
         }
         if kind == "awarded" {
@@ -55,15 +56,15 @@ impl Notes {
             }
         }
         let robots: BTreeMap<_, _> = robots.into_iter().take(MOST_OTHERS).collect();
-        self.add("plan", json!({"t": t, "kind": "plan", "robots": robots}));
+        self.add(json!({"t": t, "kind": "plan", "robots": robots}));
     }
 
-    pub fn replace(&mut self, kind: &str, mut line: Value) {
+    pub fn replace(&mut self, mut line: Value) {
         truncate(&mut line, "team", 0);
         let lists = ["subtasks", "added", "deleted", "literals"];
         line["left_out"] =
             lists.map(|list| truncate(&mut line, list, MOST_OTHERS)).iter().sum::<usize>().into();
-        self.latest.insert(kind.into(), line);
+        self.latest.insert(kind_of(&line), line);
     }
 
     pub fn has(&self, kind: &str) -> bool {
@@ -77,6 +78,10 @@ impl Notes {
     pub fn lines(&self) -> Vec<&Value> {
         self.latest.values().chain(&self.lines).collect()
     }
+}
+
+fn kind_of(line: &Value) -> String {
+    line["kind"].as_str().unwrap_or_default().into()
 }
 
 /// Shortens a list of the line, and gives the number of items removed.

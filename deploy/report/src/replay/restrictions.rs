@@ -2,25 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use serde::{Deserialize, Serialize};
+use lamma_protocol::internal::Restriction;
 
 /// Of those that are over, the newest are kept.
 const MOST_ENDED: usize = 2_000;
-
-/// The `restrictions` event, which lists all that are in force.
-#[derive(Deserialize)]
-pub(super) struct RestrictionsEntry {
-    restrictions: BTreeSet<Restriction>,
-}
-
-#[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct Restriction {
-    cause: String,
-    text: String,
-    robot: Option<String>,
-    #[serde(default)]
-    objects: Vec<String>,
-}
 
 #[derive(Clone, Copy)]
 pub(crate) struct Moment {
@@ -37,9 +22,10 @@ pub(crate) struct Restrictions {
 }
 
 impl Restrictions {
-    pub(super) fn update(&mut self, now: Moment, entry: RestrictionsEntry) {
+    /// Takes all that are in force now.
+    pub(super) fn update(&mut self, now: Moment, restrictions: Vec<Restriction>) {
         let mut before = std::mem::take(&mut self.in_force);
-        for restriction in entry.restrictions {
+        for restriction in BTreeSet::from_iter(restrictions) {
             let since = before.remove(&restriction).unwrap_or(now);
             self.in_force.insert(restriction, since);
         }
@@ -56,17 +42,18 @@ impl Restrictions {
 
 #[cfg(test)]
 mod tests {
+    use lamma_protocol::internal::RestrictionCause;
+
     use super::*;
 
     fn update(restrictions: &mut Restrictions, t: u64, texts: &[&str]) {
         let closed = |text: &&str| Restriction {
-            cause: "closed".into(),
+            cause: RestrictionCause::Closed,
             text: (*text).into(),
             robot: None,
-            objects: Vec::new(),
+            objects: BTreeSet::new(),
         };
-        let entry = RestrictionsEntry { restrictions: texts.iter().map(closed).collect() };
-        restrictions.update(Moment { logical: 0.0, wall_us: t }, entry);
+        restrictions.update(Moment { logical: 0.0, wall_us: t }, texts.iter().map(closed).collect());
     }
 
     #[test]

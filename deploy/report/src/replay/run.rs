@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::record::{Applied, Change, Entry, Line, Plan, Room, StepEntry};
-use lamma_team::record::internal::MapEntry;
+use lamma_protocol::internal::{Entry, MapEntry, RawLine};
+use lamma_protocol::record::{Applied, Change, Plan, Refused, Room};
 use serde_json::Value;
 
 use super::beliefs::Beliefs;
-use super::facts::{Arrival, Facts, Spans};
+use super::facts::{Facts, Spans};
 use super::household;
-use super::log::RawLine;
 use super::missions::Missions;
 use super::motion::{Motion, Move, Predicates};
 use super::names::{Names, words};
@@ -18,6 +17,7 @@ use super::resources::Resources;
 use super::restrictions::{Moment, Restrictions};
 use super::site::Site;
 use super::steps::{Kind, Step, StepId, Steps};
+use crate::look::lifecycle::Lifecycle;
 
 #[derive(Clone, Default)]
 pub(crate) struct Robot {
@@ -50,8 +50,7 @@ pub(crate) struct Run {
     pub notes: Notes,
     /// Microseconds in each phase of the coordinator.
     pub phases: Vec<(String, u64)>,
-    /// The starts of processes and the end of the run.
-    pub lifecycle: Vec<Line>,
+    pub lifecycle: Lifecycle,
     pub is_household: bool,
     /// Whether the first steps were in log files that are deleted.
     pub lacks_start: bool,
@@ -73,63 +72,95 @@ impl Run {
         starts.reduce(f64::min).unwrap_or(0.0)
     }
 
-    /// A line that lacks what its kind needs is skipped.
+    /// `None` for a line that no report shows, or that lacks what its kind needs.
     pub(super) fn learn(&mut self, line: &RawLine) -> Option<()> {
-        let now = self.steps.now();
-        match line.kind.as_str() {
-            "begun" => self.step(line.t, Kind::Open, line.parse()?),
-            "applied" => self.step(line.t, Kind::Working, line.parse()?),
-            "aborted" => {
-                self.step(line.t, Kind::Aborted, line.parse()?);
-                self.failure(&line.kind, line.parse()?);
+        let (t, now, entry) = (line.t, self.steps.now(), line.entry()?);
+        self.lifecycle.learn(&entry);
+        match entry {
+            Entry::Begun { step, .. } => self.step(t, Kind::Open, step),
+            Entry::Applied(step) => self.step(t, Kind::Working, step),
+            Entry::Aborted { step, .. } => {
+                let robot = self.robot(&step.robot);
+                self.step(t, Kind::Aborted, step);
+                let mut note = line.json()?;
+                note["of_loss"] = self.robots[robot].absent.lasts().into();
+                self.failure(Some(robot), note);
             }
-            "observed" => self.observed(&line.parse()?),
-            "happened" => {
-                self.change(now, &line.parse()?);
-                self.happened(line.parse()?);
+            Entry::Observed { change, .. } => self.observed(&change),
+            Entry::Happened(event) => {
+                self.change(now, &event.change);
+                self.happened(&event.what, line.json()?);
             }
-            "numbers" => self.sample(line.parse()?),
-            "truth" | "belief" => self.beliefs.learn(now, line.parse()?, &mut self.facts),
-            "plan" => self.plan(line.t, line.parse()?),
-            "map" => self.map(line.parse()?),
-            "room" => self.room = line.parse(),
-            "world" | "epoch" | "phase" | "started" => self.entry(line.parse()?),
-            "task" | "end" => {
-                self.entry(line.parse()?);
-                self.notes.replace(&line.kind, line.parse()?);
+            Entry::Numbers { time, values } => self.sample(time, values),
+            Entry::Truth { facts } => self.beliefs.start(now, facts, &mut self.facts),
+            Entry::Belief { time, change, unknown, known } => {
+                self.beliefs.change(time, &change, &Change { added: unknown, deleted: known });
             }
-            "understood" => {
-                self.facts.pursue(now, &self.missions.wanted(line.parse()?));
-                self.notes.replace(&line.kind, line.parse()?);
-            }
-            "arrived" => {
-                let arrival: Arrival = line.parse()?;
-                self.facts.arrive(&arrival);
-                self.steps.postpone_epoch(arrival.time);
-                self.notes.add(&line.kind, line.parse()?);
-            }
-            "restrictions" => {
-                self.restrictions.update(Moment { logical: now, wall_us: line.t }, line.parse()?)
-            }
-            "mission" => {
-                let status: Value = line.parse()?;
-                self.missions.update(&status);
-                if !self.missions.any_open() {
-                    self.facts.drop_goals(now);
-                } else if let Some(wanted) = self.missions.wanted_after(&status) {
-                    self.facts.pursue(now, &wanted);
+            Entry::Plan(plan) => self.plan(t, plan),
+            Entry::Map(map) => self.map(*map),
+            Entry::Room(room) => self.room = Some(room),
+            Entry::World { facts, .. } => self.world(facts),
+            Entry::Epoch { epoch, lost } => self.open_epoch(epoch, &lost),
+            Entry::Phase { phase } => self.enter_phase(&phase, t),
+            Entry::Started { role, name, restarts, .. } => {
+                self.started(&role, &name);
+                if restarts > 0 {
+                    self.notes.add(line.json()?);
                 }
             }
+            Entry::Task(task) => {
+                self.is_household = task.scene.is_some();
+                for robot in &task.team {
+                    self.robot(&robot.name);
+                }
+                self.notes.replace(line.json()?);
+            }
+            Entry::End { .. } => {
+                self.enter_phase("", t);
+                self.notes.replace(line.json()?);
+            }
+            Entry::Understood(understood) => {
+                self.facts.pursue(now, &self.missions.wanted(understood));
+                self.notes.replace(line.json()?);
+            }
+            Entry::Arrived { time, goal, .. } => {
+                self.facts.arrive(time, &goal);
+                self.steps.postpone_epoch(time);
+                self.notes.add(line.json()?);
+            }
+            Entry::Restrictions { restrictions } => {
+                self.restrictions.update(Moment { logical: now, wall_us: t }, restrictions);
+            }
+            Entry::Mission(_) => self.mission(&line.json()?),
             // Logs up to 15a6256 have the ends of threads after the outcome.
-            "died" if self.notes.has("outcome") && !self.missions.exist() => return None,
-            "lost" | "died" | "refused" | "in_doubt" | "injected" | "replanned" => {
-                self.failure(&line.kind, line.parse()?);
+            Entry::Died { .. } if self.notes.has("outcome") && !self.missions.exist() => return None,
+            Entry::Died { name, .. } | Entry::Lost { robot: name, .. } => self.loss(&name, line.json()?),
+            // These refusals pass by themselves.
+            Entry::Refused(refused) if matches!(refused.cause.as_str(), "too_early" | "stale_epoch") => {}
+            Entry::Refused(Refused { robot, .. }) | Entry::InDoubt { robot, .. } => {
+                self.failure(self.robot_names.find(&robot), line.json()?);
             }
-            "awarded" | "model" | "stage" | "deviation" => self.notes.add(&line.kind, line.parse()?),
-            "begin" | "outcome" | "read_back" | "world_end" | "timed_literals" | "metrics" => {
-                self.notes.replace(&line.kind, line.parse()?)
+            Entry::Injected(_) | Entry::Replanned { .. } => self.failure(None, line.json()?),
+            Entry::Awarded(_) | Entry::Model(_) | Entry::Stage(_) | Entry::Deviation { .. } => {
+                self.notes.add(line.json()?);
             }
-            _ => return None,
+            Entry::Begin(_)
+            | Entry::Outcome(_)
+            | Entry::ReadBack { .. }
+            | Entry::WorldEnd(_)
+            | Entry::TimedLiterals { .. }
+            | Entry::Metrics(_) => self.notes.replace(line.json()?),
+            // Every kind is named, so that a new one is not forgotten here.
+            Entry::Custom(_)
+            | Entry::Fault { .. }
+            | Entry::Heard { .. }
+            | Entry::Note { .. }
+            | Entry::Ordered { .. }
+            | Entry::Planned { .. }
+            | Entry::Progress { .. }
+            | Entry::Removed { .. }
+            | Entry::Requested { .. }
+            | Entry::Unknown => return None,
         }
         Some(())
     }
@@ -145,47 +176,33 @@ impl Run {
         index
     }
 
-    fn entry(&mut self, line: Line) {
-        let now = self.steps.now();
-        match &line.entry {
-            Entry::Task(task) => {
-                self.is_household = task.scene.is_some();
-                for robot in &task.team {
-                    self.robot(&robot.name);
-                }
+    /// A resumed team writes the world state again, and may have new objects.
+    fn world(&mut self, facts: Vec<String>) {
+        if !std::mem::replace(&mut self.has_world, true) {
+            self.lacks_start = self.epoch.is_some();
+            if let Some(room) = self.room.take() {
+                self.motion = Some(household::motion(&room, &facts, self.robots.len()));
             }
-            Entry::World { facts, .. } if !self.has_world => {
-                self.has_world = true;
-                self.lacks_start = self.epoch.is_some();
-                if let Some(room) = self.room.take() {
-                    self.motion = Some(household::motion(&room, facts, self.robots.len()));
-                }
-                facts.iter().for_each(|fact| self.resources.start_with_fact(fact, &self.robot_names));
-                self.change(now, &Change { added: facts.clone(), deleted: Vec::new() });
-            }
-            // A resumed team may have new objects.
-            Entry::World { facts, .. } => {
-                self.change(now, &Change { added: facts.clone(), deleted: Vec::new() })
-            }
-            Entry::Epoch { epoch, lost } => self.open_epoch(*epoch, lost),
-            Entry::Phase { phase } => self.enter_phase(phase, line.t),
-            Entry::Started { role, name, restarts, .. } => {
-                self.notes.remove("end");
-                if role == "robot" {
-                    let robot = self.robot(name);
-                    self.robots[robot].absent.set(now, false);
-                    self.robots[robot].removed = None;
-                }
-                if *restarts > 0 {
-                    self.notes.add("started", serde_json::to_value(&line).unwrap_or_default());
-                }
-                self.lifecycle.push(line);
-            }
-            Entry::End { .. } => {
-                self.enter_phase("", line.t);
-                self.lifecycle.push(line);
-            }
-            _ => {}
+            facts.iter().for_each(|fact| self.resources.start_with_fact(fact, &self.robot_names));
+        }
+        self.change(self.steps.now(), &Change { added: facts, deleted: Vec::new() });
+    }
+
+    fn started(&mut self, role: &str, name: &str) {
+        self.notes.remove("end");
+        if role == "robot" {
+            let robot = self.robot(name);
+            self.robots[robot].absent.set(self.steps.now(), false);
+            self.robots[robot].removed = None;
+        }
+    }
+
+    fn mission(&mut self, status: &Value) {
+        self.missions.update(status);
+        if !self.missions.any_open() {
+            self.facts.drop_goals(self.steps.now());
+        } else if let Some(wanted) = self.missions.wanted_after(status) {
+            self.facts.pursue(self.steps.now(), &wanted);
         }
     }
 
@@ -243,12 +260,10 @@ impl Run {
         self.robots.resize_with(self.robot_names.all().len(), Robot::default);
     }
 
-    fn sample(&mut self, entry: StepEntry) {
-        if let StepEntry::Numbers { time, values } = entry {
-            for (term, value) in values {
-                self.resources.start_with_number(&term, value, &self.robot_names);
-                self.numbers.entry(term).or_default().push((time, value));
-            }
+    fn sample(&mut self, time: f64, values: BTreeMap<String, f64>) {
+        for (term, value) in values {
+            self.resources.start_with_number(&term, value, &self.robot_names);
+            self.numbers.entry(term).or_default().push((time, value));
         }
     }
 
@@ -321,37 +336,32 @@ impl Run {
     }
 
     /// Notes the line with its logical time as `at`.
-    fn failure(&mut self, kind: &str, mut line: Value) {
-        // These refusals pass by themselves.
-        if kind == "refused" && ["too_early", "stale_epoch"].iter().any(|cause| line["cause"] == *cause) {
-            return;
-        }
-        let robot =
-            line["robot"].as_str().or(line["name"].as_str()).and_then(|name| self.robot_names.find(name));
-        let at = robot.map_or(self.steps.now(), |robot| self.time_of(robot));
-        line["at"] = at.into();
-        match (kind, robot.map(|robot| &mut self.robots[robot])) {
-            ("lost" | "died", Some(robot)) => {
-                robot.absent.set(at, true);
-                line["steps_done"] = robot.steps_done.into();
-            }
-            ("aborted", Some(robot)) => line["of_loss"] = robot.absent.lasts().into(),
-            _ => {}
-        }
-        self.notes.add(kind, line);
+    fn failure(&mut self, robot: Option<usize>, mut line: Value) {
+        line["at"] = robot.map_or(self.steps.now(), |robot| self.time_of(robot)).into();
+        self.notes.add(line);
     }
 
-    fn happened(&mut self, mut line: Value) {
-        let what = line["what"].as_str().unwrap_or_default().to_owned();
+    /// `name` is that of a robot or of another process.
+    fn loss(&mut self, name: &str, mut line: Value) {
+        let robot = self.robot_names.find(name);
+        if let Some(robot) = robot {
+            let at = self.time_of(robot);
+            self.robots[robot].absent.set(at, true);
+            line["steps_done"] = self.robots[robot].steps_done.into();
+        }
+        self.failure(robot, line);
+    }
+
+    fn happened(&mut self, what: &str, mut line: Value) {
         // A timed literal, `at 150 (…)`, is part of the task.
         if what.starts_with("at ") {
             return;
         }
         let is_absent =
             |name: &&str| self.robot_names.find(name).is_some_and(|r| self.robots[r].absent.lasts());
-        if let Some(robot) = words(&what).1.into_iter().next().filter(is_absent) {
+        if let Some(robot) = words(what).1.into_iter().next().filter(is_absent) {
             line["of_loss"] = robot.into();
         }
-        self.notes.add("happened", line);
+        self.notes.add(line);
     }
 }

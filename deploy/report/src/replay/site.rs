@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use lamma_team::record::internal::MapEntry;
+use lamma_protocol::internal::MapEntry;
 use serde::Serialize;
 
 use super::layout::{Point, distance, layout};

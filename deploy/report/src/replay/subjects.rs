@@ -53,16 +53,16 @@ pub(crate) fn subjects(run: &Run) -> Vec<Subject<'_>> {
 
 #[cfg(test)]
 mod tests {
+    use lamma_protocol::internal::RawLine;
     use serde_json::{Value, json};
 
-    use super::super::log::RawLine;
     use super::*;
 
     fn replayed(lines: impl IntoIterator<Item = Value>) -> Run {
         let mut run = Run::default();
         for mut line in lines {
             (line["t"], line["by"]) = (json!(0), json!("simulator"));
-            run.learn(&RawLine::new(line.to_string().as_bytes()).unwrap()).unwrap();
+            run.learn(&RawLine::new(&line.to_string()).unwrap()).unwrap();
         }
         run
     }

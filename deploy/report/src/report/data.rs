@@ -142,6 +142,7 @@ fn samples(samples: &[(f64, f64)]) -> Vec<(Short, Short)> {
 fn restrictions(run: &Run) -> Vec<Value> {
     let rows = run.restrictions.all().map(|(restriction, from, to)| {
         let mut row = json!(restriction);
+        row["robot"] = json!(restriction.robot);
         row["span"] = json!((Short(from.logical), to.map(|to| Short(to.logical))));
         row["t"] = json!(from.wall_us);
         row["ended"] = json!(to.map(|to| to.wall_us));

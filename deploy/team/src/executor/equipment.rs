@@ -10,7 +10,8 @@ use std::task::Waker;
 use std::thread::JoinHandle;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{DriverError, End, Settings, drive_with_port};
+use lamma_bus::driver::{DriverError, End, drive_typed};
+use lamma_bus::internal::Settings;
 use lamma_coordinator::Team;
 use lamma_protocol::internal::EQUIPMENT;
 use lamma_protocol::status::Session;
@@ -87,7 +88,7 @@ impl EquipmentChannel {
         self.waker.get_or_init(|| bus.waker());
         let mut port = Channels::default();
         port.add(node, self.notices);
-        let end = drive_with_port(&mut [(node, self.machine)], bus, settings, Vec::new(), &mut port);
+        let end = drive_typed(&mut [(node, self.machine)], bus, settings, Vec::new(), Some(&mut port));
         drop(port);
         drop(self.connection);
         end

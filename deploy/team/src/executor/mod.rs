@@ -17,5 +17,5 @@ pub use equipment::EquipmentChannel;
 pub use group::Group;
 #[doc(hidden)]
 pub use ledger::reserve_ledgers;
-pub use port::drive_robots;
+pub use port::{drive_robots, drive_robots_typed};
 pub(crate) use vehicles::Site;

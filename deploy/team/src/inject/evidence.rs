@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use lamma_bus::faulty::Board;
-use lamma_protocol::record::{Entry, Happened, Injected, StepEntry};
+use lamma_protocol::internal::Entry;
+use lamma_protocol::record::{Happened, Injected};
 use serde::{Deserialize, Serialize};
 
 use super::disturbance::action_name;
+use super::run_log::RunLog;
 use super::story::Story;
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Mishap, Point, Trigger};
@@ -46,13 +48,13 @@ pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<
         return Ok(Vec::new());
     }
     // A run may have no record.
-    let story = Story::read(folder, &spec.source.names()).unwrap_or_default();
-    let all = gather(spec, &faults, folder, &story);
+    let story = RunLog::read(folder, &spec.source.names()).unwrap_or_default();
+    let all = gather_typed(spec, &faults, folder, &story);
     for (index, one) in all.iter().enumerate() {
         if !one.landed || matches!(faults.get(index), Some(Fault::World(..)) | None) {
             let (fault, target) = (one.fault.clone(), one.who.clone());
             let (landed, evidence) = (one.landed, one.proof.clone());
-            chronicle.write(&Entry::Injected(Injected { fault, target, landed, evidence }));
+            chronicle.write_typed(&Entry::Injected(Injected { fault, target, landed, evidence }));
         }
     }
     Ok(all)
@@ -60,6 +62,12 @@ pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<
 
 /// What is known of the faults of the run in `folder`, in their order, and then of its slowdowns and rates.
 pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) -> Vec<Evidence> {
+    gather_typed(spec, faults, folder, &story.typed())
+}
+
+/// [`gather`] from typed events.
+#[doc(hidden)]
+pub fn gather_typed(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &RunLog) -> Vec<Evidence> {
     let board = Board::of(folder).ok();
     let name = |node: &str| name_of(spec, node);
     let mut used = BTreeSet::new();
@@ -114,7 +122,7 @@ pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) ->
 }
 
 /// A rate has landed with the first failure of its robots that no other fault has `used`.
-fn failed(spec: &RunSpec, story: &Story, used: &BTreeSet<usize>, failures: &FailureRate) -> Evidence {
+fn failed(spec: &RunSpec, story: &RunLog, used: &BTreeSet<usize>, failures: &FailureRate) -> Evidence {
     let robots = BTreeSet::from_iter(failures.robots(&spec.source.robot_names(), spec.seed));
     let times =
         Vec::from_iter(story.lines.iter().enumerate().filter_map(|(index, line)| match &line.entry {
@@ -135,17 +143,13 @@ fn failed(spec: &RunSpec, story: &Story, used: &BTreeSet<usize>, failures: &Fail
 }
 
 /// A slowdown has landed if one of its robots began a step while it lasted. It has no moment to recover from.
-fn slowed(spec: &RunSpec, story: &Story, slowdown: &Slowdown) -> Evidence {
+fn slowed(spec: &RunSpec, story: &RunLog, slowdown: &Slowdown) -> Evidence {
     let robots = slowdown.robots(&spec.source.robot_names(), spec.seed);
     let mut steps = BTreeSet::new();
     for line in &story.lines {
-        let step = match (&line.entry, line.entry.as_extension()) {
-            (Entry::Applied(step), _) => step.clone(),
-            (_, Some(StepEntry::Begun { step, .. })) => step,
-            _ => continue,
-        };
+        let (Entry::Applied(step) | Entry::Begun { step, .. }) = &line.entry else { continue };
         if robots.contains(&step.robot.as_str()) && slowdown.covers(step.start) {
-            steps.insert((step.robot, step.epoch, step.step));
+            steps.insert((&step.robot, step.epoch, step.step));
         }
     }
     let (who, factor) = (robots.join(", "), slowdown.factor);
@@ -166,7 +170,7 @@ fn slowed(spec: &RunSpec, story: &Story, slowdown: &Slowdown) -> Evidence {
 
 /// When a mishap happened, and what the simulator says of it; or why it did not. A line is `used` for one fault only.
 fn happened(
-    story: &Story,
+    story: &RunLog,
     used: &mut BTreeSet<usize>,
     id: u32,
     robot: &str,

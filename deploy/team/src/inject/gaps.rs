@@ -5,9 +5,9 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lamma_protocol::internal::Request;
+use lamma_protocol::internal::{Entry, Line, Request};
 use lamma_protocol::message::Grant;
-use lamma_protocol::record::{Applied, Entry, Line, StepEntry};
+use lamma_protocol::record::{self, Applied};
 use serde::Deserialize;
 
 /// The bytes before the record in a line of the journal: a checksum and a space.
@@ -30,7 +30,14 @@ struct Head {
 pub type Unrecorded = BTreeSet<(String, u64, u32)>;
 
 /// Puts what is missing into `lines`, where it belongs. `began_us` is when the record began, in microseconds since 1970.
-pub fn fill(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us: u64) -> Unrecorded {
+pub fn fill(lines: &mut Vec<record::Line>, folder: &Path, team: &[&str], began_us: u64) -> Unrecorded {
+    let mut typed = lines.drain(..).map(Line::from).collect();
+    let missing = fill_typed(&mut typed, folder, team, began_us);
+    lines.extend(typed.into_iter().map(record::Line::from));
+    missing
+}
+
+pub(super) fn fill_typed(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us: u64) -> Unrecorded {
     let text = std::fs::read_to_string(folder.join("journal").join("simulator.jsonl")).unwrap_or_default();
     let mut records = text.lines().filter_map(|line| line.get(CHECKSUM..));
     let head: Option<Head> = records.next().and_then(|head| serde_json::from_str(head).ok());
@@ -74,14 +81,11 @@ pub fn fill(lines: &mut Vec<Line>, folder: &Path, team: &[&str], began_us: u64) 
 
 fn key_of(entry: &Entry) -> Option<(String, u64, u32)> {
     match entry {
-        Entry::Applied(applied) => Some((applied.robot.clone(), applied.epoch, applied.step)),
+        Entry::Applied(step) | Entry::Begun { step, .. } => Some((step.robot.clone(), step.epoch, step.step)),
         Entry::Refused(refused) if matches!(refused.cause.as_str(), "precondition" | "not_allowed") => {
             Some((refused.robot.clone(), refused.epoch, refused.step))
         }
         Entry::Epoch { epoch, .. } => Some((String::new(), *epoch, 0)),
-        other => match other.as_extension()? {
-            StepEntry::Begun { step, .. } => Some((step.robot, step.epoch, step.step)),
-            _ => None,
-        },
+        _ => None,
     }
 }

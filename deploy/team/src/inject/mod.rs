@@ -8,6 +8,7 @@ pub mod evidence;
 pub mod gaps;
 pub mod model;
 mod relocation;
+pub(crate) mod run_log;
 pub mod schedule;
 pub mod sequencer;
 pub mod stage;
@@ -18,4 +19,5 @@ pub mod wake;
 #[doc(hidden)]
 pub mod internal {
     pub use super::arrivals::Arrivals;
+    pub use super::run_log::RunLog;
 }

@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use lamma_bus::Bus;
 use lamma_bus::faulty::{Board, Grip, Harm, Landing, Life, Plan, StagedBus, Trap, When};
+use lamma_protocol::internal::Entry;
 
 use lamma_protocol::Node;
-use lamma_protocol::record::{Entry, Injected};
+use lamma_protocol::record::Injected;
 
 use super::evidence::name_of;
 use super::schedule::ScheduleTap;
@@ -59,7 +60,7 @@ pub fn staged<B: Bus>(
         let fault = faults.get(landing.fault as usize - 1).map(ToString::to_string).unwrap_or_default();
         let (target, evidence) = (Some(who.clone()), landing.what.clone());
         if let Some(pen) = &pen {
-            pen.write(&who, &Entry::Injected(Injected { fault, target, landed: true, evidence }));
+            pen.write_typed(&who, &Entry::Injected(Injected { fault, target, landed: true, evidence }));
         }
     };
     let always = always.unwrap_or_default();

@@ -1,14 +1,16 @@
 //! The launcher's own lines: the task, who was started, who died, and the end.
 
-use std::fs::{File, OpenOptions};
-use std::io::{BufRead, BufReader, Write};
+use std::collections::VecDeque;
+use std::fs::OpenOptions;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use lamma_coordinator::result::{Deviation, RunResult};
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Entry, RawLine};
 use serde::Serialize;
 
-use super::pen::{FILE, Pen};
+use super::pen::Pen;
+use super::reader::LogReader;
 use super::{map, opening};
 use crate::run::folder::log_file;
 use crate::run::spec::RunSpec;
@@ -40,12 +42,12 @@ impl Chronicle {
     /// Begins the record, unless the run has none, with what the run is about.
     pub fn begin(spec: &RunSpec, world: &World, bus: &str, folder: &Path) -> Chronicle {
         let chronicle = Chronicle::of(spec, folder);
-        chronicle.write(&opening::task(spec, bus));
+        chronicle.write_typed(&opening::task(spec, bus));
         if let Some(room) = opening::room(world) {
-            chronicle.write(&room);
+            chronicle.write_typed(&room);
         }
         if let Some(map) = chronicle.pen.as_ref().and_then(|_| map::entry(&spec.source, world)) {
-            chronicle.write(&map);
+            chronicle.write_typed(&map);
         }
         chronicle
     }
@@ -60,9 +62,13 @@ impl Chronicle {
     }
 
     /// A line, if there is a record.
-    pub fn write(&self, entry: &Entry) {
+    pub fn write(&self, entry: &lamma_protocol::record::Entry) {
+        self.write_typed(&entry.clone().into());
+    }
+
+    pub(crate) fn write_typed(&self, entry: &Entry) {
         if let Some(pen) = &self.pen {
-            pen.write("launcher", entry);
+            pen.write_typed("launcher", entry);
         }
     }
 
@@ -70,42 +76,46 @@ impl Chronicle {
     pub fn started(&self, processes: &[ProcessRecord]) {
         for ProcessRecord { role, name, pid, restarts } in processes {
             let (role, name) = ((*role).to_string(), name.clone());
-            self.write(&Entry::Started { role, name, pid: *pid, restarts: *restarts });
+            self.write_typed(&Entry::Started { role, name, pid: *pid, restarts: *restarts });
         }
     }
 
     /// A process has ended too early: its log gets the last that it wrote into the record.
     pub fn died(&self, name: &str, how: &str) {
-        self.write(&Entry::Died { name: name.into(), how: how.into() });
-        let last = last_lines(&self.folder.join(FILE), name);
+        self.write_typed(&Entry::Died { name: name.into(), how: how.into() });
+        let last = last_lines(&self.folder, name);
         let log = OpenOptions::new().create(true).append(true).open(log_file(&self.folder, name));
         // A log that cannot be written is no reason to end the run.
         if let Ok(mut log) = log {
             let _ = writeln!(log, "{name} {how}; its last events:");
-            last.iter().for_each(|line| drop(writeln!(log, "  {line}")));
+            last.iter().for_each(|line| drop(writeln!(log, "  {}", line.text())));
         }
     }
 
     /// A robot is no longer part of a standing team.
     pub(crate) fn removed(&self, name: &str) {
-        self.write(&Entry::extension(&serde_json::json!({"kind": "removed", "name": name})));
+        self.write_typed(&Entry::Removed { name: name.into() });
     }
 
     pub(crate) fn deviation(&self, Deviation { code, text, .. }: &Deviation) {
-        self.write(&Entry::extension(&serde_json::json!({"kind": "deviation", "code": code, "text": text})));
+        self.write_typed(&Entry::Deviation { code: code.to_string(), text: text.clone() });
     }
 
     /// The run is over.
     pub fn end(&self, result: &RunResult) {
         let outcome = result.outcome.name().to_string();
-        self.write(&Entry::End { outcome, reason: result.reason.clone() });
+        self.write_typed(&Entry::End { outcome, reason: result.reason.clone() });
     }
 }
 
-fn last_lines(record: &Path, by: &str) -> Vec<String> {
-    let Ok(file) = File::open(record) else { return Vec::new() };
-    let author = format!("\"by\":{}", serde_json::Value::from(by));
-    let own = |line: &String| line.split(',').nth(1) == Some(&author);
-    let mut lines: Vec<String> = BufReader::new(file).lines().map_while(Result::ok).filter(own).collect();
-    lines.split_off(lines.len().saturating_sub(LAST_WORDS))
+fn last_lines(folder: &Path, by: &str) -> VecDeque<RawLine> {
+    let mut last = VecDeque::new();
+    let lines = LogReader::open(folder).into_iter().flatten().map_while(Result::ok);
+    for line in lines.filter(|line| *line.by == *by) {
+        if last.len() == LAST_WORDS {
+            last.pop_front();
+        }
+        last.push_back(line);
+    }
+    last
 }

@@ -3,55 +3,56 @@
 //! A process journals a change, publishes it, and only then writes it to the event log. A restarted simulator therefore
 //! derives the entries from its journal again, and appends those that the log lacks.
 
-use std::fs::File;
-use std::io::{BufRead, BufReader};
 use std::path::Path;
 
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Entry, RawLine};
 use lamma_simulator::internal::LogEntry;
 
-use super::pen::FILE;
+use super::reader::LogReader;
 
-/// What precedes the entry's own fields in a line of the simulator.
-const AUTHOR: &str = ",\"by\":\"simulator\",";
-/// The kinds of entry that occur only once with the same content.
-const LANDMARKS: [&str; 4] = ["epoch", "begun", "applied", "aborted"];
+/// Lines are parsed from the end, and only once so many have gathered, so that a long log does not delay the restart.
+const BATCH: usize = 1_024;
 
-/// The end of what the simulator has written, each entry as the text of its fields.
-#[derive(Default)]
+/// The end of what the simulator has written.
 pub(crate) struct LoggedTail {
-    /// The last entry of one of the [`LANDMARKS`].
-    landmark: Option<String>,
-    later: Vec<String>,
+    /// The last entry that [`is_landmark`].
+    landmark: Option<Entry>,
+    later: Vec<Entry>,
 }
 
-fn is_landmark(fields: &str) -> bool {
-    let kind = fields.strip_prefix("\"kind\":\"").and_then(|rest| rest.split('"').next());
-    kind.is_some_and(|kind| LANDMARKS.contains(&kind))
+/// Whether an entry of this kind occurs only once with the same content.
+fn is_landmark(entry: &Entry) -> bool {
+    matches!(entry, Entry::Epoch { .. } | Entry::Begun { .. } | Entry::Applied(_) | Entry::Aborted { .. })
 }
 
-/// Texts are compared, since a number that is read back may differ in its last bit.
-fn fields(entry: &Entry) -> String {
-    serde_json::to_string(entry).map(|json| json[1..].to_owned()).unwrap_or_default()
+fn drop_before_last_landmark(lines: &mut Vec<RawLine>) {
+    let last = lines.iter().rposition(|line| line.entry().is_some_and(|entry| is_landmark(&entry)));
+    lines.drain(..last.unwrap_or(0));
+}
+
+/// `entry` is written and read back first, which may change the last bit of a number.
+fn is_logged_as(entry: &Entry, logged: &Entry) -> bool {
+    let json = serde_json::to_string(entry).and_then(|text| serde_json::from_str(&text));
+    json.is_ok_and(|json| Entry::from_json(&json).as_ref() == Some(logged))
 }
 
 impl LoggedTail {
     /// Reads the event log in a run's folder.
     pub fn read(folder: &Path) -> std::io::Result<LoggedTail> {
-        let mut tail = LoggedTail::default();
-        for line in BufReader::new(File::open(folder.join(FILE))?).split(b'\n') {
-            tail.add(&String::from_utf8_lossy(&line?));
+        let (mut lines, mut limit) = (Vec::new(), BATCH);
+        for line in LogReader::open(folder)? {
+            let line = line?;
+            if &*line.by == "simulator" {
+                lines.push(line);
+            }
+            if lines.len() == limit {
+                drop_before_last_landmark(&mut lines);
+                limit = BATCH + 2 * lines.len();
+            }
         }
-        Ok(tail)
-    }
-
-    fn add(&mut self, line: &str) {
-        let Some(fields) = line.find(',').and_then(|at| line[at..].strip_prefix(AUTHOR)) else { return };
-        if is_landmark(fields) {
-            *self = LoggedTail { landmark: Some(fields.to_owned()), later: Vec::new() };
-        } else {
-            self.later.push(fields.to_owned());
-        }
+        drop_before_last_landmark(&mut lines);
+        let mut entries = lines.iter().filter_map(RawLine::entry).peekable();
+        Ok(LoggedTail { landmark: entries.next_if(is_landmark), later: entries.collect() })
     }
 
     /// Whether the log ends somewhere among these entries.
@@ -61,7 +62,7 @@ impl LoggedTail {
 
     fn after_landmark(&self, entries: &[LogEntry]) -> Option<usize> {
         let landmark = self.landmark.as_ref()?;
-        Some(entries.iter().rposition(|(_, entry)| fields(entry) == *landmark)? + 1)
+        Some(entries.iter().rposition(|(_, entry)| is_logged_as(entry, landmark))? + 1)
     }
 
     /// The entries that follow the last one in the log. `entries` must reach back to it.
@@ -72,8 +73,8 @@ impl LoggedTail {
             None => return Vec::new(),
         };
         // The log also has refusals that pass by themselves, which are not journalled.
-        for line in &self.later {
-            logged += usize::from(entries.get(logged).is_some_and(|(_, entry)| fields(entry) == *line));
+        for later in &self.later {
+            logged += usize::from(entries.get(logged).is_some_and(|(_, entry)| is_logged_as(entry, later)));
         }
         entries.split_off(logged)
     }
@@ -84,6 +85,7 @@ mod tests {
     use lamma_protocol::Tick;
 
     use super::*;
+    use crate::record::{FILE, line_text};
 
     #[test]
     fn only_what_follows_the_last_logged_entry_is_missing() {
@@ -91,13 +93,16 @@ mod tests {
         let epoch = |epoch| Entry::Epoch { epoch, lost: Vec::new() };
         let all = [note("a"), epoch(1), note("a"), epoch(2), note("a"), note("b"), epoch(3)];
         let entries = Vec::from_iter(all.iter().map(|entry| (Tick(0), Box::new(entry.clone()))));
+        let folder = tempfile::tempdir().unwrap();
         for logged in 0..=all.len() {
-            let mut tail = LoggedTail::default();
+            let mut text = String::new();
             for entry in &all[..logged] {
-                tail.add(&format!("{{\"t\":1{AUTHOR}{}", fields(entry)));
-                tail.add(&format!("{{\"t\":1{AUTHOR}{}", fields(&note("not journalled"))));
-                tail.add(&format!("{{\"t\":1,\"by\":\"coordinator\",{}", fields(&epoch(3))));
+                text += &line_text(1, "simulator", entry).unwrap();
+                text += &line_text(1, "simulator", &note("not journalled")).unwrap().repeat(BATCH / 3);
+                text += &line_text(1, "coordinator", &epoch(3)).unwrap();
             }
+            std::fs::write(folder.path().join(FILE), text).unwrap();
+            let tail = LoggedTail::read(folder.path()).unwrap();
             assert_eq!(tail.missing(entries.clone()), entries[logged..], "{logged}");
         }
     }

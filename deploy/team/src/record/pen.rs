@@ -1,33 +1,33 @@
 //! The writer of a run's event log (the *record*). Each process of the run appends to the same file through a `Pen`.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, Write};
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use lamma_bus::driver::Sink;
-use lamma_protocol::record::{Begin, Clock, Entry, Line, VERSION};
+use lamma_bus::internal;
+use lamma_protocol::internal::Entry;
+use lamma_protocol::record::{self, Begin, Clock, VERSION};
 use lamma_protocol::{Node, Tick};
 use serde::Serialize;
 
 use super::clock;
 use super::modules::folder::remove_calls;
+use super::reader::{FILE, LogReader};
 use crate::manifest::is_standing;
 use crate::run::spec::RunSpec;
 use crate::run::storage::note_failed_write;
 
-/// The record's name in the folder of a run.
-pub const FILE: &str = "record.jsonl";
-
-/// A [`Line`] with borrowed fields, for serialising.
+/// A line with borrowed fields, for serialising.
 #[derive(Serialize)]
-struct Written<'e> {
+struct Written<'e, E> {
     t: u64,
     by: &'e str,
     #[serde(flatten)]
-    entry: &'e Entry,
+    entry: &'e E,
 }
 
 /// Appends whole lines to the record, by one `write` to a file opened for appending: the lines of many processes do
@@ -59,7 +59,7 @@ impl Pen {
     /// Opens the record of the run in `folder`; the first to come begins it. A run goes on without its record where
     /// that cannot be written.
     pub fn open(folder: &Path, run: &str) -> Option<Pen> {
-        let pen = Pen::try_open(&folder.join(FILE), run);
+        let pen = Pen::try_open(folder, run);
         if pen.is_err() {
             note_failed_write(folder);
         }
@@ -67,15 +67,15 @@ impl Pen {
             .ok()
     }
 
-    fn try_open(path: &Path, run: &str) -> io::Result<Pen> {
-        let now = clock::now();
+    fn try_open(folder: &Path, run: &str) -> io::Result<Pen> {
+        let (path, now) = (&folder.join(FILE), clock::now());
         let zero = match begin(path, run, &now) {
             Ok(()) => now.clone(),
-            Err(e) if e.kind() == io::ErrorKind::AlreadyExists => beginning(path)?.clock,
+            Err(e) if e.kind() == io::ErrorKind::AlreadyExists => beginning(folder)?.clock,
             Err(e) => return Err(e),
         };
         let file = OpenOptions::new().append(true).open(path)?;
-        let is_rotated = path.parent().is_some_and(is_standing);
+        let is_rotated = is_standing(folder);
         let pen = Pen {
             kept_open: (!is_rotated).then(|| Arc::new(file)),
             path: std::path::absolute(path)?.into(),
@@ -96,13 +96,17 @@ impl Pen {
     }
 
     /// Writes down what has happened now.
-    pub fn write(&self, by: &str, entry: &Entry) {
+    pub fn write(&self, by: &str, entry: &record::Entry) {
+        self.write_typed(by, &entry.clone().into());
+    }
+
+    pub(crate) fn write_typed(&self, by: &str, entry: &Entry) {
         let mut text = Vec::new();
         self.line(&mut text, self.now(), by, entry);
         self.append(None, &text);
     }
 
-    fn line(&self, text: &mut Vec<u8>, t: u64, by: &str, entry: &Entry) {
+    fn line(&self, text: &mut Vec<u8>, t: u64, by: &str, entry: &impl Serialize) {
         let start = text.len();
         // Not as a `Line`: a large team writes tens of thousands a second, and each entry would be copied.
         if let Err(error) = serde_json::to_writer(&mut *text, &Written { t, by, entry }) {
@@ -138,16 +142,25 @@ impl Pen {
     /// The sink to which an event loop hands the log entries of its state machines. `start` is when the loop's tick 0
     /// was, and `team` has the names of the robots.
     pub fn sink(self, start: Instant, team: Vec<String>) -> Sink<'static> {
-        self.sink_from(start, 0, team)
+        Box::new(self.writer::<record::Entry>(start, 0, team))
     }
 
-    /// As [`Pen::sink`], with the names of only some robots, which begin at the index `first` in the team.
+    /// As [`Pen::sink`], for typed events. The names are those of the robots from the index `first` in the team.
     #[doc(hidden)]
-    pub fn sink_from(self, start: Instant, first: usize, names: Vec<String>) -> Sink<'static> {
+    pub fn sink_typed(self, start: Instant, first: usize, names: Vec<String>) -> internal::Sink<'static> {
+        Box::new(self.writer::<Entry>(start, first, names))
+    }
+
+    fn writer<E: Serialize>(
+        self,
+        start: Instant,
+        first: usize,
+        names: Vec<String>,
+    ) -> impl FnMut(&[(Tick, Node, Box<E>)]) {
         // A standing team's journals are older than its record, so tick 0 may lie before time 0.
         let (time, tick) = (self.now(), u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX));
         let mut text = Vec::new();
-        Box::new(move |entries: &[(Tick, Node, Box<Entry>)]| {
+        move |entries| {
             text.clear();
             for (at, node, entry) in entries {
                 let by = match node {
@@ -162,7 +175,7 @@ impl Pen {
                 self.line(&mut text, (time + at.0).saturating_sub(tick), by, entry);
             }
             self.append(self.kept_open.as_deref(), &text);
-        })
+        }
     }
 }
 
@@ -185,9 +198,7 @@ fn begin(path: &Path, run: &str, now: &Clock) -> io::Result<()> {
         run: run.into(),
         clock: now.clone(),
     };
-    let line = Line { t: 0, by: "launcher".into(), entry: Entry::Begin(begin) };
-    let mut text = serde_json::to_string(&line)?;
-    text.push('\n');
+    let text = line_text(0, "launcher", &Entry::Begin(begin))?;
     // Processes that were started by hand may come at the same moment: none sees a file without its first line.
     let own = path.with_extension(format!("{}.new", std::process::id()));
     std::fs::write(&own, text)?;
@@ -197,13 +208,16 @@ fn begin(path: &Path, run: &str, now: &Clock) -> io::Result<()> {
 }
 
 /// The first line.
-fn beginning(path: &Path) -> io::Result<Begin> {
-    let mut first = String::new();
-    BufReader::new(File::open(path)?).read_line(&mut first)?;
-    match serde_json::from_str(&first) {
-        Ok(Line { entry: Entry::Begin(begin), .. }) => Ok(begin),
+fn beginning(folder: &Path) -> io::Result<Begin> {
+    match LogReader::open(folder)?.next_json()?.as_ref().and_then(Entry::from_json) {
+        Some(Entry::Begin(begin)) => Ok(begin),
         _ => Err(io::Error::new(io::ErrorKind::InvalidData, "the first line is not a `begin` event")),
     }
+}
+
+/// An event as a line of the log, with its line break.
+pub(crate) fn line_text(t: u64, by: &str, entry: &Entry) -> io::Result<String> {
+    Ok(serde_json::to_string(&Written { t, by, entry })? + "\n")
 }
 
 #[test]
@@ -217,7 +231,7 @@ fn only_a_standing_teams_event_loops_follow_a_new_file() {
         let mut sink = Pen::open(folder.path(), "run").unwrap().sink(Instant::now(), Vec::new());
         std::fs::rename(&record, &earlier).unwrap();
         File::create(&record).unwrap();
-        sink(&[(Tick(0), Node::Simulator, Box::new(Entry::Note { text: "afterwards".into() }))]);
+        sink(&[(Tick(0), Node::Simulator, Box::new(record::Entry::Note { text: "afterwards".into() }))]);
         let text = std::fs::read_to_string(if is_rotated { record } else { earlier }).unwrap();
         assert!(text.contains("afterwards"), "{text}");
     }

@@ -8,7 +8,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{Settings, Worker, drive_with_port};
+use lamma_bus::driver::{Worker, drive_typed};
+use lamma_bus::internal::Settings;
 use lamma_coordinator::decompose::{Instruction, interpret_in_household};
 use lamma_coordinator::standing::internal::{
     IDLE_ROBOT, IdleRule, NoRule, ReadTurn, RuleMeaning, RuleReading, Rules, SPOKEN_UNIT, TurnReader,
@@ -41,6 +42,18 @@ const WORKERS: usize = 5;
 
 /// Runs the coordinator and its control socket until the team goes down.
 pub fn coordinate(
+    team: TeamDir,
+    spec: &RunSpec,
+    kept: Kept,
+    bus: &mut dyn Bus,
+    settings: lamma_bus::driver::Settings<'_, StandingDone>,
+) -> Result<(), Failure> {
+    coordinate_typed(team, spec, kept, bus, settings.into())
+}
+
+/// [`coordinate`] with a sink for typed events.
+#[doc(hidden)]
+pub fn coordinate_typed(
     team: TeamDir,
     spec: &RunSpec,
     kept: Kept,
@@ -92,12 +105,12 @@ pub fn coordinate(
         ControlPort::open(team, &machine, present).map_err(|e| Failure::io("open", &socket, &e))?;
     drop(kept.records);
     let settings = Settings { journal: Some(kept.journal), ..settings };
-    drive_with_port(
+    drive_typed(
         &mut [(Node::Coordinator, machine)],
         bus,
         settings,
         (0..WORKERS + parallel_readings(&spec.lm)).map(|_| worker()).collect(),
-        &mut port,
+        Some(&mut port),
     )
     .map(drop)
     .map_err(Failure::fault)

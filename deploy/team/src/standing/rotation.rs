@@ -2,32 +2,32 @@
 //! with the lines that still hold from the file before, such as the open missions, and with the world state.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader};
 use std::path::Path;
+use std::{fs, io};
 
-use lamma_coordinator::standing::State;
-use lamma_protocol::record::StepEntry;
-use serde::Deserialize;
-use serde_json::json;
+use lamma_coordinator::standing::MissionStatus;
+use lamma_protocol::internal::{Entry, RawLine};
+use lamma_protocol::record::Change;
 
-use crate::record::FILE;
+use crate::record::{FILE, LogReader, line_text, rotated_file};
 
 /// The number of rotated files that are kept.
 const KEPT: u32 = 4;
 
-/// What rotation needs of a line of any kind.
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Line {
-    t: u64,
-    kind: String,
-    #[serde(alias = "id")]
-    name: String,
-    state: Option<State>,
-    facts: BTreeSet<String>,
-    added: Vec<String>,
-    deleted: Vec<String>,
+/// What a line is about, if it holds until a later line about the same replaces it.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Subject {
+    Begin,
+    Task,
+    Room,
+    Map,
+    Understood,
+    Plan,
+    Epoch,
+    Phase,
+    Restrictions,
+    Process(String),
+    Mission(String),
 }
 
 /// What the `truth` and `belief` lines have led to.
@@ -40,22 +40,109 @@ struct HiddenState {
     unknown: BTreeSet<String>,
 }
 
-impl HiddenState {
-    fn believe(&mut self, line: &[u8]) {
-        if let Ok(StepEntry::Belief { time, change, unknown, known }) = serde_json::from_slice(line) {
-            self.time = time;
-            apply(&mut self.believed, &change.deleted, change.added);
-            apply(&mut self.unknown, &known, unknown);
+/// What still holds at the end of the lines so far.
+#[derive(Default)]
+struct Summary {
+    /// Each with its number in the file.
+    lasting: BTreeMap<Subject, (usize, RawLine)>,
+    facts: BTreeSet<String>,
+    hidden: Option<HiddenState>,
+    now: u64,
+}
+
+impl Summary {
+    fn learn(&mut self, number: usize, line: RawLine) {
+        let Some(entry) = line.entry() else { return };
+        self.now = self.now.max(line.t);
+        let keep = |subject| drop(self.lasting.insert(subject, (number, line)));
+        match entry {
+            Entry::Begin(_) => keep(Subject::Begin),
+            Entry::Task(_) => keep(Subject::Task),
+            Entry::Room(_) => keep(Subject::Room),
+            Entry::Map(_) => keep(Subject::Map),
+            Entry::Understood(_) => keep(Subject::Understood),
+            Entry::Plan(_) => keep(Subject::Plan),
+            Entry::Epoch { .. } => keep(Subject::Epoch),
+            Entry::Phase { .. } => keep(Subject::Phase),
+            Entry::Restrictions { .. } => keep(Subject::Restrictions),
+            Entry::Started { name, .. } => keep(Subject::Process(name)),
+            Entry::Removed { name } => drop(self.lasting.remove(&Subject::Process(name))),
+            Entry::Mission(status) => {
+                let Some(MissionStatus { submission, state, .. }) = status.read() else { return };
+                if state.is_final() {
+                    self.lasting.remove(&Subject::Mission(submission.id));
+                } else {
+                    keep(Subject::Mission(submission.id));
+                }
+            }
+            Entry::World { facts, .. } => self.facts = BTreeSet::from_iter(facts),
+            Entry::Truth { facts } => {
+                self.hidden =
+                    Some(HiddenState { truth: BTreeSet::from_iter(facts), ..HiddenState::default() });
+            }
+            Entry::Belief { time, change, unknown, known } => {
+                let hidden = self.hidden.get_or_insert_default();
+                hidden.time = time;
+                apply(&mut hidden.believed, &change.deleted, change.added);
+                apply(&mut hidden.unknown, &known, unknown);
+            }
+            Entry::Begun { step, .. } | Entry::Applied(step) | Entry::Aborted { step, .. } => {
+                self.change(step.change)
+            }
+            Entry::Happened(event) => self.change(event.change),
+            Entry::Observed { change, .. } | Entry::WorldEnd(change) => self.change(change),
+            // Every kind is named, so that a new one is not forgotten here.
+            Entry::Arrived { .. }
+            | Entry::Awarded(_)
+            | Entry::Custom(_)
+            | Entry::Deviation { .. }
+            | Entry::Died { .. }
+            | Entry::End { .. }
+            | Entry::Fault { .. }
+            | Entry::Heard { .. }
+            | Entry::InDoubt { .. }
+            | Entry::Injected(_)
+            | Entry::Lost { .. }
+            | Entry::Metrics(_)
+            | Entry::Model(_)
+            | Entry::Note { .. }
+            | Entry::Numbers { .. }
+            | Entry::Ordered { .. }
+            | Entry::Outcome(_)
+            | Entry::Planned { .. }
+            | Entry::Progress { .. }
+            | Entry::ReadBack { .. }
+            | Entry::Refused(_)
+            | Entry::Replanned { .. }
+            | Entry::Requested { .. }
+            | Entry::Stage(_)
+            | Entry::TimedLiterals { .. }
+            | Entry::Unknown => {}
         }
     }
 
-    fn lines(&self, now: u64) -> String {
-        let truth = json!({"t": now, "by": "simulator", "kind": "truth", "facts": self.truth});
-        let belief = json!({
-            "t": now, "by": "simulator", "kind": "belief", "time": self.time, "added": self.believed,
-            "unknown": self.unknown, "known": [],
-        });
-        format!("{truth}\n{belief}\n")
+    fn change(&mut self, change: Change) {
+        if let Some(hidden) = &mut self.hidden {
+            apply(&mut hidden.truth, &change.deleted, Vec::new());
+        }
+        apply(&mut self.facts, &change.deleted, change.added);
+    }
+
+    /// The first lines of the next file. The world state is the last of them.
+    fn into_text(self) -> io::Result<String> {
+        let lasting: BTreeMap<usize, RawLine> = self.lasting.into_values().collect();
+        let mut text: String = lasting.values().flat_map(|line| [line.text(), "\n"]).collect();
+        let mut state = Vec::new();
+        if let Some(HiddenState { truth, time, believed, unknown }) = self.hidden {
+            let change = Change { added: Vec::from_iter(believed), deleted: Vec::new() };
+            state.push(Entry::Truth { facts: Vec::from_iter(truth) });
+            state.push(Entry::Belief { time, change, unknown: Vec::from_iter(unknown), known: Vec::new() });
+        }
+        state.push(Entry::World { facts: Vec::from_iter(self.facts), left_out: 0 });
+        for entry in &state {
+            text += &line_text(self.now, "simulator", entry)?;
+        }
+        Ok(text)
     }
 }
 
@@ -73,9 +160,12 @@ pub(super) fn rotate(folder: &Path, limit: u64) -> io::Result<Option<u64>> {
     if record.metadata()?.len() <= limit {
         return Ok(None);
     }
-    let (new, numbered) =
-        (record.with_extension("new"), |n: u32| record.with_extension(format!("{n}.jsonl")));
-    let lines = opening(File::open(&record)?)?;
+    let (new, numbered) = (record.with_extension("new"), |n: u32| rotated_file(&record, n));
+    let mut summary = Summary::default();
+    for (number, line) in LogReader::open(folder)?.enumerate() {
+        summary.learn(number, line?);
+    }
+    let lines = summary.into_text()?;
     fs::write(&new, &lines)?;
     for n in (1..KEPT).rev().filter(|n| numbered(*n).exists()) {
         fs::rename(numbered(n), numbered(n + 1))?;
@@ -86,43 +176,9 @@ pub(super) fn rotate(folder: &Path, limit: u64) -> io::Result<Option<u64>> {
     Ok(Some(lines.len() as u64))
 }
 
-/// The lines that still hold at the end of a record, and the facts there.
-fn opening(record: File) -> io::Result<String> {
-    let (mut lasting, mut facts, mut now) = (BTreeMap::new(), BTreeSet::new(), 0);
-    let mut hidden: Option<HiddenState> = None;
-    for (number, text) in BufReader::new(record).split(b'\n').enumerate() {
-        let text = text?;
-        let Ok(line) = serde_json::from_slice::<Line>(&text) else { continue };
-        now = now.max(line.t);
-        match line.kind.as_str() {
-            "mission" if line.state.is_some_and(State::is_final) => {
-                drop(lasting.remove(&(line.kind, line.name)))
-            }
-            "begin" | "task" | "room" | "map" | "started" | "mission" | "understood" | "plan" | "epoch"
-            | "phase" | "restrictions" => {
-                lasting.insert((line.kind, line.name), (number, text));
-            }
-            "removed" => drop(lasting.remove(&("started".into(), line.name))),
-            "world" => facts = line.facts,
-            "truth" => hidden = Some(HiddenState { truth: line.facts, ..HiddenState::default() }),
-            "belief" => hidden.get_or_insert_default().believe(&text),
-            _ => {
-                if let Some(hidden) = &mut hidden {
-                    apply(&mut hidden.truth, &line.deleted, Vec::new());
-                }
-                apply(&mut facts, &line.deleted, line.added);
-            }
-        }
-    }
-    let lines: BTreeMap<usize, Vec<u8>> = lasting.into_values().collect();
-    let lines: String = lines.values().map(|line| String::from_utf8_lossy(line) + "\n").collect();
-    let hidden = hidden.map(|hidden| hidden.lines(now)).unwrap_or_default();
-    Ok(format!("{lines}{hidden}{}\n", json!({"t": now, "by": "simulator", "kind": "world", "facts": facts})))
-}
-
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::record::Entry;
+    use serde_json::{Value, json};
 
     use super::*;
     use crate::record::Pen;
@@ -136,18 +192,17 @@ mod tests {
             json!({"kind": "truth", "facts": ["(at b)", "(clear)", "(gone)"]}),
             json!({"kind": "belief", "time": 0, "added": ["(at a)"], "unknown": ["(at a)", "(clear)"], "known": []}),
             json!({"kind": "belief", "time": 2, "added": ["(at c)"], "deleted": ["(at a)"], "unknown": [], "known": ["(at a)"]}),
-            json!({"kind": "observed", "deleted": ["(gone)"]}),
+            json!({"kind": "observed", "source": "operator", "deleted": ["(gone)"]}),
         ] {
-            pen.write("test", &Entry::extension(&line));
+            pen.write_typed("test", &Entry::from_json(&line).unwrap());
         }
         (0..2).for_each(|_| assert!(rotate(folder.path(), 0).unwrap().is_some()));
         let text = fs::read_to_string(folder.path().join(FILE)).unwrap();
-        let lines = Vec::from_iter(text.lines().map(|line| serde_json::from_str::<Line>(line).unwrap()));
+        let lines = Vec::from_iter(text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap()));
         let [_, truth, belief, world] = &lines[..] else { panic!("{text}") };
-        assert_eq!(Vec::from_iter(&truth.facts), ["(at b)", "(clear)"]);
-        assert_eq!(belief.added, ["(at c)"]);
-        assert!(text.contains(r#""unknown":["(clear)"]"#), "{text}");
-        assert_eq!(Vec::from_iter(&world.facts), ["(at b)"]);
+        assert_eq!(truth["facts"], json!(["(at b)", "(clear)"]));
+        assert_eq!((&belief["added"], &belief["unknown"]), (&json!(["(at c)"]), &json!(["(clear)"])));
+        assert_eq!(world["facts"], json!(["(at b)"]));
     }
 
     #[test]
@@ -156,19 +211,19 @@ mod tests {
         let pen = Pen::open(folder.path(), "run").unwrap();
         for line in [
             json!({"kind": "world", "facts": ["(old)"]}),
-            json!({"kind": "mission", "id": "over", "state": "queued"}),
-            json!({"kind": "mission", "id": "open", "state": "queued"}),
-            json!({"kind": "applied", "added": ["(new)"], "deleted": ["(old)"]}),
-            json!({"kind": "mission", "id": "over", "state": "done"}),
+            json!({"kind": "mission", "goal": "(new)", "robots": [], "id": "over", "state": "queued"}),
+            json!({"kind": "mission", "goal": "(new)", "robots": [], "id": "open", "state": "queued"}),
+            json!({"kind": "happened", "what": "it", "added": ["(new)"], "deleted": ["(old)"]}),
+            json!({"kind": "mission", "goal": "(new)", "robots": [], "id": "over", "state": "done"}),
             json!({"kind": "restrictions", "restrictions": []}),
-            json!({"kind": "restrictions", "restrictions": [{"cause": "closed"}]}),
-            json!({"kind": "started", "name": "r9"}),
+            json!({"kind": "restrictions", "restrictions": [{"cause": "closed", "text": ""}]}),
+            json!({"kind": "started", "role": "robot", "name": "r9", "pid": 1}),
             json!({"kind": "removed", "name": "r9"}),
         ] {
-            pen.write("test", &Entry::extension(&line));
+            pen.write_typed("test", &Entry::from_json(&line).unwrap());
         }
         (0..KEPT + 2).for_each(|_| assert!(rotate(folder.path(), 0).unwrap().is_some()));
-        pen.write("test", &Entry::Note { text: "afterwards".into() });
+        pen.write_typed("test", &Entry::Note { text: "afterwards".into() });
         let text = fs::read_to_string(folder.path().join(FILE)).unwrap();
         let expected = ["begin", "open", "closed", r#"["(new)"]"#, "afterwards"];
         assert_eq!(text.lines().count(), expected.len(), "{text}");

@@ -80,7 +80,7 @@ pub fn coordinate_by_hand(team: &TeamDir, member: &Member, lost_after: Duration)
     let chronicle = Chronicle::begin(&spec, &spec.world()?, member.bus.name(), team.path());
     let (own_team, own_spec) = (team.clone(), spec.clone());
     let host = RemoteHost::beside(member, lost_after, &spec, kept.journal.start(), move |bus, settings| {
-        super::coordinator::coordinate(own_team, &own_spec, kept, bus, settings)
+        super::coordinator::coordinate_typed(own_team, &own_spec, kept, bus, settings)
     })?;
     if spec.channels().next().is_some() {
         start_equipment(member.clone())?;

@@ -195,7 +195,7 @@ fn restored_arbiter(
         entries = Arbiter::with_options(config, options)?.whole_log(kept.lines())?;
     }
     let missing = tail.missing(entries).into_iter().map(|(at, entry)| (at, Node::Simulator, entry));
-    pen.sink(kept.journal.start(), Vec::new())(&Vec::from_iter(missing));
+    pen.sink_typed(kept.journal.start(), 0, Vec::new())(&Vec::from_iter(missing));
     Ok(arbiter)
 }
 

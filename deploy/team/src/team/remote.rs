@@ -7,7 +7,8 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use lamma_bus::Bus;
-use lamma_bus::driver::{Settings, Stop, birth_by_clock, drive};
+use lamma_bus::driver::{Stop, birth_by_clock, drive_typed};
+use lamma_bus::internal::Settings;
 use lamma_bus::journal::Journal;
 use lamma_bus::zenoh::Endpoint;
 use lamma_coordinator::{Responsive, Work, WorkDone};
@@ -46,10 +47,12 @@ impl RemoteHost {
         parts: Parts<Responsive, Work, WorkDone>,
         journal: Journal,
     ) -> Result<Self, Failure> {
-        let (mut machine, workers) = (AnyResult::new(parts.machine, &member.run_dir), parts.workers);
+        let (machine, workers) = (AnyResult::new(parts.machine, &member.run_dir), parts.workers);
         RemoteHost::beside(member, lost_after, spec, journal.start(), move |bus, settings| {
             let settings = Settings { journal: Some(journal), ..settings };
-            drive(&mut machine, bus, settings, workers).map(drop).map_err(Failure::fault)
+            drive_typed(&mut [(bus.node(), machine)], bus, settings, workers, None)
+                .map(drop)
+                .map_err(Failure::fault)
         })
     }
 
@@ -69,7 +72,7 @@ impl RemoteHost {
         let birth = birth_by_clock();
         let (incarnation, number) = (birth.incarnation, birth.number);
         let team = spec.source.names().into_iter().map(String::from).collect();
-        let sink = spec.pen(&member.run_dir).map(|pen| pen.sink(start, team));
+        let sink = spec.pen(&member.run_dir).map(|pen| pen.sink_typed(start, 0, team));
         let settings =
             Settings { stop: stop.clone(), start, sink, incarnation, number, ..Settings::default() };
         let waker = bus.waker();

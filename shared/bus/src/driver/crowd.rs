@@ -7,11 +7,11 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
-use lamma_protocol::internal::{Input, Interest, Output, Packet};
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Entry, Input, Interest, Output, Packet};
 use lamma_protocol::{AgentId, Awaits, Frame, Machine, Node, Revision, Tick, Topic};
 
-use super::{Port, Recorder, Settings, Sink, Stop};
+use super::typed::{Settings, Sink};
+use super::{Port, Recorder, Stop};
 use crate::journal::{Journal, JournalError};
 
 /// The machines of a driver.

@@ -8,6 +8,7 @@ mod crowd;
 mod jobs;
 mod port;
 mod stop;
+pub(crate) mod typed;
 
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
@@ -134,7 +135,7 @@ where
     B: Bus + ?Sized,
 {
     let node = bus.node();
-    drive_all(Crowd::new([(node, machine)], settings), bus, workers, None)
+    drive_all(Crowd::new([(node, machine)], settings.into()), bus, workers, None)
 }
 
 /// As [`drive`], for many machines on one endpoint, each the one of a node: all robots of a seat (see
@@ -152,7 +153,7 @@ where
     M::Done: Send + 'static,
     B: Bus + ?Sized,
 {
-    drive_all(Crowd::new(machines.iter_mut().map(|(node, m)| (*node, m)), settings), bus, workers, None)
+    drive_typed(machines, bus, settings.into(), workers, None)
 }
 
 /// As [`drive_crowd`], with a [`Port`] beside the bus.
@@ -169,8 +170,28 @@ where
     M::Done: Send + 'static,
     B: Bus + ?Sized,
 {
+    drive_typed(machines, bus, settings.into(), workers, Some(port))
+}
+
+/// As [`drive_crowd`] or [`drive_with_port`], with a sink for typed events.
+#[doc(hidden)]
+pub fn drive_typed<M, B>(
+    machines: &mut [(Node, M)],
+    bus: &mut B,
+    settings: typed::Settings<'_, M::Done>,
+    workers: Vec<Worker<M::Job, M::Done>>,
+    port: Option<&mut dyn Port<M>>,
+) -> Result<End, DriverError>
+where
+    M: Machine,
+    M::Job: Send + 'static,
+    M::Done: Send + 'static,
+    B: Bus + ?Sized,
+{
+    let crowd = Crowd::new(machines.iter_mut().map(|(node, m)| (*node, m)), settings);
+    let Some(port) = port else { return drive_all(crowd, bus, workers, None) };
     port.connect(bus.waker());
-    drive_all(Crowd::new(machines.iter_mut().map(|(node, m)| (*node, m)), settings), bus, workers, Some(port))
+    drive_all(crowd, bus, workers, Some(port))
 }
 
 fn drive_all<'a, M, B>(

@@ -14,12 +14,14 @@
 //!
 //! A new kind of message needs no such form: [`Payload::into_message`] may give `None`.
 
+mod annotation;
+mod entries;
 mod steps;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::annotation::json;
+use self::annotation::json;
 use crate::attempt::ExecutorReport;
 use crate::control::Control;
 use crate::id::{AgentId, Epoch, PackageId, StepIndex};
@@ -164,7 +166,7 @@ impl<Job> From<machine::Output<Job>> for typed::Output<Job> {
             machine::Output::Cancel(id) => Self::Cancel(id),
             machine::Output::Persist(record) => Self::Persist(record),
             machine::Output::Log(line) => Self::Log(line),
-            machine::Output::Record(entry) => Self::Record(entry),
+            machine::Output::Record(entry) => Self::Record(Box::new((*entry).into())),
             machine::Output::Finish => Self::Finish,
         }
     }
@@ -180,7 +182,7 @@ impl<Job> typed::Output<Job> {
             Self::Cancel(id) => machine::Output::Cancel(id),
             Self::Persist(record) => machine::Output::Persist(record),
             Self::Log(line) => machine::Output::Log(line),
-            Self::Record(entry) => machine::Output::Record(entry),
+            Self::Record(entry) => machine::Output::Record(Box::new((*entry).into())),
             Self::Finish => machine::Output::Finish,
         })
     }

@@ -64,25 +64,6 @@ pub enum StepEntry {
         /// In order of time.
         literals: Vec<TimedFact>,
     },
-    /// The facts of hidden predicates that hold at the start. The team does not get them.
-    #[doc(hidden)]
-    Truth {
-        /// In PDDL.
-        facts: Vec<String>,
-    },
-    /// The team's belief about hidden predicates has changed. Before the first of these, it has none.
-    #[doc(hidden)]
-    Belief {
-        /// Logical time.
-        time: f64,
-        /// What it takes to hold from now on, known or assumed, and what no longer.
-        #[serde(flatten)]
-        change: Change,
-        /// The facts that have become unknown.
-        unknown: Vec<String>,
-        /// Those that no longer are.
-        known: Vec<String>,
-    },
 }
 
 /// A fact that changes at a fixed time.

@@ -12,8 +12,7 @@ use lamma_coordinator::standing::{
 };
 use lamma_planner::WorldState;
 use lamma_planner::internal::VirtualClock;
-use lamma_protocol::internal::{Input, Output, Packet};
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Entry, Input, Output, Packet};
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, JobId, Machine, Node, Revision, Tick};
 use lamma_robot::executor::wire::{FromExecutor, Hello, LinkEvent, ToExecutor};

@@ -1,7 +1,7 @@
 //! One robot's trouble delays only that robot: seeded properties of runs whose steps continue through arrivals and faults.
 
 use lamma_protocol::Node;
-use lamma_protocol::record::{Entry, StepEntry};
+use lamma_protocol::internal::Entry;
 use lamma_testbed::internal::{Finished, TimedRun};
 use lamma_testbed::rng::Rng;
 use lamma_tiers::{Tier, in_both_tiers};
@@ -33,9 +33,9 @@ fn steps(finished: &Finished) -> Vec<Step> {
     let has_deviated = result["deviations"].as_array().unwrap().iter().any(|it| it["code"] != "member-lost");
     assert!(result["outcome"] == "success" && !has_deviated, "{result}");
     let mut steps = Vec::from_iter(finished.log.iter().filter_map(|entry| {
-        let (step, has_failed) = match (entry, entry.as_extension()) {
-            (Entry::Applied(step), _) => (step.clone(), false),
-            (_, Some(StepEntry::Aborted { step, .. })) => (step, true),
+        let (step, has_failed) = match entry {
+            Entry::Applied(step) => (step.clone(), false),
+            Entry::Aborted { step, .. } => (step.clone(), true),
             _ => return None,
         };
         let (start, end) = (thousandths(step.start), thousandths(step.end));

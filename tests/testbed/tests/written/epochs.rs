@@ -1,7 +1,7 @@
 //! A new epoch costs only the missions that it is about their jobs and routes. Bids and steps are counted.
 
 use lamma_coordinator::standing::State;
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::Entry;
 use lamma_testbed::internal::{Conduct, Execution};
 
 use crate::map::{Map, corridor, grid};

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_protocol::record::{Applied, Entry};
+use lamma_protocol::internal::Entry;
+use lamma_protocol::record::Applied;
 use lamma_testbed::internal::{Execution, Setup};
 use lamma_testbed::rng::Rng;
 

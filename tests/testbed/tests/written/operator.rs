@@ -3,7 +3,8 @@
 use std::ops::{Deref, DerefMut};
 
 use lamma_coordinator::standing::{Answer, Request, RuleText, State};
-use lamma_protocol::record::{Applied, Entry};
+use lamma_protocol::internal::Entry;
+use lamma_protocol::record::Applied;
 use lamma_testbed::internal::{Conduct, Setup, Step, VirtualTeam};
 
 /// A wait fails after so long without a step.

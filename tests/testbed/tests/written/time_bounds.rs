@@ -1,7 +1,7 @@
 //! Constraints that bound a time, among other missions.
 
 use lamma_coordinator::standing::Request;
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::Entry;
 use lamma_testbed::internal::{Conduct, Execution};
 
 use crate::map::{Map, corridor, grid, wrap};

@@ -13,8 +13,8 @@ use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::{Allocation, AllocationRule, Cut, NoAllocation};
 use lamma_planning::plan::given::GIVEN;
+use lamma_protocol::internal::Entry;
 use lamma_protocol::message::EventKind;
-use lamma_protocol::record::Entry;
 
 use crate::baselines::combiner::combined_without_model;
 use crate::language::question::Question;

@@ -7,9 +7,8 @@ use std::collections::BTreeMap;
 
 use lamma_planning::auction::{Addressed, Auction, Progress, Request, Stage};
 use lamma_planning::mission::result::DeviationCode;
-use lamma_protocol::internal::Order;
+use lamma_protocol::internal::{Entry, Order};
 use lamma_protocol::message::{Package, PlanResult};
-use lamma_protocol::record::Entry;
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 
 use crate::machine::phase::{Awaited, Bidding, CancelOnDrop, Phase};
@@ -72,8 +71,8 @@ impl Coordinator {
         let stages = bidding.stage_log.take();
         // A standing team plans many times a second, and has no improvers.
         if self.fleet.policy.improves_plans {
-            for stage in &stages {
-                self.write(Entry::extension(stage));
+            for stage in stages {
+                self.write(Entry::Stage(stage));
             }
         }
         match progress {

@@ -10,8 +10,7 @@ use lamma_planning::auction::KeptStep;
 use lamma_planning::mission::method::Steps;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
-use lamma_protocol::internal::Cause;
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Cause, Entry};
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
 use crate::language::question::Question;

@@ -11,9 +11,9 @@ use lamma_planning::mission::Mission;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::AllocationRule;
 use lamma_planning::plan::stages::PlanningStage;
-use lamma_protocol::internal::Order;
+use lamma_protocol::internal::{Entry, Order};
 use lamma_protocol::message::{Act, Package, PlanResult};
-use lamma_protocol::record::{Entry, Gate, Plan, PlannedStep};
+use lamma_protocol::record::{Gate, Plan, PlannedStep};
 use lamma_protocol::{AgentId, Epoch, PackageId, StepIndex};
 use lamma_rolling::{Committed, Semantics};
 

@@ -20,8 +20,7 @@ use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::result::{OutcomeKind, RunResult};
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::goal_facts::GoalFacts;
-use lamma_protocol::internal::{Input, OperatorInput, Output, Refusal};
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Entry, Input, OperatorInput, Output, Refusal};
 use lamma_protocol::{AgentId, Epoch, Tick};
 
 use crate::fleet::policy::Policy;

@@ -4,31 +4,10 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
 
 use lamma_planner::Countdown;
-use serde::Serialize;
+pub(crate) use lamma_protocol::internal::StageEntry;
 
 use crate::plan::cut_short::CutShort;
 use crate::plan::stages::PlanningStage;
-
-/// The event log's `stage` entry, which `docs/record.md` describes.
-#[derive(Debug, Default, Serialize)]
-#[serde(tag = "kind", rename = "stage")]
-pub struct StageEntry {
-    pub stage: &'static str,
-    pub us: u64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub makespan: Option<f64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub bound: Option<f64>,
-    /// The share by which an improver has lowered the objective.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub gain: Option<f64>,
-    /// Which processes have planned, in words. Set only if this stage has produced the current plan.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub who: Option<&'static str>,
-    /// Why an allocator has no plan.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub why: Option<String>,
-}
 
 /// The auction adds entries, and the coordinator takes them whenever the auction has stopped.
 #[derive(Clone, Debug, Default)]
@@ -67,7 +46,7 @@ impl StageTimer {
 
     pub fn entry_named(&self, stage: &'static str) -> StageEntry {
         let elapsed = Self::LONGEST.saturating_sub(self.0.left().unwrap_or(Self::LONGEST));
-        StageEntry { stage, us: elapsed.as_micros() as u64, ..StageEntry::default() }
+        StageEntry { stage: stage.into(), us: elapsed.as_micros() as u64, ..StageEntry::default() }
     }
 }
 
@@ -84,7 +63,7 @@ mod tests {
             ..StageTimer::start().entry(PlanningStage::Relocation)
         });
         let text = serde_json::to_string(&log.take()).unwrap();
-        assert_eq!(text, r#"[{"kind":"stage","stage":"relocation","us":7,"gain":0.5}]"#);
+        assert_eq!(text, r#"[{"stage":"relocation","us":7,"gain":0.5}]"#);
         assert!(log.take().is_empty());
     }
 }

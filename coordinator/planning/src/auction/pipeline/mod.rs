@@ -229,7 +229,7 @@ async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Countdown) -> P
             makespan: Some(work.plan.makespan()),
             bound: (work.plan.bound > 0.0).then_some(work.plan.bound),
             gain: Some(if before == 0.0 { 0.0 } else { saved / before.abs() }),
-            who: (saved > 0.0).then(|| stage.planners(work.plan.origin)),
+            who: (saved > 0.0).then(|| stage.planners(work.plan.origin).into()),
             ..timer.entry(stage)
         });
     }
@@ -296,7 +296,7 @@ fn log_first_plan(Sold { market, plan }: &Sold<'_>, timer: &StageTimer) {
     market.exchange.stage_log().add(StageEntry {
         makespan: Some(plan.makespan()),
         bound: (plan.bound > 0.0).then_some(plan.bound),
-        who: Some(stage.planners(plan.origin)),
+        who: Some(stage.planners(plan.origin).into()),
         ..timer.entry(stage)
     });
 }

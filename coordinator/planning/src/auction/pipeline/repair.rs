@@ -46,7 +46,7 @@ pub(super) fn choose(repair: Planned, fresh: Option<Planned>, entry: StageEntry)
     };
     let after = chosen.plan.makespan;
     let gain = if after < before { 1.0 - after / before } else { 0.0 };
-    (chosen, StageEntry { makespan: Some(after), gain: Some(gain), who: Some(who), ..entry })
+    (chosen, StageEntry { makespan: Some(after), gain: Some(gain), who: Some(who.into()), ..entry })
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@
 //!
 //! Trailing JSON follows a `;`, which starts a comment in PDDL and so cannot start a name. Journals store steps and
 //! refusals in this form, and the acts of a timed bid carry their slots in it. The state machines and the wire use the
-//! typed steps and refusals of [`crate::wire`] instead, and the event log writes each entry with its own kind.
+//! typed steps and refusals of [`crate::wire`] instead, and the typed events of [`crate::event`].
 
 use serde::de::DeserializeOwned;
 use serde::ser::Error;
