@@ -187,7 +187,6 @@ pub mod written {
 /// For lamma's own command and tests; no interface.
 #[doc(hidden)]
 pub mod internal {
-    pub use lamma_bidding::internal::mark_cut_short;
 
     pub use lamma_machine::fleet::receipts::Receipts;
     pub use lamma_machine::language::interpreted::Interpreted;

@@ -12,9 +12,10 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::Domain;
 use lamma_pddl::multi_agent::own_name;
 use lamma_protocol::internal::{
-    Ack, Directive, Entry, Input, Interest, Order, Output, Payload, Report, Request, Step, released_methods,
+    Ack, Directive, Entry, Input, Interest, Order, Output, PackageReport, Payload, Report, Request, Step,
+    released_methods,
 };
-use lamma_protocol::message::{Act, Package, PackageReport, PlanResult, Share};
+use lamma_protocol::message::{Act, Package, PlanResult, Share};
 use lamma_protocol::record::Ordered;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{
@@ -285,7 +286,8 @@ impl Robot {
 
     fn planned(&mut self, job: JobId, done: RobotDone) {
         if self.jobs.remove(&job).is_some() {
-            let (steps, why) = match &done.result {
+            let done = PackageReport::from(done);
+            let (steps, why) = match &done.answer.result {
                 PlanResult::Found(acts) => (Some(acts.len() as u32), None),
                 PlanResult::Infeasible(why) | PlanResult::GaveUp(why) | PlanResult::Malformed(why) => {
                     (None, Some(why.clone()))

@@ -5,7 +5,7 @@ use lamma_planning::auction::Progress;
 use lamma_planning::mission::result::Origin;
 use lamma_planning::plan::allocation::NoAllocation;
 use lamma_planning::plan::team_plan::TeamPlan;
-use lamma_protocol::message::PlanResult;
+use lamma_protocol::internal::Answer;
 use lamma_protocol::record::Awarded;
 
 use crate::language::question::Reply;
@@ -57,7 +57,7 @@ impl Allocated<'_> {
 }
 
 /// The bids that a job brings to the auction, in the order of the last [`Product::Calls`].
-pub fn bids(work: &Work) -> &[PlanResult] {
+pub fn bids(work: &Work) -> &[Answer] {
     match &work.0 {
         WorkKind::Resume(_, bids) => bids,
         _ => &[],

@@ -12,6 +12,7 @@ use lamma_pddl::{Name, Source};
 use lamma_planner::{
     GroundAct, GroundError, GroundLimits, Limits, Outcome, SearchOptions, Task, ground, solve, validate,
 };
+use lamma_protocol::internal::Answer;
 use lamma_protocol::message::{Act, PlanResult};
 
 use crate::call::{Call, Terms};
@@ -54,7 +55,7 @@ impl Bidder {
 
     /// Plans for the text of a [`Call`]. Limits are counts, so the same calls give the same bids on every machine.
     pub fn bid(&mut self, domain: &Domain, call: &str, expansions: u64, cancel: &AtomicBool) -> PlanResult {
-        self.bid_within(domain, call, expansions, None, cancel)
+        self.bid_within(domain, call, expansions, None, cancel).into()
     }
 
     /// As [`Bidder::bid`], but grounding and search together also end after this time.
@@ -66,17 +67,24 @@ impl Bidder {
         expansions: u64,
         time: Option<Duration>,
         cancel: &AtomicBool,
-    ) -> PlanResult {
-        if Rebid::is_one(call) {
-            return match Rebid::parse(call) {
-                Ok(rebid) => rebid.answer(cancel),
-                Err(error) => PlanResult::Malformed(error.to_string()),
-            };
-        }
-        let Call { terms, mut problem } = match Call::parse(&Source::new("call for bids", call)) {
-            Ok(call) => call,
-            Err(error) => return PlanResult::Malformed(error.to_string()),
+    ) -> Answer {
+        let answer = if Rebid::is_one(call) {
+            Rebid::parse(call).map(|rebid| rebid.answer(cancel))
+        } else {
+            let call = Call::parse(&Source::new("call for bids", call));
+            call.map(|call| Answer::new(self.answer(domain, call, expansions, time, cancel)))
         };
+        answer.unwrap_or_else(|error| Answer::new(PlanResult::Malformed(error.to_string())))
+    }
+
+    fn answer(
+        &mut self,
+        domain: &Domain,
+        Call { terms, mut problem }: Call,
+        expansions: u64,
+        time: Option<Duration>,
+        cancel: &AtomicBool,
+    ) -> PlanResult {
         let domain = under(&terms, domain, &mut problem);
         let expansions = Some(terms.expansions.unwrap_or(u64::MAX).min(expansions));
         let limits = Limits { expansions, time, ..Limits::default() };

@@ -117,22 +117,25 @@ fn way(text: &str) -> Option<Way> {
 impl fmt::Display for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Call { terms, problem } = self;
-        terms.actor.iter().try_for_each(|actor| writeln!(f, "; actor {actor}"))?;
-        terms.expansions.iter().try_for_each(|count| writeln!(f, "; expansions {count}"))?;
-        if terms.reserve {
+        // Every term is named, so that a new one does not compile until it reaches the robot.
+        let Terms { actor, required, reserve, expansions, outline, prices, predicates, functions, effects } =
+            terms;
+        actor.iter().try_for_each(|actor| writeln!(f, "; actor {actor}"))?;
+        expansions.iter().try_for_each(|count| writeln!(f, "; expansions {count}"))?;
+        if *reserve {
             writeln!(f, "; reserve")?;
         }
-        for (action, condition) in &terms.required {
+        for (action, condition) in required {
             writeln!(f, "; require {action} {}", condition.to_string().replace('\n', " "))?;
         }
-        terms.predicates.iter().try_for_each(|(name, arity)| writeln!(f, "; predicate {name} {arity}"))?;
-        terms.functions.iter().try_for_each(|name| writeln!(f, "; function {name}"))?;
-        for (action, effect) in &terms.effects {
+        predicates.iter().try_for_each(|(name, arity)| writeln!(f, "; predicate {name} {arity}"))?;
+        functions.iter().try_for_each(|name| writeln!(f, "; function {name}"))?;
+        for (action, effect) in effects {
             writeln!(f, "; effect {action} {}", effect.to_string().replace('\n', " "))?;
         }
-        terms.prices.iter().try_for_each(|(function, price)| writeln!(f, "; price {function} {price}"))?;
-        terms.outline.without.iter().try_for_each(|action| writeln!(f, "; without {action}"))?;
-        for Way { robot, cost, from, arrival } in &terms.outline.ways {
+        prices.iter().try_for_each(|(function, price)| writeln!(f, "; price {function} {price}"))?;
+        outline.without.iter().try_for_each(|action| writeln!(f, "; without {action}"))?;
+        for Way { robot, cost, from, arrival } in &outline.ways {
             let from = Condition::Atom(from.clone());
             writeln!(f, "; way {robot} {cost} (and {from} {})", arrival.to_string().replace('\n', " "))?;
         }

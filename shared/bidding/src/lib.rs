@@ -18,7 +18,6 @@
 mod bidder;
 mod call;
 mod classical;
-mod cut_short;
 mod outline;
 mod own_planner;
 mod prices;
@@ -33,7 +32,6 @@ pub use call::{Call, CallError, Terms};
 /// Shared among lamma's crates, and no interface.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::cut_short::{mark_cut_short, take_cut_short};
     pub use crate::outline::{Outline, Way};
     pub use crate::own_planner::{Solve, actor_of, bid_with};
     pub use crate::prices::price;

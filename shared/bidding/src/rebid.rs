@@ -11,12 +11,12 @@ use std::time::Duration;
 use lamma_pddl::ast::{Condition, Decimal, Init, Problem};
 use lamma_pddl::{Name, Source, Timing, parse_condition, parse_domain, parse_ground_atom};
 use lamma_planner::Countdown;
+use lamma_protocol::internal::Answer;
 use lamma_protocol::message::{Act, PlanResult};
 use lamma_protocol::timing::{Slot, Time};
 use lamma_timeline::{Goal, Options, PlannedStep, Prices, Robot, Start, Task, TimeLimit, search};
 
 use crate::call::{Call, CallError, Terms};
-use crate::cut_short::mark_cut_short;
 
 const HEADER: &str = "; rebid\n";
 const DOMAIN: &str = "\n; the actions of the team\n";
@@ -40,15 +40,19 @@ impl Rebid {
     }
 
     /// The whole plan, each step with its time. The answer says whether the time has ended the search.
-    pub fn answer(&self, cancel: &AtomicBool) -> PlanResult {
+    pub fn answer(&self, cancel: &AtomicBool) -> Answer {
         let countdown = Countdown::from(self.time);
         let time_left = || countdown.left().unwrap_or(Duration::MAX);
         let time_limit = TimeLimit::new(&time_left);
         let answer = match search(&self.task, &self.start, self.options, &time_limit, cancel) {
-            Ok(steps) => PlanResult::Found(steps.iter().enumerate().map(act).collect()),
-            Err(failure) => PlanResult::GaveUp(failure.to_string()),
+            Ok(steps) => {
+                let acts = steps.iter().map(|step| Act::new(&step.action, &step.args)).collect();
+                let slots = steps.iter().enumerate().map(slot).collect();
+                Answer { slots, ..Answer::new(PlanResult::Found(acts)) }
+            }
+            Err(failure) => Answer::new(PlanResult::GaveUp(failure.to_string())),
         };
-        if time_limit.has_ended_a_stage() { mark_cut_short(answer) } else { answer }
+        if time_limit.has_ended_a_stage() { answer.cut_short() } else { answer }
     }
 
     /// Reads what [`fmt::Display`] writes.
@@ -131,12 +135,14 @@ impl Rebid {
 
     fn write_terms(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Rebid { task, start, options, time } = self;
-        writeln!(f, "; seed {}\n; share {}\n; seconds {}", options.seed, options.share, time.as_secs_f64())?;
-        options.limit.iter().try_for_each(|limit| writeln!(f, "; effort {limit}"))?;
+        // Every option is named, so that a new one does not compile until it reaches the robot.
+        let Options { seed, share, limit, keeps_reserve, uses_forward_search } = *options;
+        writeln!(f, "; seed {seed}\n; share {share}\n; seconds {}", time.as_secs_f64())?;
+        limit.iter().try_for_each(|limit| writeln!(f, "; effort {limit}"))?;
         task.equipment_actions.iter().try_for_each(|action| writeln!(f, "; equipment {action}"))?;
         for (term, is_set) in [
-            ("reserve", options.keeps_reserve),
-            ("without-forward-search", !options.uses_forward_search),
+            ("reserve", keeps_reserve),
+            ("without-forward-search", !uses_forward_search),
             ("partners-are-busy", task.partners_are_busy),
         ] {
             if is_set {
@@ -206,31 +212,26 @@ fn words(names: &[Name]) -> String {
     Vec::from_iter(names.iter().map(Name::as_str)).join(" ")
 }
 
-fn act((rank, step): (usize, &PlannedStep)) -> Act {
-    Act::new(&step.action, &step.args).in_slot(Slot {
+fn slot((rank, step): (usize, &PlannedStep)) -> Slot {
+    Slot {
         rank: rank as u32,
         start: Time::from_units(step.start),
         duration: Time::from_units(step.duration.unwrap_or(0.0)),
         next: None,
         overlapped: false,
         flexible: false,
-    })
+    }
 }
 
 /// The steps of an answer to a [`Rebid`]. `None` if one has no time.
-pub fn planned_steps(acts: &[Act]) -> Option<Vec<PlannedStep>> {
-    let step = |act: &Act| {
-        let Slot { start, duration, .. } = act.slot()?;
-        let Act { action, args } = act.plain();
-        let duration = Some(duration.units()).filter(|duration| *duration > 0.0);
-        Some(PlannedStep {
-            action: Name::new(action),
-            args: args.iter().map(Name::new).collect(),
-            start: start.units(),
-            duration,
-        })
+pub fn planned_steps(acts: &[Act], slots: &[Slot]) -> Option<Vec<PlannedStep>> {
+    let step = |(act, slot): (&Act, &Slot)| PlannedStep {
+        action: Name::new(&act.action),
+        args: act.args.iter().map(Name::new).collect(),
+        start: slot.start.units(),
+        duration: Some(slot.duration.units()).filter(|duration| *duration > 0.0),
     };
-    acts.iter().map(step).collect()
+    (acts.len() == slots.len()).then(|| acts.iter().zip(slots).map(step).collect())
 }
 
 #[cfg(test)]
@@ -290,16 +291,18 @@ mod tests {
         assert_eq!((&read.task.robots, &read.task.prices), (&written.task.robots, &written.task.prices));
         assert_eq!(read.task.goals, written.task.goals);
         assert_eq!(read.task.timing.literals, written.task.timing.literals);
-        let PlanResult::Found(acts) = read.answer(&false.into()) else { panic!("no plan") };
-        let [step] = &planned_steps(&acts).unwrap()[..] else { panic!("{acts:?}") };
+        let Answer { result: PlanResult::Found(acts), slots, .. } = read.answer(&false.into()) else {
+            panic!("no plan")
+        };
+        let [step] = &planned_steps(&acts, &slots).unwrap()[..] else { panic!("{acts:?}") };
         assert_eq!((&step.args, step.start, step.duration), (&names("ada a"), 3.501, Some(2.0)));
     }
 
     #[test]
     fn an_answer_says_whether_the_time_has_ended_its_search() {
         for (time, is_cut_short) in [(Duration::ZERO, true), (Duration::MAX, false)] {
-            let mut answer = Rebid { time, ..rebid() }.answer(&false.into());
-            assert_eq!(crate::cut_short::take_cut_short(&mut answer), is_cut_short);
+            let answer = Rebid { time, ..rebid() }.answer(&false.into());
+            assert_eq!(answer.is_cut_short, is_cut_short);
         }
     }
 

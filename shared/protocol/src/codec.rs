@@ -23,7 +23,7 @@ const HEAD: usize = 10;
 const USUAL_BYTES: usize = 128;
 
 /// The version of the wire format. Both ends must agree.
-pub const WIRE_VERSION: u16 = 8;
+pub const WIRE_VERSION: u16 = 9;
 
 /// The largest message, in bytes; larger ones are refused on both sides. Only the simulator's list of facts may be larger.
 pub const MAX_MESSAGE_BYTES: usize = 8 << 20;
@@ -345,8 +345,8 @@ mod tests {
     #[test]
     fn another_version_is_refused_by_name() {
         let mut bytes = encode(&sample()).unwrap();
-        bytes[4] = 9;
-        assert_eq!(decode(&bytes).unwrap_err(), CodecError::Version { found: 9 });
+        bytes[4] = 99;
+        assert_eq!(decode(&bytes).unwrap_err(), CodecError::Version { found: 99 });
     }
 
     /// Short words are the worst case: beside each stands its length.

@@ -15,6 +15,7 @@
 //! # Ok::<(), codec::CodecError>(())
 //! ```
 
+mod answer;
 pub mod attempt;
 mod cause;
 pub mod codec;
@@ -59,6 +60,7 @@ pub use topic::Topic;
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::answer::{Answer, PackageReport};
     pub use crate::cause::Cause;
     pub use crate::codec::packets::{decode, decode_header, encode, encode_header, is_same_payload};
     pub use crate::equipment::{EQUIPMENT, channel_name, encloses_steps, is_channel};

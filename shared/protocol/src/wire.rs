@@ -7,9 +7,10 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::answer::PackageReport;
 use crate::cause::Cause;
 use crate::id::{Epoch, StepIndex};
-use crate::message::{Act, Gate, Package, PackageReport, Share};
+use crate::message::{Act, Gate, Package, Share};
 use crate::timing::Slot;
 use crate::waits::Waits;
 
@@ -159,12 +160,13 @@ pub struct Report {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
+    use crate::answer::Answer;
     use crate::attempt::{ExecutorReport, FAILED};
     use crate::codec::{self, CodecError, packets};
-    use crate::id::{AgentId, Revision};
+    use crate::id::{AgentId, PackageId, Revision};
     use crate::liveness::Liveness;
     use crate::look_ahead::Readiness;
-    use crate::message::Grant;
+    use crate::message::{Grant, PlanResult};
     use crate::payload::{Object, ObjectChanges, OperatorInput, Packet, Payload};
     use crate::status::Session;
     use crate::timing::Time;
@@ -190,6 +192,8 @@ pub(crate) mod tests {
         let report = ExecutorReport { session: Session(7), attempt: None, observations: Vec::new() };
         let add = OperatorInput::Add { object, facts: vec!["(lies c9 a)".into()] };
         let liveness = Liveness { dead: [AgentId(0)].into(), paused: [agent].into() };
+        let plan = Answer { slots: vec![slot], ..Answer::new(PlanResult::Found(vec![planned.act.clone()])) };
+        let plans = vec![PackageReport { id: PackageId(5), answer: plan.cut_short(), elapsed_us: 9 }];
         let order = Order::Execute(vec![planned]);
         let refused = Some(refusal.clone());
         vec![
@@ -200,7 +204,7 @@ pub(crate) mod tests {
             Payload::Directive(agent, Directive { epoch, order }),
             Payload::Report(
                 agent,
-                Report { epoch, pid: 7, plans: Vec::new(), done: step, refused, broken: None, share: None },
+                Report { epoch, pid: 7, plans, done: step, refused, broken: None, share: None },
             ),
             Payload::Request(agent, request.clone()),
             Payload::ExecutorReport {
@@ -230,7 +234,7 @@ pub(crate) mod tests {
         for packet in samples().into_iter().map(packet) {
             let bytes = packets::encode(&packet).unwrap();
             let text = String::from_utf8_lossy(&bytes);
-            assert!(!text.contains("{\"") && !text.contains(FAILED), "{text}");
+            assert!(["{\"", FAILED, "cut-short"].iter().all(|it| !text.contains(it)), "{text}");
             assert_eq!(packets::decode(packet.payload.topic(), &bytes), Ok(packet));
         }
     }

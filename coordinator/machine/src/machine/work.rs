@@ -7,7 +7,7 @@ use lamma_planning::auction::{Auction, Offers, Planned, Progress, Request, Undis
 use lamma_planning::mission::released::Understood;
 use lamma_planning::plan::allocation::NoAllocation;
 use lamma_planning::proof::culprits::{Examination, Finding};
-use lamma_protocol::message::PlanResult;
+use lamma_protocol::internal::Answer;
 
 use crate::language::author::Author;
 use crate::language::question::{Question, Reply};
@@ -22,9 +22,9 @@ pub struct Work(#[doc(hidden)] pub WorkKind);
 #[derive(Debug)]
 pub enum WorkKind {
     Ask(Question),
-    Resume(Auction<'static>, Vec<PlanResult>),
+    Resume(Auction<'static>, Vec<Answer>),
     /// A standing team's call for bids on new missions.
-    Enquire(Auction<'static, Result<Offers, Undispatchable>>, Vec<PlanResult>),
+    Enquire(Auction<'static, Result<Offers, Undispatchable>>, Vec<Answer>),
     /// A whole auction, whose bids the worker computes itself, so that no robot is held up.
     Alone(Box<Request>),
     /// A standing team's check whether a mission is possible, and what is in its way.

@@ -23,14 +23,13 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll, Waker};
 
-use lamma_protocol::message::PlanResult;
-
 use crate::plan::allocation::NoAllocation;
 pub use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope};
 pub use alone::plan_alone;
 pub use bidding::exchange::{Addressed, Stage};
 use bidding::exchange::{Exchange, Round};
 pub use bidding::stage_log::StageLog;
+use lamma_protocol::internal::Answer;
 pub use offers::{Enquiry, Offers, Undispatchable};
 
 /// An auction between two rounds.
@@ -96,7 +95,7 @@ impl<'a, T> Auction<'a, T> {
     }
 
     /// Goes on with the answers to its last calls. This may take long.
-    pub fn resume(mut self, bids: Vec<PlanResult>) -> Progress<'a, T> {
+    pub fn resume(mut self, bids: Vec<Answer>) -> Progress<'a, T> {
         self.exchange.replace(Some(Round::Bids(bids)));
         let course = self.course.get_mut().unwrap_or_else(PoisonError::into_inner);
         if let Poll::Ready(result) = course.as_mut().poll(&mut Context::from_waker(Waker::noop())) {

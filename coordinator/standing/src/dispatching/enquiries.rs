@@ -10,7 +10,7 @@ use lamma_machine::machine::work::WorkKind;
 use lamma_pddl::Name;
 use lamma_planning::auction::{Addressed, Auction, Enquiry, Offers, Progress, Undispatchable};
 use lamma_planning::mission::bans::Ban;
-use lamma_protocol::message::PlanResult;
+use lamma_protocol::internal::Answer;
 use lamma_protocol::{AgentId, JobId, PackageId};
 
 use crate::jobs::FIRST_ENQUIRY;
@@ -93,7 +93,7 @@ impl Enquiries {
         self.changed.clear();
     }
 
-    fn hand_out(&mut self, outbox: &mut Outbox, auction: Bidding, bids: Vec<PlanResult>) -> Awaited {
+    fn hand_out(&mut self, outbox: &mut Outbox, auction: Bidding, bids: Vec<Answer>) -> Awaited {
         self.count = self.count.wrapping_add(1);
         let job = JobId(FIRST_ENQUIRY.0 + u64::from(self.count));
         outbox.spawn(job, WorkKind::Enquire(auction, bids));

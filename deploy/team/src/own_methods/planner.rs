@@ -9,7 +9,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
-use lamma_coordinator::internal::{OwnMethods, mark_cut_short};
+use lamma_coordinator::internal::OwnMethods;
+use lamma_protocol::internal::Answer;
 use lamma_protocol::message::PlanResult;
 use lamma_robot::internal::{actor_of, bid_with};
 use lamma_robot::{RobotDone, RobotJob};
@@ -97,7 +98,9 @@ impl OwnBidder {
                 PlanResult::Malformed(why)
             }
             // An anytime planner has been stopped with its best plan so far.
-            other if matches!(deadline.check(), Err(Interrupted::Late(_))) => mark_cut_short(other),
+            other if matches!(deadline.check(), Err(Interrupted::Late(_))) => {
+                Answer::new(other).cut_short().into()
+            }
             other => other,
         }
     }

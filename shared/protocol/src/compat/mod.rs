@@ -7,6 +7,7 @@
 //! | a paused robot | listed twice in [`Command::lost`] |
 //! | a step's time slot, and what it waits for | JSON in trailing arguments of its [`Act`] |
 //! | the steps that a directive leaves out | steps with an empty action |
+//! | a bid that was cut short | one more step |
 //! | the cause of a refusal | a prefix of its reason |
 //! | operator input | JSON in the one package of a directive on [`Topic::Grant`] |
 //! | an executor's report | JSON in a trailing argument of an [`Act`] |
@@ -15,6 +16,7 @@
 //! A new kind of message needs no such form: [`Payload::into_message`] may give `None`.
 
 mod annotation;
+mod answers;
 mod entries;
 mod steps;
 

@@ -172,6 +172,7 @@ macro_rules! convert_messages {
         impl From<$from::Report> for $to::Report {
             fn from(report: $from::Report) -> Self {
                 let $from::Report { epoch, pid, plans, done, refused, broken, share } = report;
+                let plans = plans.into_iter().map(Into::into).collect();
                 Self { epoch, pid, plans, done, refused: refused.map(Into::into), broken, share }
             }
         }

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use lamma_planning::auction::{Addressed, Auction, Progress, Request, Stage};
 use lamma_planning::mission::result::DeviationCode;
-use lamma_protocol::internal::{Entry, Order};
-use lamma_protocol::message::{Package, PlanResult};
+use lamma_protocol::internal::{Answer, Entry, Order};
+use lamma_protocol::message::Package;
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 
 use crate::machine::phase::{Awaited, Bidding, CancelOnDrop, Phase};
@@ -120,9 +120,9 @@ impl Coordinator {
         Package { id: PackageId(crc32fast::hash(problem.as_bytes()).wrapping_add(round)), problem }
     }
 
-    pub(crate) fn bid(&self, &(agent, id): &(AgentId, PackageId)) -> Option<&PlanResult> {
+    pub(crate) fn bid(&self, &(agent, id): &(AgentId, PackageId)) -> Option<&Answer> {
         let report = self.fleet.roster.report(agent).filter(|report| report.epoch == self.fleet.epoch)?;
-        report.plans.iter().find(|plan| plan.id == id).map(|plan| &plan.result)
+        report.plans.iter().find(|plan| plan.id == id).map(|plan| &plan.answer)
     }
 
     /// Resumes the auction once all bids of the round are in.

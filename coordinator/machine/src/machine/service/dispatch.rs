@@ -11,8 +11,8 @@ use lamma_planning::mission::Mission;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::AllocationRule;
 use lamma_planning::plan::stages::PlanningStage;
-use lamma_protocol::internal::{Entry, Order};
-use lamma_protocol::message::{Act, Package, PlanResult};
+use lamma_protocol::internal::{Answer, Entry, Order};
+use lamma_protocol::message::{Act, Package};
 use lamma_protocol::record::{Gate, Plan, PlannedStep};
 use lamma_protocol::{AgentId, Epoch, PackageId, StepIndex};
 use lamma_rolling::{Committed, Semantics};
@@ -76,7 +76,7 @@ impl ServiceView {
         })
     }
 
-    pub fn bid(&self, call: &(AgentId, PackageId)) -> Option<&PlanResult> {
+    pub fn bid(&self, call: &(AgentId, PackageId)) -> Option<&Answer> {
         self.core.bid(call)
     }
 

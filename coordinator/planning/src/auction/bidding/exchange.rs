@@ -8,6 +8,7 @@ use std::future::poll_fn;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 
+use lamma_protocol::internal::Answer;
 use lamma_protocol::message::PlanResult;
 
 use super::stage_log::StageLog;
@@ -32,7 +33,7 @@ pub enum Stage {
 pub(crate) enum Round {
     Calls(Vec<Addressed>),
     Stage(Stage),
-    Bids(Vec<PlanResult>),
+    Bids(Vec<Answer>),
 }
 
 /// What the user's allocator has decided about a lot.
@@ -110,11 +111,11 @@ impl Exchange {
     }
 
     /// The answers, in the order of the calls.
-    pub async fn ask(&self, calls: Vec<Addressed>) -> Vec<PlanResult> {
+    pub async fn ask(&self, calls: Vec<Addressed>) -> Vec<Answer> {
         if calls.is_empty() {
             return Vec::new();
         } else if let Some(why) = self.failure() {
-            return vec![PlanResult::GaveUp(why); calls.len()];
+            return vec![Answer::new(PlanResult::GaveUp(why)); calls.len()];
         }
         let calls = calls.into_iter().map(|(member, text)| (self.address(member), text)).collect();
         self.pause(Round::Calls(calls)).await
@@ -125,7 +126,7 @@ impl Exchange {
         self.pause(Round::Stage(stage)).await;
     }
 
-    async fn pause(&self, round: Round) -> Vec<PlanResult> {
+    async fn pause(&self, round: Round) -> Vec<Answer> {
         self.replace(Some(round));
         poll_fn(|_| match self.replace(None) {
             Some(Round::Bids(bids)) => Poll::Ready(bids),

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use lamma_bidding::Bidder;
 use lamma_planner::Countdown;
+use lamma_protocol::internal::Answer;
 use lamma_protocol::message::PlanResult;
 
 use super::exchange::{Exchange, Round};
@@ -35,7 +36,7 @@ pub(crate) fn with_local_bids<T>(
             // Robots bid side by side. Here they do in turn, which may take many times the limit.
             let time = countdown.left();
             if request.cut_short.set_if(time == Some(Duration::ZERO)) {
-                return PlanResult::GaveUp(OUT_OF_TIME.into());
+                return Answer::new(PlanResult::GaveUp(OUT_OF_TIME.into()));
             }
             let bid = bidder.bid_within(
                 &request.team.members[*member].domain,

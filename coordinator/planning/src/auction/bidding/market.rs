@@ -7,12 +7,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use lamma_bidding::internal::take_cut_short;
 use lamma_bidding::schema::{atoms, fluents};
 use lamma_bidding::{Call, Terms};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Problem};
 use lamma_planner::{GroundAct, WorldState};
+use lamma_protocol::internal::Answer;
 use lamma_protocol::message::PlanResult;
 
 use super::barred::Barred;
@@ -246,9 +246,9 @@ impl<'a> Market<'a> {
         bids
     }
 
-    fn read(&self, member: usize, mut answer: PlanResult) -> Bid {
-        self.request.cut_short.set_if(take_cut_short(&mut answer));
-        let mut acts: Vec<GroundAct> = match answer {
+    fn read(&self, member: usize, answer: Answer) -> Bid {
+        self.request.cut_short.set_if(answer.is_cut_short);
+        let mut acts: Vec<GroundAct> = match answer.result {
             PlanResult::Found(acts) => acts.iter().map(ground_act).collect(),
             PlanResult::Malformed(why) if self.request.has_own_planner => {
                 self.exchange.fail(why.clone());

@@ -10,10 +10,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use lamma_bidding::internal::{Rebid, planned_steps, take_cut_short};
+use lamma_bidding::internal::{Rebid, planned_steps};
 use lamma_bidding::schema::effects;
 use lamma_pddl::ast::Effect;
 use lamma_planner::Countdown;
+use lamma_protocol::internal::Answer;
 use lamma_protocol::message::PlanResult;
 use lamma_timeline::{Options, PlannedStep, Start};
 
@@ -318,12 +319,14 @@ async fn ask<'a>(market: &Market<'a>, start: Start, countdown: Countdown) -> Res
 fn check<'a>(
     market: &Market<'a>,
     rebid: &Rebid,
-    mut answer: PlanResult,
+    answer: Answer,
     origin: Origin,
 ) -> Result<Checked<'a>, String> {
-    market.request.cut_short.set_if(take_cut_short(&mut answer));
-    let steps = match answer {
-        PlanResult::Found(acts) => planned_steps(&acts).ok_or("the robot's plan has no step times")?,
+    market.request.cut_short.set_if(answer.is_cut_short);
+    let steps = match answer.result {
+        PlanResult::Found(acts) => {
+            planned_steps(&acts, &answer.slots).ok_or("the robot's plan has no step times")?
+        }
         PlanResult::Infeasible(why) | PlanResult::GaveUp(why) | PlanResult::Malformed(why) => {
             return Err(why);
         }

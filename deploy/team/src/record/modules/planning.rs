@@ -93,7 +93,7 @@ impl PlanningLog {
         for (call, bid) in round.iter().zip(bids) {
             if let Some(OpenCall { member, given }) = call {
                 let robot = self.name(*member);
-                folder.add(&of_bid(robot, given, bid), Some(robot));
+                folder.add(&of_bid(robot, given, &bid.result), Some(robot));
             }
         }
     }
