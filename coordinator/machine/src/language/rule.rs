@@ -15,9 +15,9 @@ use lamma_pddl::ast::{Atom, Condition, FunctionTerm, NumericExpr, Term, TypedNam
 use lamma_pddl::internal::{Constraint, Formula, Objects, any, substitute};
 use lamma_planner::WorldState;
 use lamma_planning::mission::bans::Ban;
-use lamma_planning::mission::carrier;
 use lamma_planning::mission::instruction::Instruction;
 use lamma_planning::mission::released::{Understanding, Understood};
+use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::team::Team;
 use lamma_protocol::internal::{Argument, Prohibition};
 use serde::{Deserialize, Serialize};
@@ -116,7 +116,7 @@ impl RuleReading {
         }
         let mut prohibitions = BTreeSet::new();
         let mut invariants = Vec::new();
-        for ban in carrier::decode_all(&read.bans) {
+        for ban in MissionSpec::from(read.clone()).bans {
             if let Ban::Action(ban) = &ban {
                 let argument = |arg: Option<&str>| arg.map_or(Argument::Any, object_argument);
                 let args = ban.pattern().into_iter().map(argument).collect();
