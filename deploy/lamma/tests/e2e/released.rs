@@ -4,6 +4,7 @@
 use std::process::Command;
 use std::sync::Arc;
 
+use lamma_protocol::internal::RawLine;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::team::journals::Kept;
 use lamma_team::team::machines::{arbiter_parts, coordinator_parts};
@@ -337,4 +338,24 @@ fn the_second_reader_accepts_what_it_accepted_in_version_7() {
         let (code, result) = json(&output(&folder, &args));
         assert_eq!((code, &result["deviations"]), (0, &serde_json::json!([])), "{result:#}");
     }
+}
+
+#[test]
+fn every_stored_event_has_a_typed_form_with_all_its_keys() {
+    let mut open = vec![std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")];
+    let mut events = 0;
+    while let Some(folder) = open.pop() {
+        open.extend(folder.read_dir().unwrap().map(|file| file.unwrap().path()).filter(|path| path.is_dir()));
+        let Ok(log) = std::fs::read_to_string(folder.join("record.jsonl")) else { continue };
+        for text in log.lines() {
+            let line = RawLine::new(text).expect(text);
+            let mut typed = serde_json::to_value(line.entry().expect(text)).unwrap();
+            (typed["t"], typed["by"]) = (line.t.into(), line.by.as_ref().into());
+            for (key, stored) in line.json().unwrap().as_object().unwrap() {
+                assert_eq!(&typed[key], stored, "{key} in {text}");
+            }
+            events += 1;
+        }
+    }
+    assert!(events > 1_000, "{events}");
 }
