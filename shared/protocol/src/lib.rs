@@ -15,13 +15,14 @@
 //! # Ok::<(), codec::CodecError>(())
 //! ```
 
-mod annotation;
+mod answer;
 pub mod attempt;
 mod cause;
 pub mod codec;
 mod compat;
 pub mod control;
 mod equipment;
+mod event;
 pub mod frame;
 mod hold;
 pub mod id;
@@ -59,9 +60,13 @@ pub use topic::Topic;
 /// What lamma's crates share among themselves. It is no interface, and may change in any release.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::answer::{Answer, PackageReport};
     pub use crate::cause::Cause;
     pub use crate::codec::packets::{decode, decode_header, encode, encode_header, is_same_payload};
     pub use crate::equipment::{EQUIPMENT, channel_name, encloses_steps, is_channel};
+    pub use crate::event::{
+        ApiObject, Entry, Line, MapEntry, RawLine, Restriction, RestrictionCause, StageEntry,
+    };
     pub use crate::hold::Hold;
     pub use crate::link::{Link, LinkHeader, Note};
     pub use crate::look_ahead::{MAX_AHEAD, Readiness, Stage};

@@ -7,9 +7,8 @@ use std::collections::BTreeMap;
 
 use lamma_planning::auction::{Addressed, Auction, Progress, Request, Stage};
 use lamma_planning::mission::result::DeviationCode;
-use lamma_protocol::internal::Order;
-use lamma_protocol::message::{Package, PlanResult};
-use lamma_protocol::record::Entry;
+use lamma_protocol::internal::{Answer, Entry, Order};
+use lamma_protocol::message::Package;
 use lamma_protocol::{AgentId, JobId, PackageId, Tick};
 
 use crate::machine::phase::{Awaited, Bidding, CancelOnDrop, Phase};
@@ -72,8 +71,8 @@ impl Coordinator {
         let stages = bidding.stage_log.take();
         // A standing team plans many times a second, and has no improvers.
         if self.fleet.policy.improves_plans {
-            for stage in &stages {
-                self.write(Entry::extension(stage));
+            for stage in stages {
+                self.write(Entry::Stage(stage));
             }
         }
         match progress {
@@ -121,9 +120,9 @@ impl Coordinator {
         Package { id: PackageId(crc32fast::hash(problem.as_bytes()).wrapping_add(round)), problem }
     }
 
-    pub(crate) fn bid(&self, &(agent, id): &(AgentId, PackageId)) -> Option<&PlanResult> {
+    pub(crate) fn bid(&self, &(agent, id): &(AgentId, PackageId)) -> Option<&Answer> {
         let report = self.fleet.roster.report(agent).filter(|report| report.epoch == self.fleet.epoch)?;
-        report.plans.iter().find(|plan| plan.id == id).map(|plan| &plan.result)
+        report.plans.iter().find(|plan| plan.id == id).map(|plan| &plan.answer)
     }
 
     /// Resumes the auction once all bids of the round are in.
