@@ -117,6 +117,21 @@ fn shipped_worlds_load_at_any_size_and_overwrite_nothing() {
 }
 
 #[test]
+fn the_places_of_robots_that_take_no_part_are_free() {
+    let count = |example: Shipped, robots: usize, predicate: &str| {
+        let folder = tempfile::tempdir().unwrap();
+        example.write(folder.path(), 8, 2, 7).unwrap();
+        let init = World::load(folder.path()).unwrap().first(robots).task.init;
+        init.iter()
+            .filter(|it| matches!(it, lamma_pddl::ast::Init::Fact(fact) if fact.predicate == predicate))
+            .count()
+    };
+    assert_eq!(count(Shipped::Traffic, 3, "free"), count(Shipped::Traffic, 8, "free") + 5);
+    // The robots start in lobbies, which hold any number of them.
+    assert_eq!(count(Shipped::Hospital, 3, "free"), count(Shipped::Hospital, 8, "free"));
+}
+
+#[test]
 fn a_shipped_world_that_an_earlier_release_wrote_without_positions_is_kept() {
     let folder = tempfile::tempdir().unwrap();
     let settings = include_str!("../data/hospital/world.toml");
