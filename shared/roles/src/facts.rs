@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
-use crate::table::{Entry, Holder, Role, Roles};
+use crate::table::{Argument, Companion, Entry, Holder, Role, Roles};
 
 /// An object on a robot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,6 +101,20 @@ impl Roles {
         // A world may say it both of the robot and of the load.
         let mut seen = BTreeSet::new();
         all.filter(|load| seen.insert((load.carrier, load.object))).collect()
+    }
+
+    /// The facts that picking this load up has changed beside the hold itself, each with its value while the load is held.
+    pub fn companions(&self, load: &Load<'_>) -> Vec<(GroundAtom, bool)> {
+        let Load { fact, object, .. } = load;
+        let ground = |companion: &Companion| {
+            let args = companion.args.iter().map(|argument| match argument {
+                Argument::OfHold(at) => fact.args[*at].clone(),
+                Argument::Constant(name) => name.clone(),
+            });
+            (GroundAtom::new(companion.predicate.clone(), args), companion.holds)
+        };
+        let entries = self.entries_of(&fact.predicate).filter(|it| fact.args.get(it.subject) == Some(object));
+        entries.filter_map(|entry| self.companions.get(entry)).flatten().map(ground).collect()
     }
 
     /// Whether an argument of a fact stands for no load.

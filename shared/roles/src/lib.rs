@@ -8,6 +8,7 @@
 
 mod facts;
 mod loads;
+mod negations;
 mod robots;
 mod schema;
 mod table;
@@ -26,7 +27,8 @@ use schema::Schema;
 impl Roles {
     /// The roles in a domain whose actions have their actor first.
     pub fn of(domain: &Domain) -> Roles {
-        let schemas = Schema::all(domain);
+        let mut schemas = Schema::all(domain);
+        negations::remove_negations(&mut schemas);
         let mut roles = Roles::default();
         robots::add_positions(&mut roles, &schemas);
         robots::add_moves(&mut roles, &schemas);

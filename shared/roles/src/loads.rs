@@ -3,15 +3,24 @@
 //! A *hold* is a fact that ties an object to a robot, or to a part of one. It means carrying if an action gives up the
 //! object's place for it, if the robot's moves take the object along, or if it begins at one place and ends at another.
 
+use std::collections::BTreeSet;
+
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Term};
 
 use crate::robots::{blank_of, is_about_robot, places};
 use crate::schema::{Schema, index_of, others};
-use crate::table::{Entry, Handling, Holder, Role, Roles};
+use crate::table::{Argument, Companion, Entry, Handling, Holder, Role, Roles};
 
 pub(crate) fn add_loads(roles: &mut Roles, schemas: &[Schema<'_>]) {
-    let all = Vec::from_iter(schemas.iter().map(|schema| Work { places: places(roles, schema), schema }));
+    let mut all = Vec::from_iter(schemas.iter().map(|schema| Work::of(roles, schema)));
+    let fixtures = BTreeSet::from_iter(all.iter().flat_map(Work::fixtures));
+    for work in all.iter_mut().filter(|work| work.places.is_empty()) {
+        let mut movers = schemas.iter().filter(|it| roles.moves.contains(&it.action.name));
+        if movers.any(|mover| mover.actor_kind.is_subset(&work.schema.actor_kind)) {
+            work.fixtures_elsewhere = Some(fixtures.clone());
+        }
+    }
     for work in &all {
         work.add_pickups(roles, &all);
         work.add_riders(roles);
@@ -27,6 +36,7 @@ pub(crate) fn add_loads(roles: &mut Roles, schemas: &[Schema<'_>]) {
         work.add_last_places(roles);
         work.add_blanks(roles);
         work.add_handling(roles);
+        work.add_companions(roles);
     }
 }
 
@@ -34,6 +44,8 @@ pub(crate) fn add_loads(roles: &mut Roles, schemas: &[Schema<'_>]) {
 struct Work<'a, 'd> {
     schema: &'a Schema<'d>,
     places: Vec<&'d Term>,
+    /// If a mobile robot may take this action anywhere: the [`Work::fixtures`] of all actions.
+    fixtures_elsewhere: Option<BTreeSet<(&'d Name, usize)>>,
 }
 
 /// An atom that ties one of its arguments to a robot.
@@ -43,7 +55,24 @@ struct Hold<'d> {
     entry: Entry,
 }
 
-impl<'d> Work<'_, 'd> {
+impl<'a, 'd> Work<'a, 'd> {
+    fn of(roles: &Roles, schema: &'a Schema<'d>) -> Self {
+        Work { schema, places: places(roles, schema), fixtures_elsewhere: None }
+    }
+
+    /// The arguments of the predicates that it changes which are a robot's place, or an object at that place.
+    fn fixtures(&self) -> Vec<(&'d Name, usize)> {
+        let mut fixtures = Vec::new();
+        for atom in self.schema.changes() {
+            for (at, term) in atom.args.iter().enumerate() {
+                if self.places.contains(&term) || self.ties(term).next().is_some() {
+                    fixtures.push((&atom.predicate, at));
+                }
+            }
+        }
+        fixtures
+    }
+
     /// The ways in which these atoms can be read as holds.
     fn holds(&self, roles: &Roles, atoms: &[&'d Atom]) -> Vec<Hold<'d>> {
         let mut holds = Vec::new();
@@ -73,12 +102,16 @@ impl<'d> Work<'_, 'd> {
         if let Some(at) = self.schema.robot_in(atom) {
             return Some(Holder::Robot(at));
         }
-        // Without a place, nothing tells a robot's gripper from a shelf within its reach.
-        if self.places.is_empty() || atom.args.iter().any(|term| self.places.contains(&term)) {
+        if atom.args.iter().any(|term| self.places.contains(&term)) {
             return None;
         }
-        let is_at_place = |part: &Term| self.ties(part).next().is_some();
-        let parts = (0..atom.args.len()).filter(|&at| at != subject && !is_at_place(&atom.args[at]));
+        let goes_with_robot = |at: usize| match &self.fixtures_elsewhere {
+            // What a robot can use wherever it is, such as its tray, travels with it.
+            Some(fixtures) => !fixtures.contains(&(&atom.predicate, at)),
+            // Nothing tells a fixed robot's gripper from a shelf within its reach.
+            None => !self.places.is_empty() && self.ties(&atom.args[at]).next().is_none(),
+        };
+        let parts = (0..atom.args.len()).filter(|&at| at != subject && goes_with_robot(at));
         parts.into_iter().find_map(|at| {
             let links = self
                 .schema
@@ -278,11 +311,34 @@ impl<'d> Work<'_, 'd> {
         };
         let [picked, dropped] = [&self.schema.added, &self.schema.deleted].map(|atoms| {
             let holds = self.carried(roles, atoms);
-            let loads = Vec::from_iter(holds.iter().filter(is_own).map(|hold| hold.load));
-            (0..loads.len()).filter(|&at| !loads[..at].contains(&loads[at])).count()
+            BTreeSet::from_iter(holds.iter().filter(is_own).map(|hold| hold.load))
         });
+        // A load that goes from the gripper to the tray stays on its robot.
+        let kept = if self.schema.is_alone() { picked.intersection(&dropped).count() } else { 0 };
+        let (picked, dropped) = (picked.len() - kept, dropped.len() - kept);
         if picked + dropped > 0 {
             roles.handlings.insert(self.schema.action.name.clone(), Handling { picked, dropped });
+        }
+    }
+
+    /// A companion is changed by every action that begins a hold, and changed back by every action that ends it.
+    fn add_companions(&self, roles: &mut Roles) {
+        let Schema { added, deleted, .. } = self.schema;
+        for (along, against) in [(added, deleted), (deleted, added)] {
+            for hold in self.carried(roles, along) {
+                let argument = |term: &Term| match term {
+                    Term::Constant(name) => Some(Argument::Constant(name.clone())),
+                    Term::Variable(_) => index_of(hold.atom, term).map(Argument::OfHold),
+                };
+                let companion = |atom: &Atom, holds: bool| {
+                    let args = atom.args.iter().map(argument).collect::<Option<_>>()?;
+                    (atom != hold.atom).then(|| Companion { predicate: atom.predicate.clone(), args, holds })
+                };
+                let mut own = Vec::from_iter(along.iter().filter_map(|atom| companion(atom, true)));
+                own.extend(against.iter().filter_map(|atom| companion(atom, false)));
+                let common = roles.companions.entry(hold.entry).or_insert_with(|| own.clone());
+                common.retain(|it| own.contains(it));
+            }
         }
     }
 

@@ -104,6 +104,11 @@ impl<'d> Schema<'d> {
         self.robots.contains(term)
     }
 
+    /// Whether its actor is its only robot.
+    pub fn is_alone(&self) -> bool {
+        self.robots.len() == 1
+    }
+
     /// The index of a robot among the atom's arguments.
     pub fn robot_in(&self, atom: &Atom) -> Option<usize> {
         atom.args.iter().position(|term| self.is_robot(term))

@@ -56,6 +56,22 @@ pub struct Handling {
     pub dropped: usize,
 }
 
+/// A fact that changes with each hold of some kind, such as `(empty ?r)`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Companion {
+    pub predicate: Name,
+    pub args: Vec<Argument>,
+    /// Its value while the load is held. Putting the load down gives it the other.
+    pub holds: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Argument {
+    /// The argument of the hold with this index.
+    OfHold(usize),
+    Constant(Name),
+}
+
 /// The roles of a domain's predicates and actions.
 #[derive(Clone, Debug, Default)]
 pub struct Roles {
@@ -64,6 +80,8 @@ pub struct Roles {
     /// By action: the positions and states that it gives its actor in place of others.
     pub(crate) switches: BTreeMap<Name, Vec<Atom>>,
     pub(crate) handlings: BTreeMap<Name, Handling>,
+    /// By entry of a carried load.
+    pub(crate) companions: BTreeMap<Entry, Vec<Companion>>,
     /// The predicates of lying loads that also follow a carried load.
     pub(crate) riding: BTreeSet<Name>,
     /// By predicate: the constants that stand for no load, as in `(holds ?r nothing)`.

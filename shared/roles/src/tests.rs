@@ -13,8 +13,9 @@ const DRIVE: &str =
 
 /// The roles need no declarations of predicates.
 fn domain(actions: &str) -> Domain {
-    let text =
-        format!("(define (domain d) (:types robot crate bay hand) (:constants nothing - crate) {actions})");
+    let text = format!(
+        "(define (domain d) (:types robot arm crate bay hand) (:constants nothing - crate) {actions})"
+    );
     parse_timed_domain(&Source::new("d", text)).expect("the domain parses").value.domain
 }
 
@@ -159,6 +160,39 @@ fn a_passenger_is_a_load_and_a_charger_is_not() {
     assert!(matches!(roles_of("with", &pair("to"))[..], [Role::Carried(_)]));
     assert_eq!(roles_of("with", &pair("from")), []);
     assert!(Roles::of(&domain(&pair("from"))).unknown().contains(&Name::new("with")));
+}
+
+#[test]
+fn a_tray_on_a_mobile_robot_carries_and_a_shelf_beside_a_fixed_arm_does_not() {
+    let stowing = |robot: &str| {
+        format!(
+            "(:action grip :parameters (?r - robot ?c - crate ?b - bay) :precondition (and (at ?r ?b) (lies ?c ?b))
+               :effect (and (not (lies ?c ?b)) (has ?r ?c)))
+             (:action stow :parameters (?r - {robot} ?c - crate ?t - hand) :precondition (and (has ?r ?c) (own ?t ?r))
+               :effect (and (not (has ?r ?c)) (on ?c ?t)))
+             (:action unstow :parameters (?r - {robot} ?c - crate ?t - hand) :precondition (and (on ?c ?t) (own ?t ?r))
+               :effect (and (not (on ?c ?t)) (has ?r ?c)))"
+        )
+    };
+    assert!(matches!(roles_of("on", &stowing("robot"))[..], [Role::Carried(_)]));
+    assert_eq!(roles_of("on", &stowing("arm")), [Role::Lying]);
+    let roles = Roles::of(&domain(&(DRIVE.replace("RIDE", "") + &stowing("robot"))));
+    assert_eq!(roles.handling(&Name::new("stow")), None);
+}
+
+#[test]
+fn a_negation_is_no_place_and_a_dock_is() {
+    let tow = "(:action tow :parameters (?r - robot ?c - crate ?a ?b - bay) :precondition (and (at ?r ?a) (lies ?c ?a))
+        :effect (and (not (at ?r ?a)) (at ?r ?b) (not (lies ?c ?a)) (lies ?c ?b) (away ?c ?a) (not (away ?c ?b))))";
+    assert_eq!((roles_of("lies", tow), roles_of("away", tow)), (vec![Role::Lying], vec![]));
+    let build = "(:action build :parameters (?r - robot ?c - crate ?b - bay) :precondition (and (at ?r ?b) (unbuilt ?c ?b))
+        :effect (and (not (unbuilt ?c ?b)) (built ?b ?c)))";
+    assert_eq!(roles_of("unbuilt", build), []);
+    let dock = "(:action dock :parameters (?r - robot ?b - bay) :precondition (at ?r ?b)
+          :effect (and (not (at ?r ?b)) (docked ?r ?b)))
+        (:action undock :parameters (?r - robot ?b - bay) :precondition (docked ?r ?b)
+          :effect (and (not (docked ?r ?b)) (at ?r ?b)))";
+    assert_eq!(roles_of("docked", dock), [Role::Position]);
 }
 
 #[test]
