@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term, TypedName};
 
-use self::subjects::Ties;
+use self::subjects::{Ties, hand_overs};
 use crate::files::DomainFile;
 use crate::hierarchy::Hierarchy;
 
@@ -299,6 +299,31 @@ impl<'a> Actions<'a> {
         })
     }
 
+    /// Whether one of the `robots` takes an object of this kind from somewhere else.
+    fn is_picked_up(&self, kind: &Name, robots: &[Name]) -> bool {
+        self.uses_of(kind).any(|(action, param)| {
+            let mut holders = action.params.iter().filter(|it| *it != param && self.is(action, it, robots));
+            holders.any(|robot| {
+                hand_overs(action, param)
+                    .iter()
+                    .any(|(old, new)| mentions(new, robot) && !mentions(old, robot))
+            })
+        })
+    }
+
+    /// Whether an object of this kind, without any of the `robots`, moves by itself between places that are parameters.
+    fn roams(&self, kind: &Name, robots: &[Name]) -> bool {
+        let is_way = |(from, to): (&Term, &Term)| {
+            from != to && matches!((from, to), (Term::Variable(_), Term::Variable(_)))
+        };
+        self.uses_of(kind).filter(|(action, _)| !self.has(action, robots)).any(|(action, param)| {
+            self.moves_alone(action, param)
+                && moves(action, param)
+                    .chunks(2)
+                    .any(|pair| pair[0].args.iter().zip(&pair[1].args).any(is_way))
+        })
+    }
+
     /// Whether an object of this kind, without any of the `robots`, stays where it is and changes something beside itself.
     fn works(&self, kind: &Name, robots: &[Name]) -> bool {
         let positions = self.positions(kind);
@@ -335,6 +360,8 @@ impl<'a> Actions<'a> {
             self.travels(action, mover) || !self.is_load(kind) && !self.is_carried(kind, robots)
         }) {
             let verdict = match (self.is_carried(kind, robots), self.works(kind, robots)) {
+                // A machine that passes a load from its inlet to its outlet does the work, and not the load.
+                _ if self.is_picked_up(kind, robots) && !self.roams(kind, robots) => Verdict::LikelyNoRobot,
                 (false, true) => Verdict::Robot,
                 (true, false) => Verdict::LikelyNoRobot,
                 (false, false) | (true, true) => Verdict::LikelyRobot,

@@ -138,7 +138,7 @@ impl<'a> Actions<'a> {
 }
 
 /// The relations of a parameter that the action gives up for others, as from a shelf to a gripper.
-fn hand_overs<'a>(action: &'a Action, param: &TypedName) -> Vec<(&'a Atom, &'a Atom)> {
+pub(super) fn hand_overs<'a>(action: &'a Action, param: &TypedName) -> Vec<(&'a Atom, &'a Atom)> {
     let is_relation = |atom: &Atom| atom.args.len() > 1 && mentions(atom, param);
     let effects = action.effect.leaves();
     let pairs = effects.iter().flat_map(|old| effects.iter().map(move |new| (*old, *new)));
