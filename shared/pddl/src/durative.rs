@@ -141,6 +141,23 @@ impl DurativeAction {
         }
     }
 
+    /// That the planned duration keeps the upper bounds that depend on the state, such as the room left in a tank.
+    fn duration_limits(&self, planned: &NumericExpr) -> Vec<Condition> {
+        let is_limit = |bound: &&DurationBound| {
+            bound.at == Moment::Start
+                && matches!(bound.is, Comparison::LessEqual | Comparison::Less)
+                && bound.value != *planned
+                && !bound.value.functions().is_empty()
+        };
+        let has_lower_bound = self.durations.iter().any(|bound| {
+            bound.at == Moment::Start
+                && bound.value == *planned
+                && !matches!(bound.is, Comparison::LessEqual | Comparison::Less)
+        });
+        let limits = self.durations.iter().filter(is_limit).filter(|_| has_lower_bound);
+        limits.map(|bound| Condition::Compare(bound.is, planned.clone(), bound.value.clone())).collect()
+    }
+
     /// One step that has a duration. What the action achieves at its start, and how it changes numbers, counts
     /// for its later conditions, and where it takes back at its end what it achieved at its start, the end decides.
     pub fn flat(&self) -> Action {
@@ -160,6 +177,7 @@ impl DurativeAction {
         later.push(ending.condition(&action.at_end));
         let later = later.into_iter().filter_map(|c| still_needed(c, &achieved));
         let mut precondition: Vec<Condition> = std::iter::once(action.at_start).chain(later).collect();
+        precondition.extend(self.duration_limits(&duration));
         precondition.retain(|condition| *condition != Condition::TRUE);
         let wrapped = |effect: TimedEffect| {
             effect.around.iter().rev().fold(effect.effect, |inner, around| around.wrap(inner))

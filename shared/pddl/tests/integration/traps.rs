@@ -186,7 +186,7 @@ fn durations_may_be_ranges_and_parts_may_be_quantified() {
     );
     assert!(codes(&warnings).is_empty(), "the planner chooses a duration within the range");
     let action = &domain.actions[0];
-    assert_eq!(action.precondition.to_string(), "(and (q) (forall (?x) (p ?x)))");
+    assert_eq!(action.precondition.to_string(), "(and (q) (forall (?x) (p ?x)) (<= 2 (f)))");
     assert_eq!(action.effect.to_string(), "(and (not (q)) (q) (forall (?x) (when (p ?x) (not (p ?x)))))");
     assert_eq!(action.duration.as_ref().map(ToString::to_string).as_deref(), Some("2"));
 }
