@@ -3,10 +3,11 @@
 //! A *level* is the function's value, negated if it counts what is used. So more is always better.
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::GroundAtom;
+use lamma_pddl::ast::{Action, GroundAtom};
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::{GroundAct, GroundAction, WorldState};
 
+use crate::consumption::uses;
 use crate::join::Join;
 use crate::linear::{Linear, margins, shift};
 use crate::objective::Objective;
@@ -79,6 +80,26 @@ impl Battery {
             battery.refills.extend(refills);
         }
         Some(battery)
+    }
+
+    /// The floor of a battery that no move uses. One that counts what is used, such as a bin, has the limit that work sets.
+    pub(crate) fn floor_of_work(&self, world: &World<'_>, roles: &Roles, robot: &Robot) -> f64 {
+        if self.sign > 0.0 {
+            return 0.0;
+        }
+        let is_user =
+            |action: &&Action| uses(action).iter().any(|it| *it.function == self.function.predicate);
+        let mut floor: f64 = 0.0;
+        for action in robot.skills.iter().filter_map(|name| world.action(name)).filter(is_user) {
+            let join = Join { world, action, state: None, positions: &roles.positions, most: MOST };
+            for step in join.acts_of(&robot.name).iter().flatten().filter_map(|act| world.instantiate(act)) {
+                let (used, least) = self.demand(&robot.name, &step, world.state);
+                if least.is_finite() {
+                    floor = floor.min(least - used);
+                }
+            }
+        }
+        floor
     }
 
     /// The level of a full battery. A refill that adds to the level can be repeated up to the greatest level at which it starts.

@@ -274,7 +274,7 @@ impl<'a> Mapper<'a> {
         if let Some(battery) = &mut battery
             && battery.floor.is_infinite()
         {
-            battery.floor = 0.0;
+            battery.floor = battery.floor_of_work(world, &roles, robot);
         }
         let mut everywhere = gated.first().map(|first| first.1.clone()).unwrap_or_default();
         everywhere.retain(|gate| gated.iter().all(|(_, gates)| gates.contains(gate)));
