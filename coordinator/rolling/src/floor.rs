@@ -27,6 +27,7 @@ use super::obstacles::Obstacles;
 use super::outage::{FailingStep, Outage};
 use super::probe::Probe;
 use super::projection::{Committed, Kind, Projection, Semantics, Trial};
+use super::results::Results;
 use super::sequence::{Sequence, Uses};
 use super::site::Site;
 use super::stays::Stays;
@@ -112,6 +113,7 @@ pub(super) struct ProjectedFloor<'a> {
     pub failed_chargers: &'a BTreeMap<FailingStep, Option<Retry>>,
     pub stays: &'a mut Stays,
     pub sequence: &'a mut Sequence,
+    pub results: &'a Results,
     pub work_log: &'a mut WorkLog<JobBefore>,
     pub outcome: Outcome,
 }
@@ -464,6 +466,9 @@ impl ProjectedFloor<'_> {
             self.turn_for(trial, robot, &GroundCondition::Literal(there));
         }
         match errand {
+            Errand::Act(act) | Errand::Joint(act) if self.results.is_done(&act, &self.projection.state) => {
+                Some(())
+            }
             Errand::Act(act) | Errand::Joint(act) => self.apply_work(trial, robot, visit.job, &act, mode),
             // Only the dispatcher's own visits try a charger again.
             Errand::Recharge

@@ -19,6 +19,7 @@ mod outage;
 mod probe;
 mod projection;
 mod restrictions;
+mod results;
 mod rolling;
 mod rules;
 mod scope;

@@ -6,6 +6,7 @@
 //! is the work that it will do next. An `Outage` is something that cannot be used now, such as a step that hangs.
 
 mod energy;
+mod finished_work;
 mod without_map;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,6 +35,7 @@ use super::interludes;
 use super::obstacles::Obstacles;
 use super::outage::{FailingStep, Outage};
 use super::projection::{Committed, Kind, Projection, Semantics, Trial, Unended};
+use super::results::Results;
 use super::rules::Restraints;
 use super::sequence::Sequence;
 use super::site::Site;
@@ -137,6 +139,7 @@ pub struct RollingPlan {
     reserved: BTreeSet<usize>,
     stays: Stays,
     sequence: Sequence,
+    results: Results,
     work_log: WorkLog<JobBefore>,
     /// By member.
     availability: Vec<Availability>,
@@ -171,6 +174,7 @@ impl RollingPlan {
             reserved: BTreeSet::new(),
             stays: Stays::default(),
             sequence: Sequence::default(),
+            results: Results::default(),
             work_log: WorkLog::default(),
             availability: Vec::new(),
             reserved_places: BTreeSet::new(),
@@ -637,6 +641,7 @@ impl RollingPlan {
             failed_chargers,
             stays,
             sequence,
+            results,
             work_log,
             ..
         } = self;
@@ -656,6 +661,7 @@ impl RollingPlan {
                 failed_chargers,
                 stays,
                 sequence,
+                results,
                 work_log,
                 outcome,
             },
@@ -671,6 +677,7 @@ impl RollingPlan {
         horizon: usize,
     ) -> Vec<Committed> {
         self.pass_stuck_missions();
+        self.drop_finished_work();
         let mut committed = Vec::new();
         loop {
             let (waiters, arrivals) = (self.waiters(), self.stays.count());
@@ -687,6 +694,7 @@ impl RollingPlan {
             self.is_outdated |= changes_map;
             interrupted.iter().for_each(|&mission| self.withdraw(mission));
             self.interrupted.extend(interrupted);
+            self.drop_finished_work();
             let is_settled =
                 !self.release_jobs(semantics) && self.waiters() == waiters && self.stays.count() == arrivals;
             if is_settled || self.is_behind() {
@@ -919,6 +927,10 @@ impl RollingPlan {
         } else if members.iter().any(|it| waiters.contains(it) || !self.availability[*it].duty.moves()) {
             return Err(Misfit::Outdated);
         }
+        // Another mission has done some of its work since it was made.
+        if !plan.is_search && plan.acts.iter().any(|act| self.results.is_done_for_good(act, self.state())) {
+            return Err(Misfit::Outdated);
+        }
         self.apply_duties(semantics, &waiters);
         let drains = self.check_charges(semantics, plan).map_err(Misfit::Drains)?;
         let counts =
@@ -976,6 +988,7 @@ impl RollingPlan {
         self.projection.carried_ends =
             old.pending.iter().filter(|it| begun(it)).map(|it| old.end_of_step(it)).collect();
         self.forgotten.clear();
+        self.results = Results::of(&semantics.team.domain, &self.site.map().roles);
         self.note_disturbance();
         if !has_same_rules {
             // A new dispatcher forgets what the old rules have meant for the map.

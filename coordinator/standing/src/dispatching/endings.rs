@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use lamma_machine::machine::service::ServiceView;
 use lamma_planner::WorldState;
 use lamma_protocol::AgentId;
+use lamma_rolling::RollingPlan;
 
 use super::Dispatching;
 use crate::context::Context;
@@ -18,6 +19,16 @@ use crate::missions::{Event, Key, Mission, Missions, Phase};
 
 fn reaches_stage(core: &ServiceView, mission: &Mission, state: &WorldState) -> bool {
     mission.stage().all(|(_, subgoal)| core.reaches(state, &subgoal.goal))
+}
+
+/// Whether a stage that is not reached yet will be, by the steps and the begun jobs of other missions.
+fn awaits_other_missions(core: &ServiceView, mission: &Mission, plan: &mut RollingPlan) -> bool {
+    let Some(semantics) = core.semantics().filter(|_| !mission.is_chore()) else { return false };
+    let has_other_work = plan.moving().union(&plan.begun()).any(|other| *other != mission.key);
+    has_other_work
+        && (reaches_stage(core, mission, plan.state())
+            || reaches_stage(core, mission, &plan.state_for_bids(semantics)))
+        && core.world_state().is_some_and(|state| !reaches_stage(core, mission, &state))
 }
 
 impl Dispatching {
@@ -50,6 +61,7 @@ impl Dispatching {
             let Some(plan) = &mut self.plan else { return };
             match missions.get(key).filter(|mission| !matches!(mission.phase(), Phase::Staying(_))) {
                 None => plan.withdraw(key),
+                Some(mission) if awaits_other_missions(&cx.core, mission, plan) => {}
                 Some(mission) if is_settled || !reaches_stage(&cx.core, mission, plan.state()) => {
                     self.bid_again(cx, missions, key)
                 }
