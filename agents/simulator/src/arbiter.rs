@@ -164,6 +164,8 @@ pub struct Arbiter {
     variables: OnceLock<Variables>,
     /// False only while the journal of a release is replayed that took observations literally.
     completes_observations: bool,
+    /// False only while the journal of a release is replayed that completed them without the table of roles.
+    follows_loads: bool,
     /// The true world state, hidden facts included.
     state: WorldState,
     belief: Belief,
@@ -263,6 +265,7 @@ impl Arbiter {
             predicates_of_added: None,
             variables: variables.map(OnceLock::from).unwrap_or_default(),
             completes_observations: true,
+            follows_loads: true,
             numbers: Numbers::of(&state),
             open: OpenSteps::default(),
             steps: StepState::default(),

@@ -33,6 +33,7 @@ mod clock;
 mod complements;
 mod config;
 mod events;
+mod loads;
 mod numbers;
 mod observation;
 mod open_step;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Domain, Effect, GroundAtom, Term};
+use lamma_roles::Roles;
 use lamma_structure::actions::{atoms, effects};
 use lamma_structure::{Invariant, invariants};
 
@@ -35,6 +36,7 @@ enum Variable {
 pub(crate) struct Variables {
     groups: Vec<Group>,
     pub zones: Zones,
+    pub roles: Roles,
     /// The parameters of each predicate.
     params: BTreeMap<Name, Vec<Name>>,
 }
@@ -50,7 +52,12 @@ impl Variables {
         let all: Vec<Group> = candidates.into_iter().filter_map(|keys| Group::of(&extended, keys)).collect();
         let sums: Vec<bool> = all.iter().map(|group| group.is_sum_of(&all)).collect();
         let groups = all.into_iter().zip(sums).filter(|(group, is_sum)| !is_sum && group.holds_in(initial));
-        Variables { groups: groups.map(|(group, _)| group).collect(), zones, params: params.collect() }
+        Variables {
+            groups: groups.map(|(group, _)| group).collect(),
+            zones,
+            roles: Roles::of(domain),
+            params: params.collect(),
+        }
     }
 
     fn variables_of<'a>(&'a self, fact: &'a GroundAtom) -> impl Iterator<Item = Variable> + 'a {

@@ -83,6 +83,9 @@ enum Entry {
         /// Observations were completed by what follows from them.
         #[serde(default)]
         completes: bool,
+        /// That included what follows for the robots' loads.
+        #[serde(default)]
+        follows_loads: bool,
     },
     /// An experiment has intervened.
     Injected { at: Tick, what: Injection, version: u64 },
@@ -122,7 +125,13 @@ impl Arbiter {
     }
 
     pub(super) fn accept(&mut self, input: Outside) {
-        self.transact(Entry::Outside { at: self.now, input, version: 0, completes: true });
+        self.transact(Entry::Outside {
+            at: self.now,
+            input,
+            version: 0,
+            completes: true,
+            follows_loads: true,
+        });
     }
 
     pub(crate) fn submit_injection(&mut self, what: Injection) {
@@ -164,9 +173,10 @@ impl Arbiter {
                 self.now = *at;
                 self.close_epoch(recording, grant.clone(), *at_once || *carry_over && !self.temporal);
             }
-            Entry::Outside { at, input, completes, .. } => {
+            Entry::Outside { at, input, completes, follows_loads, .. } => {
                 self.now = *at;
                 self.completes_observations = *completes;
+                self.follows_loads = *follows_loads;
                 self.apply_outside(recording, input.clone());
             }
             Entry::Injected { at, what, .. } => {
@@ -233,6 +243,7 @@ impl Arbiter {
         let first = records.iter().rposition(|record| Arbiter::is_snapshot(record)).unwrap_or_default();
         let log = self.replay_records(records.iter().copied().enumerate().skip(first))?;
         self.completes_observations = true;
+        self.follows_loads = true;
         if !records.is_empty() {
             self.say_vocabulary();
             self.say_frame();

@@ -19,6 +19,7 @@ use lamma_protocol::record::{Entry, StepEntry};
 
 use super::Arbiter;
 use crate::complements::negation;
+use crate::loads::Loads;
 use crate::observation::{Observation, ObservationError};
 use crate::open_step::{OpenStep, ends_by_itself};
 use crate::open_steps::StepKey;
@@ -84,9 +85,23 @@ impl Arbiter {
     pub(super) fn completed(&self, mut observation: Observation) -> Result<Observation, ObservationError> {
         if self.completes_observations {
             self.variables().check(&observation)?;
-            self.variables().complete(&mut observation, &self.state.facts)?;
+            self.add_consequences(&mut observation, &self.state.facts)?;
         }
         Ok(observation)
+    }
+
+    /// Adds what follows for the loads, and then for the state variables.
+    fn add_consequences(
+        &self,
+        observation: &mut Observation,
+        facts: &BTreeSet<GroundAtom>,
+    ) -> Result<(), ObservationError> {
+        let variables = self.variables();
+        if self.follows_loads {
+            let is_robot = &|name: &Name| self.ids.contains_key(name);
+            Loads { roles: &variables.roles, facts, is_robot }.complete(observation);
+        }
+        variables.complete(observation, facts)
     }
 
     /// An executor's observation. One that does not fit the domain is recorded as a fault and changes nothing.
@@ -122,7 +137,7 @@ impl Arbiter {
         let name = source.map_or("operator".into(), |agent| self.agents[agent.index()].name.to_string());
         // An executor cannot be asked to clarify, so an ambiguous observation is applied as far as it goes.
         if self.completes_observations
-            && let Err(conflict) = self.variables().complete(&mut observation, &self.state.facts)
+            && let Err(conflict) = self.add_consequences(&mut observation, &self.state.facts)
         {
             self.steps.has_contradiction = true;
             self.write(Entry::Fault { text: format!("{name} has observed {}", conflict.applied_anyway()) });
@@ -156,7 +171,7 @@ impl Arbiter {
             if self.completes_observations {
                 // On an error only the ambiguous values are left out, and the rest may still show a step to
                 // be done.
-                let _ = self.variables().complete(&mut observation, &before.facts);
+                let _ = self.add_consequences(&mut observation, &before.facts);
             }
             let queued = self.steps_of(agent).filter(|later| later.begun.stage == Stage::Queued);
             if queued.chain([open]).any(|step| self.shows_done(step, &before.facts, &observation)) {

@@ -80,6 +80,7 @@ impl Arbiter {
             reported_at: _, heard: _, granted: _, held: _,
             // Only for publishing, logging and journalling.
             changed_at: _, repeat_at: _, release_at: _, outputs: _, since_whole: _, completes_observations: _,
+            follows_loads: _,
             // Found again when it is needed.
             predicates_of_added: _,
         } = self;
