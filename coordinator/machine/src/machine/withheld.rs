@@ -24,7 +24,8 @@ impl Coordinator {
                 untold.insert(reason);
             }
         }
-        for part in left_out.iter().filter(|part| !untold.contains(&part.why)) {
+        // Several parts may have the same reason, which is told once.
+        for part in left_out.iter().filter(|part| untold.insert(part.why.clone())) {
             self.event(EventKind::Note, format!("left out: {}", part.why));
         }
         if deferred > 0 {

@@ -37,6 +37,8 @@ pub struct Request {
     pub knowledge: Arc<BTreeMap<usize, Part>>,
     /// The members that can be asked.
     pub available: Vec<usize>,
+    /// Those of the other members that are lost, and not only unavailable. Reasons tell the two apart.
+    pub lost: BTreeSet<usize>,
     /// Where the equipment's steps can go.
     pub channels: Channels,
     /// Where the plan starts, and at which logical time.
@@ -117,6 +119,7 @@ impl Request {
     pub fn new(team: Arc<Team>, state: WorldState) -> Self {
         Request {
             available: (0..team.members.len()).filter(|&member| !team.is_channel(member)).collect(),
+            lost: BTreeSet::new(),
             channels: Channels::of(&team),
             team,
             state,

@@ -115,7 +115,11 @@ impl Examination {
 /// A minimal subset of the `candidates` that is enough together with `given`. It requires that `given` is enough with
 /// all candidates, and not enough alone. This is QuickXplain (Junker, AAAI 2004), which finds one among n with about
 /// log n tests.
-fn minimal_subset(given: &[usize], candidates: &[usize], is_enough: &dyn Fn(&[usize]) -> bool) -> Vec<usize> {
+pub(super) fn minimal_subset(
+    given: &[usize],
+    candidates: &[usize],
+    is_enough: &dyn Fn(&[usize]) -> bool,
+) -> Vec<usize> {
     if candidates.len() <= 1 {
         return candidates.to_vec();
     }

@@ -1,5 +1,6 @@
 //! What no plan can do: unreachable goals with their reasons, and lower bounds.
 
+mod absence;
 pub mod bound;
 pub mod culprits;
 pub(crate) mod mutex;

@@ -169,7 +169,11 @@ fn without_skill_facts(cause: &str) -> String {
     let mut rest = cause;
     while let Some((before, skill)) = rest.split_once(&format!("({SKILL}")) {
         text += before;
-        text += "an available robot that can perform this action";
+        // Another condition may have tied the action to one robot, and the others may well have the skill.
+        match skill.split([' ', ')']).nth(1).filter(|robot| !robot.starts_with('?')) {
+            Some(robot) => text += &format!("{robot}, which is not available or cannot perform this action"),
+            None => text += "an available robot that can perform this action",
+        }
         // The fact and its cause each stand in one pair of parentheses.
         rest = skill.splitn(3, ')').nth(2).unwrap_or_default();
     }

@@ -10,6 +10,7 @@ use lamma_pddl::ast::Condition;
 use lamma_pddl::internal::Hints;
 use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, Unsolvable};
 
+use super::absence::Absence;
 use super::bound::JointTask;
 use super::mutex::conflict;
 use super::reason::{Failed, Obstacles, why_infeasible};
@@ -124,7 +125,7 @@ impl Prover<'_> {
             true => None,
             false => Some(reversal::impossible_change(self.task, self.focus, lot)?),
         };
-        self.refute(lot).or_else(|| {
+        self.absence(&lot.goal).or_else(|| self.refute(lot)).or_else(|| {
             let why = match change {
                 Some(literal) => reversal::in_words(self.task, literal),
                 None => {
@@ -144,8 +145,10 @@ impl Prover<'_> {
     pub fn refute_subgoal(&self, lot: &Lot) -> Option<String> {
         let subgoal = &self.task.request.subgoals[lot.subgoal];
         let parts = self.task.lots.iter().filter(|other| other.subgoal == lot.subgoal).count();
-        (parts > 1 && !self.task.request.ma_pddl)
-            .then(|| self.refute_goal(&subgoal.goal, &format!("\"{}\"", subgoal.text)))?
+        (parts > 1 && !self.task.request.ma_pddl).then(|| {
+            self.absence(&subgoal.goal)
+                .or_else(|| self.refute_goal(&subgoal.goal, &format!("\"{}\"", subgoal.text)))
+        })?
     }
 
     fn refute_goal(&self, goal: &Condition, text: &str) -> Option<String> {
@@ -191,6 +194,11 @@ impl Prover<'_> {
             memory_bytes: Some(MEMORY),
             time: self.task.model.time_limit.left(),
         }
+    }
+
+    /// The reason, if it is that robots are missing. It names no goal where several may have the same one.
+    fn absence(&self, goal: &Condition) -> Option<String> {
+        Absence { request: self.task.request, model: self.task.model, focus: self.focus, goal }.cause()
     }
 
     fn obstacles(&self) -> Obstacles<'_> {

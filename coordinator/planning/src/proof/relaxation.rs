@@ -65,16 +65,35 @@ pub(crate) fn is_no_effect(model: &Model, focus: &Focus, literal: &Literal, acti
     is_refuted(model, focus, Query { start: &model.start, goal, watched: Some(literal) }, acting)
 }
 
+/// Whether the relaxed task has a plan; `None` if it is too large to tell.
+pub(super) fn has_relaxed_plan(
+    model: &Model,
+    focus: &Focus,
+    start: &WorldState,
+    goal: &Condition,
+    acting: &[usize],
+) -> Option<bool> {
+    verdict(model, focus, Query { start, goal, watched: None }, acting).map(|is_refuted| !is_refuted)
+}
+
 fn is_refuted(model: &Model, focus: &Focus, query: Query<'_>, acting: &[usize]) -> bool {
+    verdict(model, focus, query, acting) == Some(true)
+}
+
+/// Whether a relaxation refutes the query; `None` if one that might is too large.
+fn verdict(model: &Model, focus: &Focus, query: Query<'_>, acting: &[usize]) -> Option<bool> {
     let has_no_plan = |detail| has_no_relaxed_plan(model, focus, query, acting, detail);
     // The most detailed relaxation proves all that the other two do, so its verdict is final.
     if model.has_closures
         && let Some(verdict) = has_no_plan(Detail::Robots)
     {
-        return verdict;
+        return Some(verdict);
     }
-    has_no_plan(Detail::Goal) == Some(true)
-        || (model.has_absent || model.has_closures) && has_no_plan(Detail::Map) == Some(true)
+    match has_no_plan(Detail::Goal) {
+        Some(true) => Some(true),
+        _ if model.has_absent || model.has_closures => has_no_plan(Detail::Map),
+        verdict => verdict,
+    }
 }
 
 /// `None` if the relaxed task is too large.

@@ -71,7 +71,7 @@ pub struct Team {
 /// What the predicates begin with that say who can do an action in a joint task.
 pub(crate) const SKILL: &str = "has-skill-";
 
-fn skill_predicate(action: &Name) -> Name {
+pub(crate) fn skill_predicate(action: &Name) -> Name {
     Name::new(format!("{SKILL}{action}"))
 }
 

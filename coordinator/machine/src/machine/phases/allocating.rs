@@ -60,6 +60,7 @@ impl Coordinator {
             timing: self.timing.clone(),
             knowledge: self.fleet.knowledge.clone(),
             available: self.fleet.roster.available(),
+            lost: self.fleet.roster.lost().into_iter().map(|agent| agent.index()).collect(),
             now: self.fleet.view.time(),
             uncertainty: self.uncertainty(),
             subgoals,
@@ -273,11 +274,14 @@ impl Coordinator {
             Scope::KeptOnly => OutcomeKind::GoalNotReached,
             Scope::Everything | Scope::BestEffort => OutcomeKind::GaveUp,
         };
-        let mut reasons: Vec<String> =
-            left_out.iter().take(MOST_REASONS).map(|part| part.why.clone()).collect();
-        reasons.extend(
-            (left_out.len() > MOST_REASONS).then(|| format!("and {} more", left_out.len() - MOST_REASONS)),
+        let mut told = BTreeSet::new();
+        let mut reasons = Vec::from_iter(
+            left_out.iter().filter(|part| told.insert(&part.why)).map(|part| part.why.clone()),
         );
+        if reasons.len() > MOST_REASONS {
+            let rest = reasons.split_off(MOST_REASONS).len();
+            reasons.push(format!("and {rest} more"));
+        }
         let prefix = if self.only_lost_goals_are_open() {
             "all work is done except a goal that belongs to a lost robot: "
         } else {
