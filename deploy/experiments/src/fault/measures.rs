@@ -8,12 +8,11 @@ use lamma_protocol::internal::{Entry, Line};
 use lamma_protocol::record::Applied;
 use lamma_protocol::timing::Time;
 use lamma_team::error::Failure;
-use lamma_team::inject::internal::Arrivals;
 use lamma_team::run::account::Account;
 use lamma_team::run::world::World;
 use serde::{Deserialize, Serialize};
 
-use super::trial::Trial;
+use super::service::{EndedRun, ServiceTimes};
 
 /// The only move of the household, which has no map.
 const HOUSEHOLD_MOVE: &str = "GoToObject";
@@ -25,7 +24,10 @@ pub struct RunMeasures {
     goal_share: f64,
     travel: Option<f64>,
     travel_max: Option<f64>,
-    service_time: Option<f64>,
+    pub(super) service_time: Option<f64>,
+    /// Only a single run reports it.
+    #[serde(default)]
+    pub(super) service_time_max: Option<f64>,
     replans: usize,
     robots_lost: usize,
     tokens: u64,
@@ -33,14 +35,14 @@ pub struct RunMeasures {
 }
 
 impl RunMeasures {
-    pub(super) fn of(trial: &Trial, is_completed: bool, folder: &Path) -> Result<Self, Failure> {
-        let (lines, parts) = (&trial.story.lines, &trial.audit.parts);
-        let robots = BTreeSet::from_iter(trial.spec.source.robot_names());
+    pub(super) fn of(run: &EndedRun<'_>, is_completed: bool, folder: &Path) -> Result<Self, Failure> {
+        let (lines, parts) = (run.lines, run.parts);
+        let robots = BTreeSet::from_iter(run.spec.source.robot_names());
         let lost = BTreeSet::from_iter(lines.iter().filter_map(|line| match &line.entry {
             Entry::Lost { robot, .. } => robots.get(robot.as_str()),
             _ => None,
         }));
-        let travel = match &*trial.world {
+        let travel = match run.world {
             World::Household(_) => Some(travel(lines, |step| {
                 Vec::from_iter(
                     step.action.eq_ignore_ascii_case(HOUSEHOLD_MOVE).then(|| Name::new(&step.robot)),
@@ -56,16 +58,18 @@ impl RunMeasures {
         };
         let travel = travel.map(of_robots).unwrap_or_default();
         let reached = parts.iter().filter(|part| part.reached).count();
+        let service = if is_completed { ServiceTimes::of(run)? } else { None };
         Ok(RunMeasures {
-            cost: trial.result.details.plan.cost,
+            cost: run.result.details.plan.cost,
             goal_share: if is_completed { 1.0 } else { reached as f64 / parts.len().max(1) as f64 },
             travel: travel.iter().copied().reduce(|sum, time| sum + time).map(Time::units),
             travel_max: travel.iter().copied().max().map(Time::units),
-            service_time: service_time(trial)?.filter(|_| is_completed),
+            service_time: service.map(|times| times.mean),
+            service_time_max: service.map(|times| times.longest),
             replans: lines.iter().filter(|line| matches!(line.entry, Entry::Plan(_))).skip(1).count(),
             robots_lost: lost.len(),
             tokens: Account::read(folder).map_or(0, |account| account.tokens()),
-            unrequested: trial.result.details.understood.unrequested.as_ref().map(Vec::len),
+            unrequested: run.result.details.understood.unrequested.as_ref().map(Vec::len),
         })
     }
 }
@@ -104,17 +108,4 @@ fn travel(lines: &[Line], moved: impl Fn(&Applied) -> Vec<Name>) -> BTreeMap<Nam
         }
     }
     times
-}
-
-/// The mean time from the arrival of a part of the mission until it holds for good. One that holds by then takes none.
-fn service_time(trial: &Trial) -> Result<Option<f64>, Failure> {
-    let (subgoals, parts) = (&trial.mission.subgoals, &trial.audit.parts);
-    let mut arrivals = BTreeMap::new();
-    for (subgoal, time) in subgoals.iter().zip(Arrivals::times(&trial.spec, subgoals.len())?) {
-        arrivals.extend(subgoal.goal.conjuncts().into_iter().map(|fact| (fact.to_string(), time.units())));
-    }
-    let waits =
-        parts.iter().map(|part| part.since - arrivals.get(&part.condition.to_string()).unwrap_or(&0.0));
-    let total: f64 = waits.map(|wait| wait.max(0.0)).sum();
-    Ok((!parts.is_empty()).then(|| Time::from_units(total / parts.len() as f64).units()))
 }

@@ -24,6 +24,8 @@ mod reading;
 mod replay;
 pub(crate) mod response;
 mod running;
+mod service;
+mod single_run;
 mod suite_3;
 pub mod summary;
 pub mod trial;
@@ -37,5 +39,6 @@ pub mod internal {
     pub use super::campaign::portable::{INPUTS, store, task_name};
     pub use super::experiment::Scenario;
     pub use super::ranking::{Contest, Method, Ranking, check_python, write_examples};
+    pub use super::single_run::SingleRunMeasures;
     pub use super::suite_3::{DEADLINE_3, FrozenCase, OPTIONS_3};
 }

@@ -19,6 +19,7 @@ use super::judge::Outlook;
 use super::measures::RunMeasures;
 use super::reading::own_reading;
 use super::response::{Response, step_ends};
+use super::service::EndedRun;
 use super::trial::{Trial, Twin};
 use super::verdict::Verdict;
 use crate::engine::deviations::RunRecord;
@@ -125,7 +126,7 @@ impl Observation {
             deviations,
             reading: own_reading(spec, &trial.mission),
             stages: Some(stages(&trial.story.lines)),
-            measures: Some(RunMeasures::of(&trial, is_completed, folder)?),
+            measures: Some(RunMeasures::of(&EndedRun::of(&trial), is_completed, folder)?),
         })
     }
 

@@ -226,7 +226,7 @@ impl Trial {
 }
 
 /// What a run is judged by: what the coordinator understood, with the task's own final goal where it has one.
-fn mission(
+pub(super) fn mission(
     spec: &RunSpec,
     world: &World,
     understood: Option<Understanding>,
@@ -314,7 +314,7 @@ fn follow(
 }
 
 /// The logical time at which a step changes the state.
-fn time_of(entry: &Entry) -> Option<f64> {
+pub(super) fn time_of(entry: &Entry) -> Option<f64> {
     match entry {
         Entry::Applied(step) => Some(step.end),
         Entry::Begun { step, .. } => Some(step.start),

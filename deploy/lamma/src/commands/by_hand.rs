@@ -13,6 +13,7 @@ use lamma_team::record::Chronicle;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::team::host::Host;
 
+use super::measures::add_measures;
 use crate::cli::Format;
 use crate::console::progress::Progress;
 use crate::console::summary::{ending, summary};
@@ -38,11 +39,12 @@ pub fn see_through(
     let injected = injected(spec, folder, &chronicle)?;
     let (folder, elapsed) = (folder.to_path_buf(), started.elapsed());
     let launched = Launched { result, processes, folder, elapsed, injected };
-    let json = json::save(&launched, bus, spec.seed, &spec.lm.spec)?;
+    let mut json = json::save(&launched, bus, spec.seed, &spec.lm.spec)?;
+    let service = add_measures(&mut json, spec, &world, &launched)?;
     match format {
         Format::Json => say(serde_json::to_string(&json).map_err(Failure::fault)?),
-        Format::Text if is_brief => say_fitted(&summary(&launched)),
-        Format::Text => say_fitted(&ending(&launched, false)),
+        Format::Text if is_brief => say_fitted(&summary(&launched, service)),
+        Format::Text => say_fitted(&ending(&launched, service, false)),
     }
     Ok(exit::of(launched.result.outcome))
 }

@@ -21,6 +21,7 @@ mod http;
 pub mod list;
 pub mod logs;
 pub mod mcp;
+mod measures;
 pub mod new;
 mod phrases;
 pub mod plan;

@@ -18,6 +18,7 @@ use lamma_team::run::vehicles::check_vehicles;
 use lamma_team::run::world::World;
 
 use super::answer;
+use super::measures::add_measures;
 use crate::cli::{Format, RunArgs};
 use crate::console::progress::Progress;
 use crate::console::show;
@@ -51,19 +52,18 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
         let is_brief = progress.is_brief(launched.result.plan.actions.len());
         Ok((launched, is_brief && args.common.format == Format::Text))
     };
-    let (launched, is_brief) = answer::until_settled(spec, args, launch)?;
+    let (launched, is_brief) = answer::until_settled(spec.clone(), args, launch)?;
     if let Some(note) = show::missed_scheduler(&launched.result).filter(|_| may_be_scheduled) {
         eprintln!("{note}");
     }
     let common = &args.common;
+    let mut json = json::run(&launched, common.bus, common.seed, &common.lm);
+    let service = add_measures(&mut json, &spec, &world, &launched)?;
     match common.format {
-        Format::Text if is_brief => say_fitted(&summary(&launched)),
+        Format::Text if is_brief => say_fitted(&summary(&launched, service)),
         // The steps are what `solve` is asked for.
-        Format::Text => say_fitted(&ending(&launched, solve_only)),
-        Format::Json => {
-            let json = json::run(&launched, common.bus, common.seed, &common.lm);
-            say(serde_json::to_string(&json).map_err(Failure::fault)?);
-        }
+        Format::Text => say_fitted(&ending(&launched, service, solve_only)),
+        Format::Json => say(serde_json::to_string(&json).map_err(Failure::fault)?),
     }
     if let Some(file) = &args.plan_file {
         let written = std::fs::write(file, plan_text(&source, seed, &launched.result)?);

@@ -153,7 +153,7 @@ fn timeline(out: &mut String, actions: &[ActionResult]) -> std::fmt::Result {
     Ok(())
 }
 
-fn thousandths(number: f64) -> f64 {
+pub(super) fn thousandths(number: f64) -> f64 {
     (number * 1e3).round() / 1e3
 }
 

@@ -17,8 +17,8 @@ const MOST_LISTED: usize = 4;
 const STEPS: &str = "the list of steps and more details";
 
 /// The outcome and figures, then what became of each injected fault.
-pub fn ending(launched: &Launched, with_steps: bool) -> String {
-    let mut out = show::result(&launched.result, with_steps || is_verbose());
+pub fn ending(launched: &Launched, service: Option<(f64, f64)>, with_steps: bool) -> String {
+    let mut out = show::result(&launched.result, with_steps || is_verbose()) + &service_line(service);
     // Writing to a string does not fail.
     for fault in &launched.injected {
         let landed = if fault.landed { "" } else { "did not take effect: " };
@@ -30,6 +30,15 @@ pub fn ending(launched: &Launched, with_steps: bool) -> String {
     out + &whereabouts(launched, if with_steps { "more details" } else { STEPS })
 }
 
+/// The mean and the longest service time of a run with arrivals.
+fn service_line(service: Option<(f64, f64)>) -> String {
+    let Some((mean, longest)) = service else { return String::new() };
+    let (mean, longest) = (show::thousandths(mean), show::thousandths(longest));
+    format!(
+        "{HEAD}service{HEAD:#}  mean time {mean}, longest {longest} (from a goal's arrival until it is reached)\n"
+    )
+}
+
 /// Where to find more, and what `-v` would add.
 fn whereabouts(launched: &Launched, omitted: &str) -> String {
     let has_more = !is_verbose() && !launched.result.plan.actions.is_empty();
@@ -38,7 +47,7 @@ fn whereabouts(launched: &Launched, omitted: &str) -> String {
 }
 
 /// A large run on one screen: the outcome and figures, then the bottleneck and the faults. Writes the report that it points to.
-pub fn summary(launched: &Launched) -> String {
+pub fn summary(launched: &Launched, service: Option<(f64, f64)>) -> String {
     let replay = Replay::open(&launched.folder).ok();
     let mut brief = launched.result.clone();
 
@@ -51,7 +60,7 @@ pub fn summary(launched: &Launched) -> String {
         tidy.left[MOST_LISTED].fact = format!("{rest} more");
         tidy.left[MOST_LISTED].reason = "see result.json".into();
     }
-    let mut out = show::result(&brief, false);
+    let mut out = show::result(&brief, false) + &service_line(service);
     // Writing to a string does not fail.
     if let Some(bottleneck) = replay.as_ref().and_then(Replay::bottleneck) {
         let _ = writeln!(out, "{HEAD}bottleneck{HEAD:#} {}", plain(&bottleneck.to_string()));

@@ -1,0 +1,70 @@
+//! The service times of a run: for each goal, the time from its arrival until all its facts hold for good.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_coordinator::Understanding;
+use lamma_coordinator::result::FullResult;
+use lamma_protocol::internal::Line;
+use lamma_protocol::timing::Time;
+use lamma_team::error::Failure;
+use lamma_team::inject::internal::Arrivals;
+use lamma_team::run::spec::RunSpec;
+use lamma_team::run::world::World;
+
+use super::monitor::Part;
+use super::trial::Trial;
+
+/// What the measures of a run are computed from.
+pub(super) struct EndedRun<'a> {
+    pub spec: &'a RunSpec,
+    pub world: &'a World,
+    pub result: &'a FullResult,
+    pub lines: &'a [Line],
+    pub mission: &'a Understanding,
+    pub parts: &'a [Part],
+}
+
+impl<'a> EndedRun<'a> {
+    pub fn of(trial: &'a Trial) -> Self {
+        let Trial { spec, world, result, story, mission, audit, .. } = trial;
+        EndedRun { spec, world, result, lines: &story.lines, mission, parts: &audit.parts }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct ServiceTimes {
+    pub mean: f64,
+    pub longest: f64,
+}
+
+impl ServiceTimes {
+    /// Those of a run that has reached its goals. One that holds when it arrives takes no time. `None` without a goal.
+    pub fn of(run: &EndedRun<'_>) -> Result<Option<ServiceTimes>, Failure> {
+        let parts = run.parts;
+        // A method that does not divide the task is judged by the same goals as the others.
+        let goals = match (&run.mission.subgoals[..], run.world) {
+            ([whole], World::Team(task)) => Understanding::of_parts_in(&whole.goal, &task.domain).subgoals,
+            (subgoals, _) => subgoals.to_vec(),
+        };
+        let arrivals = Arrivals::times(run.spec, goals.len())?;
+        let since = BTreeMap::from_iter(parts.iter().map(|part| (part.condition.to_string(), part.since)));
+        let (mut times, mut counted) = (Vec::new(), BTreeSet::new());
+        for (index, goal) in goals.iter().enumerate().filter(|(_, goal)| goal.lasting) {
+            let facts = Vec::from_iter(goal.goal.conjuncts().into_iter().map(ToString::to_string));
+            let reached = facts.iter().filter_map(|fact| since.get(fact).copied()).reduce(f64::max);
+            let arrival = arrivals.get(index).map_or(0.0, |time| time.units());
+            times.extend(reached.map(|time| (time - arrival).max(0.0)));
+            counted.extend(facts);
+        }
+        // These are the intermediate goals, and what a task file asks for beyond the instruction's reading.
+        let others = parts.iter().filter(|part| !counted.contains(&part.condition.to_string()));
+        times.extend(others.map(|part| part.since));
+
+        let longest = times.iter().copied().reduce(f64::max);
+        let rounded = |time: f64| Time::from_units(time).units();
+        Ok(longest.map(|longest| ServiceTimes {
+            mean: rounded(times.iter().sum::<f64>() / times.len() as f64),
+            longest: rounded(longest),
+        }))
+    }
+}
