@@ -91,6 +91,17 @@ class Roles(Experimenting):
         eventually(lambda: any(mission.id == "job/return" for mission in team.status().missions))
         self.assertEqual((team.wait("job/return", HANG).state, done[-1]), ("done", ("leave", "x", "a")))
 
+    def test_a_load_that_is_observed_elsewhere_frees_the_hand_where_a_robot_is_a_location(self):
+        handling = HANDLING.replace("(lies ", "(at ").replace("(has ?r ?x)", "(at ?x ?r)")
+        write_world(
+            f"(:types robot place item) (:predicates (at ?x ?y) (lane ?a ?b - place) (empty ?r - robot)) {FREE_GO} {handling}",
+            "r1 - robot x - item a b c - place",
+            f"{lanes('a b c')} (at r1 a) (at x r1)",
+        )
+        team = self.up("w", "--bus=inproc")
+        team.observe("(at x b)")
+        self.assertEqual(team.submit(goal="(at x c)").wait(HANG).state, "done")
+
 
 class Standing(Experimenting):
     def serve_all(self, goals):

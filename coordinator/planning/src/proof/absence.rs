@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use lamma_bidding::schema::named_objects;
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Condition, GroundAtom, Term};
+use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Term};
 use lamma_roles::Role;
 use lamma_structure::fillers;
 
@@ -41,6 +41,7 @@ impl Absence<'_> {
         let is_off_map = |robot: &usize| {
             self.model.roles.moves().iter().any(|action| self.is_able(*robot, action))
                 && positions.iter().all(|(other, _)| other != robot)
+                && !self.model.skills(*robot).any(|action| self.enters_map(action))
         };
         let off_map = Vec::from_iter(present.into_iter().filter(is_off_map));
         if absent.is_empty() && off_map.is_empty() || self.is_reachable_with(Vec::new()) != Some(false) {
@@ -80,6 +81,19 @@ impl Absence<'_> {
         all.collect()
     }
 
+    /// Whether an action gives a robot a place without asking for one.
+    fn enters_map(&self, action: &Action) -> bool {
+        let is_position = |atom: &Atom| self.model.roles.is_position(&atom.predicate);
+        let is_placed =
+            |condition: &Condition| matches!(condition, Condition::Atom(atom) if is_position(atom));
+        action
+            .effect
+            .leaves()
+            .into_iter()
+            .any(|effect| matches!(effect, Effect::Add(atom) if is_position(atom)))
+            && !action.precondition.conjuncts().into_iter().any(is_placed)
+    }
+
     /// Whether a robot has an action, is of its type, and has the fixed traits that it asks for.
     fn is_able(&self, robot: usize, action: &Name) -> bool {
         let name = self.model.name(robot);
@@ -111,11 +125,10 @@ impl Absence<'_> {
 
     /// The others could do the work if absent robots drove out of the way.
     fn blockers(&self, absent: &[usize]) -> Option<String> {
-        let moves = Vec::from_iter(self.model.roles.moves());
         let objects = named_objects(self.goal);
         // A move may be work too, as when it leaves a place surveyed. It then takes the robot that can make it.
         let is_common = |action: &&Name| self.request.available.iter().any(|&it| self.is_able(it, action));
-        let moves = Vec::from_iter(moves.into_iter().filter(is_common));
+        let moves = Vec::from_iter(self.model.roles.moves().iter().filter(is_common));
         if absent.iter().any(|&it| objects.contains(self.model.name(it))) || !self.is_enough(absent, &moves) {
             return None;
         }
