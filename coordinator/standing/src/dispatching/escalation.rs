@@ -18,6 +18,7 @@ use crate::lifecycle::tidying::tidies;
 use crate::lifecycle::verdicts::{give_up, no_plan, request_plan, verdict};
 use crate::missions::escalation::Approach;
 use crate::missions::retry::Company;
+use crate::missions::retry::NextApproach;
 use crate::missions::{Event, Key, Mission, Missions, Phase};
 use crate::progress::Progress;
 use crate::vocabulary::Vocabulary;
@@ -34,15 +35,15 @@ impl Dispatching {
     /// Has a mission bid for again whose jobs have come to nothing.
     pub(super) fn bid_again(&mut self, cx: &Context, missions: &mut Missions, key: Key) {
         self.renew_bids(key);
-        missions.note(key, |mission| mission.escalation.tries.note_failure());
-        if missions.is(key, |mission| mission.escalation.tries.has_failed_too_often()) {
+        let next = missions.decide(key, |mission| mission.escalation.tries.after_failure());
+        if next == Some(NextApproach::Stronger) {
             self.escalate(cx, missions, key);
         }
     }
 
     pub fn count_outdated_plan(&mut self, cx: &Context, missions: &mut Missions, key: Key) {
-        missions.note(key, |mission| mission.escalation.tries.note_outdated_plan());
-        if missions.is(key, |mission| mission.escalation.tries.is_outdated_too_often()) {
+        let next = missions.decide(key, |mission| mission.escalation.tries.after_outdated_plan());
+        if next == Some(NextApproach::Stronger) {
             self.escalate(cx, missions, key);
         }
         self.seen.missions = None;

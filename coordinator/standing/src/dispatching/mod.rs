@@ -423,7 +423,7 @@ impl Dispatching {
 /// A mission has got a robot.
 fn start(missions: &mut Missions, key: Key) {
     if missions.is(key, |mission| matches!(mission.phase(), Phase::Ready(_))) {
-        missions.note(key, |mission| mission.history.retry.failed_rounds = 0);
+        missions.note(key, |mission| mission.history.retry.forget_failed_rounds());
         missions.apply(key, Event::Started);
     }
 }

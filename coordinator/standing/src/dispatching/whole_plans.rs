@@ -21,6 +21,7 @@ use crate::context::Context;
 use crate::epochs::Cause;
 use crate::lifecycle::verdicts::{await_chargers, block, obstruct, verdict};
 use crate::missions::escalation::Approach;
+use crate::missions::retry::AfterDrainingPlan;
 use crate::missions::{Event, Key, Mission, Missions};
 
 fn whole_plan(cx: &Context, mission: &Mission) -> Option<WholePlan> {
@@ -182,13 +183,12 @@ impl Dispatching {
             plan.order_recharge(member);
         }
         self.has_news = true;
-        missions.note(key, |mission| {
-            mission.history.retry.note_draining_plan();
+        let next = missions.decide(key, |mission| {
             mission.history.has_had_jobs = true;
+            mission.history.retry.after_draining_plan()
         });
-        let Some(mission) = missions.get(key) else { return };
-        if mission.history.retry.drains_too_often() {
-            missions.note(key, |mission| mission.history.retry.forget_charge());
+        let Some(next) = next else { return };
+        if next == AfterDrainingPlan::Wait {
             if !cx.unavailable.dead_chargers().is_empty() {
                 return await_chargers(cx, missions, self.plan(), key);
             }
@@ -202,7 +202,7 @@ impl Dispatching {
                 cx.core.team().members[member].name
             );
             block(cx, missions, self.plan(), key, verdict(cx, OutcomeKind::GaveUp, why));
-        } else if mission.is_chore() {
+        } else if missions.is(key, |mission| mission.is_chore()) {
             missions.drop_plan(key);
             missions.set_approach(key, Approach::Bids);
         } else {

@@ -224,7 +224,7 @@ pub(crate) fn enforce_time_limits(
     let timeout = core.durations().return_ms;
     let has_waited = |mission: &Mission| {
         let is_awaited = mission.status.state == State::Blocked && mission.status.outcome.is_none();
-        let awaits_rest = mission.history.retry.failed_steps > 0 && !roster.resting.is_empty();
+        let awaits_rest = mission.history.retry.has_failed_step() && !roster.resting.is_empty();
         is_awaited && !awaits_rest && mission.since().after_ms(timeout) <= now
     };
     // An executor that cannot be started will settle no doubt.

@@ -90,13 +90,12 @@ fn forget_old_failures(core: &mut Service, unavailable: &Unavailable, missions: 
     let old = unavailable.failing_steps().filter(|(_, tried_at)| tried_at.after_ms(AVOIDED_MS) <= now);
     let old: Vec<FailingStep> = old.map(|(step, _)| step.clone()).collect();
     // A mission that has met a failure may still be on its way round it.
-    if !old.is_empty() && !missions.open().any(|it| it.is_active() && it.history.retry.failed_steps > 0) {
+    if !old.is_empty() && !missions.open().any(|it| it.is_active() && it.history.retry.has_failed_step()) {
         core.forget_failures(|act| old.iter().any(|step| step.is(&ground_act(act))));
     }
 }
 
-/// Starts a trial for one of the missions that wait only for failing steps. It takes the mission with the most
-/// failures, whose load is likely to be nearest to the step.
+/// Starts a trial for one of the missions that wait only for failing steps.
 fn begin_trial(core: &ServiceView, unavailable: &mut Unavailable, missions: &mut Missions) {
     if unavailable.failing_steps().next().is_none() {
         return;
@@ -113,8 +112,12 @@ fn begin_trial(core: &ServiceView, unavailable: &mut Unavailable, missions: &mut
             unavailable.since(outage).is_some_and(|at| at.after_ms(backoff_ms(pauses)) <= core.now())
         })
     };
-    let chosen =
-        waiting.iter().copied().rev().filter(is_due).max_by_key(|mission| mission.history.retry.failed_steps);
+    let chosen = waiting
+        .iter()
+        .copied()
+        .rev()
+        .filter(is_due)
+        .max_by_key(|mission| mission.history.retry.trial_priority());
     let Some((key, steps)) = chosen.map(|mission| (mission.key, culprits(mission).to_vec())) else { return };
     unavailable.begin_trial(key, steps);
     missions.apply(key, Event::Released);

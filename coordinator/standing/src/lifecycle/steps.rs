@@ -26,6 +26,7 @@ use super::workers::{add_worker, close_grants, drop_revoked_grants};
 use crate::api::Notice;
 use crate::context::Context;
 use crate::epochs::Cause;
+use crate::missions::retry::AfterFailedStep;
 use crate::missions::{Event, Key, Mission, Missions, Phase};
 use crate::outbox::Outbox;
 use crate::progress::{PlannedStep, Progress};
@@ -320,12 +321,11 @@ fn charge(
 ) {
     unavailable.note_failure(&ground_act(act), core.now());
     for &key in owners {
-        missions.edit(key, |mission| mission.history.retry.failed_steps += 1);
-        let retry = missions.get(key).map(|mission| &mission.history.retry);
-        if let Some(retry) = retry.filter(|retry| retry.has_too_many_failed_steps()) {
+        let mut next = AfterFailedStep::NewPlan;
+        missions.edit(key, |mission| next = mission.history.retry.after_failed_step());
+        if let AfterFailedStep::GiveUp { failed_steps } = next {
             let why = format!(
-                "{} steps have failed; the last was {}: {reason}",
-                retry.failed_steps,
+                "{failed_steps} steps have failed; the last was {}: {reason}",
                 core.team().describe(act)
             );
             fail(core, vocabulary, missions, key, OutcomeKind::GaveUp, why);

@@ -79,7 +79,7 @@ pub(crate) fn restore_for(core: &ServiceView, missions: &Missions, keys: &[Key])
 /// failed step it does not, since further failures would count against it.
 pub(crate) fn has_restoring_steps_left(core: &ServiceView, mission: &Mission) -> bool {
     if mission.ledger.is_empty()
-        || mission.history.retry.failed_steps > 0
+        || mission.history.retry.has_failed_step()
         || core.roster().available().is_empty()
     {
         return false;

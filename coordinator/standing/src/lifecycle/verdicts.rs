@@ -121,7 +121,7 @@ pub(crate) fn give_up(
     why: String,
 ) {
     // A mission that robots stood in the way of is only blocked: they may be moved, or go off duty.
-    if missions.is(key, |it| it.history.obstruction.is_some() && it.history.retry.failed_steps == 0) {
+    if missions.is(key, |it| it.history.obstruction.is_some() && !it.history.retry.has_failed_step()) {
         block(cx, missions, plan, key, verdict(cx, kind, why));
     } else {
         fail(&cx.core, &cx.vocabulary, missions, key, kind, why);
@@ -253,7 +253,7 @@ pub(crate) fn block(
     let why = Reason::NoPlan(in_full(&cx.core, &cx.unavailable, plan, mission, why));
     let outcome = is_settled.then_some(kind);
     missions.note(key, |mission| {
-        mission.history.retry.failed_rounds = 1;
+        mission.history.retry.note_blocked();
         mission.escalation = Escalation::default();
     });
     missions.apply(key, Event::NoPlan { why, is_proved, outcome, is_stale });

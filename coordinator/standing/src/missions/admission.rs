@@ -13,6 +13,7 @@ use super::escalation::Approach;
 use super::mission::{Key, Mission};
 use super::phase::Phase;
 use super::reason::Reason;
+use super::retry::Fit;
 use super::store::Missions;
 use super::unread::Unread;
 use crate::api::State;
@@ -20,9 +21,6 @@ use crate::api::State;
 /// After this many more urgent missions have finished, the oldest mission behind them outranks all priorities. A lower
 /// limit shortens its wait, but weakens priorities.
 const MAX_OVERTAKEN: u32 = 16;
-/// A mission that did not fit into a plan this often holds back those behind it, so that it gets the team to itself. A
-/// lower limit serves it sooner, but leaves robots idle more often.
-const MAX_FAILED_ROUNDS: u32 = 3;
 
 /// The decision for a round.
 #[derive(Debug, Default, PartialEq)]
@@ -178,7 +176,7 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
         let outranks = !rejoins && least_running.is_some_and(|least| rank(mission) > least);
         let needs_robot =
             !(outranks || mission.has_begun() || mission.status.submission.deadline_ms.is_some());
-        let failed_rounds = mission.history.retry.failed_rounds;
+        let fit = mission.history.retry.fit();
         let why = if let Some(why) = rival {
             why
         } else if mission.awaits_own_step() {
@@ -200,7 +198,7 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
             barrier = Some(Reason::NeedsTeam(alone.id().into()));
             Reason::Incompatible(other.id().into())
         } else if let Some(other) = planned.iter().find(|other| mission.behind.contains(&other.key)) {
-            if failed_rounds >= MAX_FAILED_ROUNDS {
+            if fit == Fit::Alone {
                 barrier = Some(Reason::NeedsTeam(mission.id().into()));
             }
             Reason::Incompatible(other.id().into())
@@ -210,11 +208,10 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
             tier = Some(rank(mission));
             Reason::FreeRobot
         } else {
-            // After a failed plan missions are admitted one by one, which finds the one that does not fit.
-            if failed_rounds > 0 {
+            if fit != Fit::WithOthers {
                 barrier = Some(Reason::OneByOne);
             }
-            if failed_rounds == 0 || admission.admitted.is_empty() {
+            if fit == Fit::WithOthers || admission.admitted.is_empty() {
                 tier = Some(rank(mission));
                 room.free_robots = room.free_robots.saturating_sub(1);
                 admission.preempts |= outranks;

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use super::mission::{Ageing, Granted, History, Key, Mission};
 use super::phase::{Phase, Staying};
 use super::reason::Reason;
-use super::retry::Retry;
+use super::retry::{Journalled, Retry};
 use super::turns::Turns;
 use crate::api::{MissionStatus, State};
 
@@ -112,10 +112,11 @@ impl MissionRecord {
 
 impl From<&Mission> for MissionRecord {
     fn from(mission: &Mission) -> MissionRecord {
+        let counts = mission.history.retry.journalled();
         let misfits = match mission.phase {
             Phase::Unsettled { .. } => 0,
-            Phase::Blocked { .. } => mission.history.retry.failed_rounds.max(1),
-            _ => mission.history.retry.failed_rounds,
+            Phase::Blocked { .. } => counts.misfits.max(1),
+            _ => counts.misfits,
         };
         MissionRecord {
             key: mission.key,
@@ -136,7 +137,7 @@ impl From<&Mission> for MissionRecord {
             subjects: mission.subjects.clone(),
             reached: mission.reached.clone(),
             attempts: mission.attempts.clone(),
-            failures: mission.history.retry.failed_steps,
+            failures: counts.failures,
             overtaken: mission.ageing.overtaken,
             misfits,
             behind: mission.behind.clone(),
@@ -146,7 +147,7 @@ impl From<&Mission> for MissionRecord {
             is_diverted: mission.is_diverted,
             has_set_down: mission.has_set_down,
             pressed: mission.ageing.is_pressed,
-            overruns: mission.history.retry.overruns,
+            overruns: counts.overruns,
             is_unproved: matches!(mission.phase, Phase::Blocked { is_proved: false, .. }),
             tidy: mission.status.submission.tidy,
             ledger: mission.ledger.clone(),
@@ -184,7 +185,11 @@ impl From<MissionRecord> for Mission {
             ledger: record.ledger,
             ageing: Ageing { overtaken: record.overtaken, passed: 0, is_pressed: record.pressed },
             history: History {
-                retry: Retry::restored(record.failures, record.misfits, record.overruns),
+                retry: Retry::restored(Journalled {
+                    failures: record.failures,
+                    misfits: record.misfits,
+                    overruns: record.overruns,
+                }),
                 ..History::default()
             },
             ..new

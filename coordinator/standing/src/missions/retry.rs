@@ -1,5 +1,5 @@
 //! What a mission tries next, after something has come to nothing. All counters and limits for that are here, and nothing
-//! here reads the team.
+//! here reads the team. The `after_` methods count an event and return what follows from it.
 //!
 //! A dispatched mission climbs a ladder of *approaches*: bids, a planner's work, a whole plan ([`Approach::stronger`]).
 //!
@@ -12,8 +12,8 @@
 //! | a dead charger has cut it off while another works | new jobs, [`MOST_DETOURS`] times; then as if a search had given up during a fault |
 //! | a search has given up | bids again if the circumstances have changed, [`MOST_RETURNS`] times |
 //! | a search has given up during a fault | it waits, and is [tried again](Retry::is_due) |
-//! | a search has used up its budget while others wait | it goes last, with twice the [budget](Retry::budget_us) |
-//! | a round with it has found no plan | it is checked, and planned with fewer others |
+//! | a search has used up its budget while others wait | it goes last, with twice the [budget](Overruns::budget_us) |
+//! | a round with it has found no plan | it is checked, and [admitted](Retry::fit) with fewer others; after [`MOST_FAILED_ROUNDS`], alone |
 //! | its robot is still busy in a round | it is taken back, [`MOST_RELEASES`] times |
 //! | a step of it has failed | a new plan; it fails after [`MOST_FAILED_STEPS`], or after [`MOST_TRIES`] if it has no way round the step |
 
@@ -40,6 +40,8 @@ const PAUSE_MS: u64 = 60_000;
 /// searches more often.
 const BUDGET_US: u64 = 2_000_000;
 const MOST_DOUBLINGS: u32 = 16;
+/// A lower limit gives a mission that does not fit the team sooner, but leaves robots idle more often.
+const MOST_FAILED_ROUNDS: u32 = 3;
 /// It may be that no other robot can do it.
 const MOST_RELEASES: u32 = 2;
 /// A higher limit survives longer faults, but keeps robots on a hopeless mission for longer.
@@ -94,6 +96,58 @@ impl Approach {
     }
 }
 
+/// What follows when a mission's jobs or its whole plan have come to nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NextApproach {
+    Same,
+    Stronger,
+}
+
+/// What follows when a step of a mission has failed or was refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum AfterFailedStep {
+    NewPlan,
+    GiveUp { failed_steps: u32 },
+}
+
+/// What follows when a whole plan would drain a robot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum AfterDrainingPlan {
+    NewPlan,
+    /// It waits for a repair, or is blocked if nothing is broken.
+    Wait,
+}
+
+/// How a mission is admitted to a round.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fit {
+    WithOthers,
+    /// It is the round's only newcomer, which finds the mission that does not fit.
+    OneByOne,
+    /// It also holds back the missions behind it, until it has the team to itself.
+    Alone,
+}
+
+/// How often planning for a mission has overrun its budget. The mission with the fewest is planned first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Overruns(u32);
+
+impl Overruns {
+    pub const NONE: Overruns = Overruns(0);
+
+    /// How long a search or a round may hold up other missions. It begins with at least `least_us`.
+    pub fn budget_us(self, least_us: u64) -> u64 {
+        BUDGET_US.max(least_us) << self.0.min(MOST_DOUBLINGS)
+    }
+}
+
+/// The counts that survive a restart, as the journal stores them.
+pub(super) struct Journalled {
+    pub failures: u32,
+    pub misfits: u32,
+    pub overruns: u32,
+}
+
 /// The counts of one approach. They begin anew with the next.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Tries {
@@ -103,24 +157,18 @@ pub(crate) struct Tries {
 }
 
 impl Tries {
-    pub fn note_failure(&mut self) {
+    pub fn after_failure(&mut self) -> NextApproach {
         self.failures += 1;
+        if self.failures >= MOST_FAILURES { NextApproach::Stronger } else { NextApproach::Same }
     }
 
-    pub fn has_failed_too_often(&self) -> bool {
-        self.failures >= MOST_FAILURES
-    }
-
-    pub fn note_outdated_plan(&mut self) {
+    pub fn after_outdated_plan(&mut self) -> NextApproach {
         self.outdated += 1;
+        if self.outdated >= MOST_OUTDATED { NextApproach::Stronger } else { NextApproach::Same }
     }
 
     pub fn has_outdated_plan(&self) -> bool {
         self.outdated > 0
-    }
-
-    pub fn is_outdated_too_often(&self) -> bool {
-        self.outdated >= MOST_OUTDATED
     }
 
     /// Its jobs or its plan have been handed out. A search for what is hidden is not expected to reach the goal.
@@ -137,15 +185,14 @@ impl Tries {
     }
 }
 
-/// The counts of a mission's whole life. The public ones are journalled.
+/// The counts of a mission's whole life.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Retry {
     /// Its steps that failed or were refused.
-    pub failed_steps: u32,
+    failed_steps: u32,
     /// How often in a row a plan that included it was not found.
-    pub failed_rounds: u32,
-    /// How often planning for it has overrun the budget.
-    pub overruns: u32,
+    failed_rounds: u32,
+    overruns: Overruns,
     releases: u32,
     draining_plans: u32,
     detours: u32,
@@ -159,15 +206,41 @@ pub(crate) struct Retry {
     returns: u32,
 }
 
-/// Failed steps.
+/// The journal.
 impl Retry {
-    /// The counts of a mission from the journal.
-    pub fn restored(failed_steps: u32, failed_rounds: u32, overruns: u32) -> Retry {
-        Retry { failed_steps, failed_rounds, overruns, ..Retry::default() }
+    pub(super) fn restored(counts: Journalled) -> Retry {
+        Retry {
+            failed_steps: counts.failures,
+            failed_rounds: counts.misfits,
+            overruns: Overruns(counts.overruns),
+            ..Retry::default()
+        }
     }
 
-    pub fn has_too_many_failed_steps(&self) -> bool {
-        self.failed_steps >= MOST_FAILED_STEPS
+    pub(super) fn journalled(&self) -> Journalled {
+        Journalled { failures: self.failed_steps, misfits: self.failed_rounds, overruns: self.overruns.0 }
+    }
+}
+
+/// Failed steps.
+impl Retry {
+    pub fn after_failed_step(&mut self) -> AfterFailedStep {
+        self.failed_steps += 1;
+        if self.failed_steps >= MOST_FAILED_STEPS {
+            AfterFailedStep::GiveUp { failed_steps: self.failed_steps }
+        } else {
+            AfterFailedStep::NewPlan
+        }
+    }
+
+    pub fn has_failed_step(&self) -> bool {
+        self.failed_steps > 0
+    }
+
+    /// Of the missions that wait for a failing step, the one with the highest priority tries it. That is the one with the
+    /// most failures, whose load is likely to be nearest to the step.
+    pub fn trial_priority(&self) -> impl Ord + use<> {
+        self.failed_steps
     }
 
     /// Whether it is given up if it has no way round a step that keeps failing.
@@ -183,9 +256,47 @@ impl Retry {
 
 /// Rounds, and the time for planning.
 impl Retry {
-    /// How long a search or a round may hold up other missions after so many overruns. It begins with at least `least_us`.
-    pub fn budget_us(overruns: u32, least_us: u64) -> u64 {
-        BUDGET_US.max(least_us) << overruns.min(MOST_DOUBLINGS)
+    pub fn fit(&self) -> Fit {
+        match self.failed_rounds {
+            0 => Fit::WithOthers,
+            1..MOST_FAILED_ROUNDS => Fit::OneByOne,
+            _ => Fit::Alone,
+        }
+    }
+
+    pub fn note_failed_round(&mut self) {
+        self.failed_rounds += 1;
+    }
+
+    /// It has no plan even by itself. The other missions were not to blame, so it returns one by one and holds nobody back.
+    pub fn note_blocked(&mut self) {
+        self.failed_rounds = 1;
+    }
+
+    /// The dispatcher has given it a robot.
+    pub fn forget_failed_rounds(&mut self) {
+        self.failed_rounds = 0;
+    }
+
+    pub fn overruns(&self) -> Overruns {
+        self.overruns
+    }
+
+    pub fn has_overrun(&self) -> bool {
+        self.overruns > Overruns::NONE
+    }
+
+    pub fn note_overrun(&mut self) {
+        self.overruns.0 += 1;
+    }
+
+    pub fn has_planning_setbacks(&self) -> bool {
+        self.failed_rounds > 0 || self.has_overrun()
+    }
+
+    /// A round with it has found a plan.
+    pub fn forget_planning_setbacks(&mut self) {
+        (self.failed_rounds, self.overruns) = (0, Overruns::NONE);
     }
 
     pub fn may_be_released(&self) -> bool {
@@ -203,12 +314,13 @@ impl Retry {
         self.is_out_of_range = true;
     }
 
-    pub fn note_draining_plan(&mut self) {
+    pub fn after_draining_plan(&mut self) -> AfterDrainingPlan {
         self.draining_plans += 1;
-    }
-
-    pub fn drains_too_often(&self) -> bool {
-        self.draining_plans >= MOST_DRAINING_PLANS
+        if self.draining_plans < MOST_DRAINING_PLANS {
+            return AfterDrainingPlan::NewPlan;
+        }
+        self.forget_charge();
+        AfterDrainingPlan::Wait
     }
 
     /// Whether it gets new jobs at once, so as to use another charger than the dead one.
@@ -284,10 +396,33 @@ mod tests {
     #[test]
     fn only_a_job_beyond_every_battery_does_without_the_drain_factor() {
         let mut retry = Retry::default();
-        (1..MOST_DRAINING_PLANS).for_each(|_| retry.note_draining_plan());
+        for _ in 1..MOST_DRAINING_PLANS {
+            assert_eq!(retry.after_draining_plan(), AfterDrainingPlan::NewPlan);
+        }
         assert_eq!(retry.thrift(true), Thrift::Reserve);
         retry.note_out_of_range();
         assert_eq!([true, false].map(|works| retry.thrift(works)), [Thrift::ModelsReserve, Thrift::Reserve]);
+    }
+
+    #[test]
+    fn a_mission_that_keeps_failing_in_rounds_gets_the_team_until_it_is_blocked() {
+        let mut retry = Retry::default();
+        for fit in [Fit::WithOthers, Fit::OneByOne, Fit::OneByOne, Fit::Alone] {
+            assert_eq!(retry.fit(), fit);
+            retry.note_failed_round();
+        }
+        retry.note_blocked();
+        assert_eq!(retry.fit(), Fit::OneByOne);
+    }
+
+    #[test]
+    fn failed_steps_count_across_a_restart() {
+        let mut retry = Retry::default();
+        for _ in 1..MOST_FAILED_STEPS {
+            assert_eq!(retry.after_failed_step(), AfterFailedStep::NewPlan);
+        }
+        let decision = Retry::restored(retry.journalled()).after_failed_step();
+        assert_eq!(decision, AfterFailedStep::GiveUp { failed_steps: MOST_FAILED_STEPS });
     }
 
     #[test]

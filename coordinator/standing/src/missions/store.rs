@@ -225,6 +225,11 @@ impl Missions {
         }
     }
 
+    /// As [`Self::note`], for a change that returns a decision. `None` if the mission has ended.
+    pub fn decide<D>(&mut self, key: Key, change: impl FnOnce(&mut Mission) -> D) -> Option<D> {
+        self.open.get_mut(&key).map(change)
+    }
+
     /// Changes what a restarted team has to know, and neither clients nor admission.
     pub fn keep(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
         self.note(key, change);

@@ -6,7 +6,6 @@
 use lamma_protocol::{JobId, Tick};
 
 use crate::jobs::FIRST_SEARCH;
-use crate::missions::retry::Retry;
 use crate::missions::{Key, Mission, Missions};
 
 #[derive(Debug)]
@@ -36,7 +35,7 @@ impl<S> Queue<S> {
     pub fn next(&self, missions: &Missions) -> Option<Key> {
         let waiting = missions.open().filter(|mission| mission.is_being_planned() && self.turn.is_none());
         waiting
-            .min_by_key(|it| (it.escalation.reserved.is_empty(), it.history.retry.overruns))
+            .min_by_key(|it| (it.escalation.reserved.is_empty(), it.history.retry.overruns()))
             .map(|it| it.key)
     }
 
@@ -57,17 +56,17 @@ impl<S> Queue<S> {
     ) -> Option<JobId> {
         let Turn { key, began, search, .. } = self.turn.as_ref()?;
         if let Some(own) = missions.get(*key).filter(|it| it.is_being_planned() && !is_outdated(search)) {
-            let overruns = own.history.retry.overruns;
+            let overruns = own.history.retry.overruns();
             let is_next = |other: &Mission| {
                 let has_claim =
-                    other.history.retry.overruns <= overruns || !other.escalation.reserved.is_empty();
+                    other.history.retry.overruns() <= overruns || !other.escalation.reserved.is_empty();
                 other.key != *key && other.is_being_planned() && has_claim
             };
-            if now < began.after_us(Retry::budget_us(overruns, 0)) || !missions.open().any(is_next) {
+            if now < began.after_us(overruns.budget_us(0)) || !missions.open().any(is_next) {
                 return None;
             }
             missions.edit(*key, |mission| {
-                mission.history.retry.overruns += 1;
+                mission.history.retry.note_overrun();
                 mission.escalation.reserved.clear();
             });
         }
@@ -122,7 +121,7 @@ mod tests {
         let job = queue.begin(key, Tick(0), ());
         missions.apply(key, Event::Withdrawn(None));
         assert_eq!(queue.cut_short(&mut missions, Tick(0), |()| false), Some(job));
-        assert_eq!(missions.get(key).unwrap().history.retry.overruns, 0);
+        assert!(!missions.get(key).unwrap().history.retry.has_overrun());
     }
 
     #[test]

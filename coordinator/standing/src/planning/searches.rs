@@ -26,7 +26,7 @@ use crate::lifecycle::tidying::restore_for;
 use crate::lifecycle::verdicts::no_plan;
 use crate::missions::escalation::Approach;
 use crate::missions::prepared::Prepared;
-use crate::missions::retry::Retry;
+use crate::missions::retry::Overruns;
 use crate::missions::{Event, Key, Mission, Missions, Verdict};
 use crate::outbox::Outbox;
 use crate::vocabulary::Vocabulary;
@@ -190,7 +190,7 @@ fn request_for(
     }
     let (candidates, mut excluded) = choose_robots(&cx.core, &cx.vocabulary, plan, mission, &request);
     if candidates == Candidates::SoonestFree {
-        request.time = request.time.min(Duration::from_micros(Retry::budget_us(0, 0)));
+        request.time = request.time.min(Duration::from_micros(Overruns::NONE.budget_us(0)));
     }
     excluded.extend(
         cx.robots.leaving.iter().map(|it| it.index()).filter(|&it| !has_worked_on(&cx.core, it, mission)),

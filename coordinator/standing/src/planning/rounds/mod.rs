@@ -32,7 +32,6 @@ use crate::lifecycle::verdicts::{self, block, obstruct, request_plan, verdict};
 use crate::missions::escalation::{Approach, Escalation};
 use crate::missions::lineup::Lineup;
 use crate::missions::prepared::Prepared;
-use crate::missions::retry::Retry;
 use crate::missions::{Chore, Event, Key, Mission, Missions, Reason, Verdict};
 use crate::progress::Progress;
 use crate::unavailable::{Closures, Unavailable};
@@ -221,7 +220,7 @@ impl Rounds {
             let is_bound = is_named
                 || mission.has_begun()
                 || mission.ageing.is_pressed
-                || mission.history.retry.overruns > 0;
+                || mission.history.retry.has_overrun();
             mission.is_running() && !is_bound
         })
     }
@@ -341,9 +340,10 @@ impl Rounds {
     /// No step begins while a round lasts. One that overruns its budget while other missions wait is ended, and its
     /// newcomer is planned beside the others.
     pub fn enforce_budget(&mut self, cx: &mut Context, missions: &mut Missions) {
-        let overruns = missions.open().filter(|it| it.is_running()).map(|it| it.history.retry.overruns).max();
+        let overruns =
+            missions.open().filter(|it| it.is_running()).map(|it| it.history.retry.overruns()).max();
         if cx.now()
-            < self.began.after_us(Retry::budget_us(overruns.unwrap_or(0), BUDGET_FACTOR * self.took_us))
+            < self.began.after_us(overruns.unwrap_or_default().budget_us(BUDGET_FACTOR * self.took_us))
         {
             return;
         }
@@ -365,12 +365,12 @@ impl Rounds {
         let only = suspects.first().filter(|_| suspects.len() == 1).and_then(|key| missions.get(*key));
         match only
             .filter(|mission| !mission.is_chore())
-            .map(|mission| (mission.key, mission.history.retry.overruns))
+            .map(|mission| (mission.key, mission.history.retry.has_overrun()))
         {
             // It has a plan by itself, so the trouble lies in the combination.
-            Some((key, 1..)) if !others.is_empty() => try_later(cx, missions, key, others, why),
+            Some((key, true)) if !others.is_empty() => try_later(cx, missions, key, others, why),
             Some((key, _)) => {
-                missions.edit(key, |mission| mission.history.retry.overruns += 1);
+                missions.edit(key, |mission| mission.history.retry.note_overrun());
                 request_plan(&cx.core, missions, key);
             }
             None => {
@@ -409,10 +409,9 @@ impl Rounds {
         epochs
             .protect(core.now().after_us(self.took_us.clamp(SHORTEST_PROTECTION_US, LONGEST_PROTECTION_US)));
         for key in std::mem::take(&mut self.newcomers) {
-            if missions.is(key, |it| it.history.retry.failed_rounds > 0 || it.history.retry.overruns > 0) {
+            if missions.is(key, |it| it.history.retry.has_planning_setbacks()) {
                 missions.edit(key, |mission| {
-                    mission.history.retry.failed_rounds = 0;
-                    mission.history.retry.overruns = 0;
+                    mission.history.retry.forget_planning_setbacks();
                     mission.behind.clear();
                 });
             }
@@ -550,7 +549,7 @@ fn try_later(cx: &Context, missions: &mut Missions, key: Key, behind: BTreeSet<K
         return fail(&cx.core, &cx.vocabulary, missions, key, OutcomeKind::GaveUp, why.into());
     }
     missions.edit(key, |mission| {
-        mission.history.retry.failed_rounds += 1;
+        mission.history.retry.note_failed_round();
         mission.behind = behind;
     });
     missions.apply(key, Event::Suspected(None));
