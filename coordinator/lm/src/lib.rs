@@ -71,7 +71,7 @@ pub mod internal {
     pub use crate::prompting::checks::switch_off_checks;
     pub use crate::prompting::setting::Setting;
     pub use crate::prompting::transcript::{Event, Exchange, Observer, ReadSubtask, Reading, Verdict};
-    pub use crate::reading::assumption::Assumption;
+    pub use crate::reading::assumption::{Assumption, Note};
     pub use crate::reading::rejection::Rejection;
     pub use crate::reading::stand_in::StandIn;
     pub use crate::world::built_in::grammar::{Heard, Question, is_correction, read, read_back, samples};

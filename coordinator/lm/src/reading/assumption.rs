@@ -1,9 +1,12 @@
 //! The kinds of assumption that decisions rest on, and their stored form.
 //!
-//! Released types, a user's own model and journals hold an assumption as one string. So its kind is stored as a tag
-//! before its text, and only this module converts between the two. The tags are a file format, and never change.
+//! A mission holds each assumption as a typed [`Note`]. Journals and released types, which include the answer of every
+//! reader, hold it as one string. There, its kind is a tag before its text, and only this module converts between the
+//! two forms. The tags are a file format, and never change.
 
-use std::fmt::Display;
+use std::fmt::{self, Display};
+
+use serde::{Deserialize, Serialize};
 
 use crate::reading::answer::LEFT_OUT;
 
@@ -39,6 +42,11 @@ impl Assumption {
         }
     }
 
+    /// An assumption of this kind.
+    pub fn note(self, text: impl Into<String>) -> Note {
+        Note { kind: Some(self), text: text.into() }
+    }
+
     /// The stored form of an assumption of this kind.
     pub fn encode(self, text: impl Display) -> String {
         format!("{}{text}", self.tag())
@@ -63,6 +71,60 @@ impl Assumption {
     }
 }
 
+/// One assumption of a mission. It is displayed and serialised in its stored form.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "String", into = "String")]
+#[non_exhaustive]
+pub struct Note {
+    /// None for a mere remark, on which no decision rests.
+    pub kind: Option<Assumption>,
+    /// The text, without the tag of its kind.
+    pub text: String,
+}
+
+impl Note {
+    /// A note that only informs the user.
+    pub fn remark(text: impl Into<String>) -> Self {
+        Note { kind: None, text: text.into() }
+    }
+
+    /// See [`Assumption::narrows`].
+    pub fn narrows(&self) -> bool {
+        self.kind.is_some_and(Assumption::narrows)
+    }
+
+    /// Reads the assumptions of a released type.
+    pub fn decode_all(stored: &[String]) -> Vec<Note> {
+        stored.iter().cloned().map(Note::from).collect()
+    }
+
+    /// Writes the assumptions of a released type.
+    pub fn encode_all(notes: &[Note]) -> Vec<String> {
+        notes.iter().map(Note::to_string).collect()
+    }
+}
+
+impl Display for Note {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", self.kind.map_or("", Assumption::tag), self.text)
+    }
+}
+
+impl From<String> for Note {
+    fn from(stored: String) -> Self {
+        match Assumption::decode(&stored) {
+            Some((kind, text)) => kind.note(text),
+            None => Note::remark(stored),
+        }
+    }
+}
+
+impl From<Note> for String {
+    fn from(note: Note) -> Self {
+        note.to_string()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -80,5 +142,13 @@ mod tests {
         assert_eq!(released.map(Assumption::decode), Assumption::ALL.map(|kind| Some((kind, "x"))));
         assert_eq!(Assumption::ALL.map(|kind| kind.encode("x")), released);
         assert_eq!(Assumption::of("\"this is a guess: x\" asks for nothing"), None);
+    }
+
+    #[test]
+    fn notes_are_stored_as_tagged_strings() {
+        let notes = vec![Assumption::Guessed.note("x"), Note::remark("y")];
+        let stored = serde_json::json!(["this is a guess: x", "y"]);
+        assert_eq!(serde_json::json!(notes), stored);
+        assert_eq!(serde_json::from_value::<Vec<Note>>(stored).unwrap(), notes);
     }
 }

@@ -70,6 +70,6 @@ pub(super) fn keep_states(mission: &mut MissionSpec, supplement: &Supplement, fa
     if supplement.is_widened && forbidden.any(|ban| ban.skill.starts_with("Pickup")) {
         mission
             .assumptions
-            .push(Assumption::Widened.encode("picking up items that must not be cooked, heated or chilled"));
+            .push(Assumption::Widened.note("picking up items that must not be cooked, heated or chilled"));
     }
 }

@@ -10,7 +10,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use lamma_lm::LanguageModel;
-use lamma_lm::internal::{self, FollowUp, Turn, with_answer};
+use lamma_lm::internal::{self, FollowUp, Note, Turn, with_answer};
 use lamma_lm::world::{Meaning, Vocabulary, WorldRequest};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -224,7 +224,7 @@ impl TurnReader<'_> {
             Verdict::Act(mut besides) => match &mut besides.mission {
                 None => Verdict::Act(besides),
                 Some(mission) if self.assume => {
-                    mission.assumptions.push(format!("the last mission, {id}, continues"));
+                    mission.assumptions.push(Note::remark(format!("the last mission, {id}, continues")));
                     Verdict::Act(besides)
                 }
                 Some(_) => Verdict::Ask(replaces, vec![instead(&besides), *besides]),
@@ -340,7 +340,7 @@ impl TurnReader<'_> {
             && let Verdict::Act(mut completed) = self.instruction(said, &with_answer(asked, &turn.rest))
         {
             if let Some(mission) = &mut completed.mission {
-                mission.assumptions.push(format!("this answers the question about {id}"));
+                mission.assumptions.push(Note::remark(format!("this answers the question about {id}")));
             }
             completed.settles = Some(id.clone());
             return Verdict::Act(completed);

@@ -6,8 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
-use lamma_lm::internal::Assumption;
-use lamma_lm::internal::{self, Ranked};
+use lamma_lm::internal::{self, Note, Ranked};
 use lamma_lm::world::{Meaning, Vocabulary, WorldRequest};
 use lamma_lm::{LanguageModel, Script};
 use lamma_pddl::Name;
@@ -75,13 +74,7 @@ pub(super) fn interpreted(
 /// search from being a proof.
 pub(super) fn meaning_of(mission: &MissionSpec) -> Meaning {
     let mut meaning = Meaning::default();
-    meaning.assumptions.extend(
-        mission
-            .assumptions
-            .iter()
-            .filter(|note| Assumption::of(note).is_some_and(Assumption::narrows))
-            .cloned(),
-    );
+    meaning.assumptions.extend(mission.assumptions.iter().filter(|note| note.narrows()).map(Note::to_string));
     meaning.extent = mission.extent;
     let deadlines = deadlines(&mission.bans);
     for subgoal in &mission.subgoals {
@@ -135,7 +128,7 @@ fn understanding(meaning: Meaning) -> MissionSpec {
     MissionSpec {
         subgoals,
         goal: ScoreGoal { groups },
-        assumptions: meaning.assumptions,
+        assumptions: Note::decode_all(&meaning.assumptions),
         bans,
         extent: meaning.extent,
     }

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use lamma_lm::internal::Note;
 use lamma_planning::mission::Mission;
 use lamma_planning::mission::result::{FaultResult, OutcomeKind};
 use lamma_planning::plan::allocation::Allocation;
@@ -89,8 +90,9 @@ impl Coordinator {
     /// Tells the user once how the instruction was taken, and adds the remark to the mission's assumptions.
     pub(crate) fn remark(&mut self, text: String) {
         let Some(understanding) = &mut self.mission.understanding else { return };
-        if !understanding.assumptions.contains(&text) {
-            understanding.assumptions.push(text.clone());
+        let note = Note::remark(text.as_str());
+        if !understanding.assumptions.contains(&note) {
+            understanding.assumptions.push(note);
             self.event(EventKind::Note, text);
         }
     }

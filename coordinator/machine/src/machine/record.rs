@@ -32,7 +32,7 @@ impl Coordinator {
         });
         self.write(Entry::Understood(Understood {
             subtasks: subtasks.collect(),
-            assumptions: understanding.assumptions.clone(),
+            assumptions: understanding.assumptions.iter().map(ToString::to_string).collect(),
             bans: understanding.bans.iter().map(ToString::to_string).collect(),
         }));
         if let Some(text) = &self.mission.details.understood.read_back {

@@ -3,6 +3,7 @@
 //! [`Understanding`] cannot gain a field without breaking callers. So `carrier::encode` stores each constraint as PDDL
 //! text in a ban with the skill `:constraints`, and `carrier::decode` reads it back.
 
+use lamma_lm::internal::Note;
 use lamma_lm::{Clarification, LmError};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain};
@@ -33,6 +34,7 @@ pub struct Understanding {
 impl From<Understanding> for MissionSpec {
     fn from(Understanding { subgoals, goal, assumptions, bans }: Understanding) -> Self {
         let bans = bans.into_iter().map(carrier::decode).collect();
+        let assumptions = Note::decode_all(&assumptions);
         MissionSpec { subgoals, goal, assumptions, bans, extent: Extent::default() }
     }
 }
@@ -40,6 +42,7 @@ impl From<Understanding> for MissionSpec {
 #[doc(hidden)]
 impl From<MissionSpec> for Understanding {
     fn from(MissionSpec { subgoals, goal, assumptions, bans, .. }: MissionSpec) -> Self {
+        let assumptions = Note::encode_all(&assumptions);
         // This drops the `Extent`: how often a standing team does the mission, and how long its robots stay.
         // `Interpreted` keeps it beside the `Understanding`, and restores it.
         Understanding { subgoals, goal, assumptions, bans: bans.into_iter().map(carrier::encode).collect() }
@@ -65,7 +68,7 @@ impl Understanding {
 
     /// The parts of the instruction that led to nothing.
     pub fn ignored(&self) -> Vec<String> {
-        ignored(&self.assumptions)
+        ignored(&Note::decode_all(&self.assumptions))
     }
 
     /// The mission as a single sub-task. Intermediate goals and their order are lost.

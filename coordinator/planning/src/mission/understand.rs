@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::internal::Assumption;
 #[doc(hidden)]
 pub use lamma_lm::internal::Extent;
+use lamma_lm::internal::{Assumption, Note};
 use lamma_pddl::ast::Condition;
 use serde::{Deserialize, Serialize};
 
@@ -102,16 +102,16 @@ pub struct MissionSpec {
     pub subgoals: Vec<Subgoal>,
     pub goal: ScoreGoal,
     /// What was taken for granted.
-    pub assumptions: Vec<String>,
+    pub assumptions: Vec<Note>,
     pub bans: Vec<Ban>,
     /// Empty unless the mission comes from an instruction to a standing team.
     pub extent: Extent,
 }
 
 /// The parts of an instruction that led to nothing, each with the reason. They are stored among the assumptions.
-pub fn ignored(assumptions: &[String]) -> Vec<String> {
-    let decoded = assumptions.iter().filter_map(|stored| Assumption::decode(stored));
-    decoded.filter(|(kind, _)| *kind == Assumption::LeftOut).map(|(_, text)| text.to_owned()).collect()
+pub fn ignored(assumptions: &[Note]) -> Vec<String> {
+    let left_out = assumptions.iter().filter(|note| note.kind == Some(Assumption::LeftOut));
+    left_out.map(|note| note.text.clone()).collect()
 }
 
 impl Reading {
@@ -131,8 +131,7 @@ impl MissionSpec {
     /// The reason to give up, if `proof` shows the mission impossible but not its instruction: the mission is narrower
     /// than the instruction, by a choice of objects, a wider prohibition or a guess.
     pub fn unproved(&self, proof: &str) -> Option<String> {
-        let note =
-            self.assumptions.iter().find(|note| Assumption::of(note).is_some_and(Assumption::narrows))?;
+        let note = self.assumptions.iter().find(|note| note.narrows())?;
         Some(format!(
             "{note}. No other interpretation was tried, so specify which objects or actions you mean. \
              With this interpretation, {proof}"
@@ -197,7 +196,7 @@ impl MissionSpec {
 struct StoredMission {
     subgoals: Vec<Subgoal>,
     goal: ScoreGoal,
-    assumptions: Vec<String>,
+    assumptions: Vec<Note>,
     bans: Vec<ActionBan>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     constraints: Vec<MissionConstraint>,

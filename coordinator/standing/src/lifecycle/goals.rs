@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lamma_bidding::schema::named_objects;
+use lamma_lm::internal::Note;
 use lamma_machine::machine::service::ServiceView;
 use lamma_pddl::ast::{Condition, GroundAtom, Problem, TypedName};
 use lamma_pddl::{Name, Report, Source, check_problem, parse_condition};
@@ -172,7 +173,7 @@ pub(crate) fn understand(
     understanding: MissionSpec,
 ) {
     missions.edit(key, |mission| {
-        mission.status.assumptions.clone_from(&understanding.assumptions);
+        mission.status.assumptions = Note::encode_all(&understanding.assumptions);
         mission.understanding = Some(understanding);
     });
     missions.apply(key, Event::Understood);
@@ -212,6 +213,7 @@ pub(crate) fn take_deadline(settings: &Rules, missions: &mut Missions, key: Key,
     missions.edit(key, |mission| {
         let deadline = &mut mission.status.submission.deadline_ms;
         let ms = *deadline.insert(deadline.map_or(ms, |given| given.min(ms)));
-        task.assumptions.push(format!("the whole mission is due {} s after submission", ms as f64 / 1e3));
+        task.assumptions
+            .push(Note::remark(format!("the whole mission is due {} s after submission", ms as f64 / 1e3)));
     });
 }

@@ -231,6 +231,9 @@ impl Coordinator {
             after: subgoal.after.iter().map(|&p| id(p)).collect(),
             robots: robots(s),
         });
-        UnderstoodResult { subtasks: subtasks.collect(), assumptions: understanding.assumptions.clone() }
+        UnderstoodResult {
+            subtasks: subtasks.collect(),
+            assumptions: understanding.assumptions.iter().map(ToString::to_string).collect(),
+        }
     }
 }
