@@ -1,10 +1,9 @@
 //! Records a model's answers, so that they can be played back, keyed by what was asked.
 //!
-//! A cassette is JSON Lines: `{"key", "prompts", "format", "request", "reply" | "error"}`. The key is a hash
+//! A cassette is JSON Lines: `{"key", "question", "prompts", "format", "request", "reply" | "error"}`. The key is a hash
 //! of the request's body; neither the endpoint nor any key of an account is part of it. Answers are found by
-//! what was asked, not by their order, so a replay may ask in parallel or in part. `prompts` names the
-//! version of the questions; earlier releases had but one and did not name it. A cassette may be packed by
-//! gzip: each line repeats much of the prompt.
+//! the key or else by the [question](crate::question), not by their order, so a replay may ask in parallel or in part.
+//! A cassette may be packed by gzip: each line repeats much of the prompt.
 //!
 //! Servers answer one question differently even at temperature 0, and a repair may repeat the one before it. So `again` counts
 //! how often a run has had an answer to the question before.
@@ -23,7 +22,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::probability::{Distortion, Probabilities};
+use crate::question::{Question, Subject};
 use crate::transport::{Reply, Transport, TransportError};
+use crate::usage::PromptSize;
 
 /// One request with its outcome.
 #[derive(Serialize, Deserialize)]
@@ -33,10 +34,13 @@ pub struct Line {
     /// How often the run had an answer to this request before.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub again: Option<u32>,
+    /// What the request asks. Releases up to 0.1.8 did not store it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<Question>,
     /// The version of the prompts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prompts: Option<String>,
-    /// The version of the schemas and of what is filled into the prompts. A user's own prompts hide it in `prompts`.
+    /// The version of the answers and of their checks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub format: Option<u32>,
     /// The profile for which the request was built, unless it is the default.
@@ -125,13 +129,22 @@ pub struct Record<T> {
     path: PathBuf,
     file: File,
     asked: Asked,
+    question: Option<Question>,
 }
 
 impl<T> Record<T> {
     /// Appends to the file, which is made if need be.
     pub fn new(inner: T, path: &Path) -> Result<Self, std::io::Error> {
         let file = OpenOptions::new().create(true).append(true).open(path)?;
-        Ok(Self { inner, prompts: None, profile: None, path: path.to_owned(), file, asked: Asked::default() })
+        Ok(Self {
+            inner,
+            prompts: None,
+            profile: None,
+            path: path.to_owned(),
+            file,
+            asked: Asked::default(),
+            question: None,
+        })
     }
 
     /// Writes this version of the prompts into each line.
@@ -172,6 +185,7 @@ impl<T: Transport> Transport for Record<T> {
         let line = Line {
             key,
             again,
+            question: self.question.clone(),
             prompts,
             format,
             profile,
@@ -198,5 +212,14 @@ impl<T: Transport> Transport for Record<T> {
 
     fn probabilities(&self) -> Probabilities {
         self.inner.probabilities()
+    }
+
+    fn set_subject(&mut self, module: &'static str, subject: &Subject) {
+        self.question = Some(Question::new(module, subject));
+        self.inner.set_subject(module, subject);
+    }
+
+    fn other_prompt(&self) -> Option<PromptSize> {
+        self.inner.other_prompt()
     }
 }

@@ -11,14 +11,13 @@ use serde_json::{Value, json};
 
 use crate::error::LmError;
 use crate::exchange::{Exchange, Verdict};
-use crate::format::Format;
 use crate::json::{has_begun, json_part, without_thoughts};
 use crate::probability::Probabilities;
 use crate::repair::repair;
 use crate::schema::strict;
 use crate::server_errors::{is_overloaded, is_too_long, names_bounds, names_reasoning, names_the_form};
 use crate::transport::{Reply, Transport, TransportError};
-use crate::usage::{Ledger, Spent, Usage};
+use crate::usage::{Ledger, PromptSize, Spent, Usage};
 use crate::{order, refusal, truncation};
 
 /// The name and the JSON schema of an answer.
@@ -82,8 +81,8 @@ pub struct Client<T> {
     pub transport: T,
     /// The model's name at its server.
     pub model: String,
-    /// How requests are built; `None` for the single prompt of early releases.
-    pub format: Option<Format>,
+    /// Whether schemas are sent in strict mode, which requires every key of an answer.
+    pub is_strict: bool,
     /// The firmest form that the server has not refused.
     pub form: Form,
     /// Parameters that the server has refused.
@@ -91,6 +90,8 @@ pub struct Client<T> {
     /// How many answers to one question are sent back.
     pub repairs: u32,
     seed: u64,
+    /// The sampling temperature.
+    pub temperature: f64,
     /// Tokens of an answer, thoughts included.
     pub longest: u32,
     /// Whether `longest` may still be raised for a model whose thoughts use it up.
@@ -103,6 +104,8 @@ pub struct Client<T> {
     cut: Option<String>,
     /// An answer was requested without its schema.
     is_schema_dropped: bool,
+    /// An answer was recorded for another prompt.
+    is_prompt_changed: bool,
     /// The reasoning effort, as the server names it, such as `low`.
     pub reasoning_effort: Option<String>,
     /// Whether schemas keep their upper bounds, which stop a small model from repeating itself.
@@ -133,23 +136,17 @@ const LOGPROBS: &str = "logprobs";
 
 const SCHEMA_DROPPED: &str = "the server refused the JSON schema, so the model answered without one";
 
-/// Tokens that a chat template puts around a message, at most.
-const FRAME: u64 = 8;
+/// The note on an answer that was found by its question.
+pub const PROMPT_CHANGED: &str =
+    "the cassette has a different prompt for this question, so the model might answer differently now";
 
-fn letters(messages: &[Value]) -> u64 {
-    messages.iter().filter_map(|m| m["content"].as_str()).map(|text| text.len() as u64).sum()
-}
-
-/// An upper estimate of a prompt's tokens: lists of names and JSON have more than prose, but less than one
-/// for two bytes.
-fn at_most(messages: &[Value]) -> u64 {
-    letters(messages) / 2 + FRAME * messages.len() as u64
-}
+/// How often a request is repeated after an empty reply, which hosted services send now and then.
+const EMPTY_RETRIES: u32 = 2;
 
 /// What one answer has used.
-fn used(messages: &[Value], reply: &Reply) -> Usage {
+fn used(prompt: PromptSize, reply: &Reply) -> Usage {
     let (prompt_tokens, completion_tokens) =
-        reply.usage.unwrap_or((letters(messages) / 4, reply.content.len() as u64 / 4));
+        reply.usage.unwrap_or((prompt.bytes / 4, reply.content.len() as u64 / 4));
     Usage {
         requests: 1,
         prompt_tokens,
@@ -165,17 +162,19 @@ impl<T: Transport> Client<T> {
         Self {
             transport,
             model,
-            format: None,
+            is_strict: false,
             form: Form::Schema,
             refused: Vec::new(),
             repairs,
             seed,
+            temperature: 0.0,
             longest: LONGEST,
             may_lengthen: false,
             budget: None,
             ledger: Ledger::default(),
             cut: None,
             is_schema_dropped: false,
+            is_prompt_changed: false,
             reasoning_effort: None,
             is_bounded: true,
             with_probabilities: &[],
@@ -189,7 +188,8 @@ impl<T: Transport> Client<T> {
     fn room(&self, messages: &[Value], mut spent: Usage) -> Result<u32, LmError> {
         let Some(budget) = self.budget else { return Ok(self.longest) };
         spent += self.ledger.usage();
-        let left = budget.saturating_sub(spent.tokens()).saturating_sub(at_most(messages));
+        let left =
+            budget.saturating_sub(spent.tokens()).saturating_sub(PromptSize::of(messages).most_tokens());
         let left = u32::try_from(left).unwrap_or(u32::MAX);
         if left >= SHORTEST { Ok(left.min(self.longest)) } else { Err(LmError::Budget(budget)) }
     }
@@ -212,9 +212,8 @@ impl<T: Transport> Client<T> {
             let result = self.transport.send(&body, deadline, cancel);
             // vLLM counts the allowance for the answer against the context.
             if let Err(TransportError::Status { status, body }) = &result
-                && self.asks_since(Format::V4)
                 && is_too_long(body)
-                && (!is_overloaded(*status, body) || self.replays_before(Format::V7))
+                && !is_overloaded(*status, body)
                 && tokens / 2 >= SHORTEST
             {
                 tokens /= 2;
@@ -229,8 +228,8 @@ impl<T: Transport> Client<T> {
                 about_the_form &= *status < 500 || names_the_form(body);
                 continue;
             }
-            self.is_schema_dropped |=
-                result.is_ok() && self.form != Form::Schema && self.asks_since(Format::Current);
+            self.is_schema_dropped |= result.is_ok() && self.form != Form::Schema;
+            self.is_prompt_changed |= self.transport.other_prompt().is_some();
             if result.is_err() || !about_the_form {
                 self.form = firmest;
             }
@@ -238,32 +237,22 @@ impl<T: Transport> Client<T> {
         }
     }
 
-    /// Whether the answers come from a cassette that is older than this format.
-    pub fn replays_before(&self, format: Format) -> bool {
-        self.format.is_some_and(|own| own < format)
-    }
-
-    /// Whether requests are built in this format or a later one.
-    pub fn asks_since(&self, format: Format) -> bool {
-        self.format >= Some(format)
-    }
-
     /// Whether the next request has a schema with its upper bounds.
     fn keeps_bounds(&self) -> bool {
-        self.is_bounded && self.asks_since(Format::V7) && !self.refused.contains(&BOUNDS)
+        self.is_bounded && self.is_strict && !self.refused.contains(&BOUNDS)
     }
 
     /// Takes the notes for the user on the answers since the last call.
     pub fn take_notes(&mut self) -> Vec<String> {
         let dropped = std::mem::take(&mut self.is_schema_dropped).then(|| SCHEMA_DROPPED.to_owned());
-        self.cut.take().into_iter().chain(dropped).collect()
+        let changed = std::mem::take(&mut self.is_prompt_changed).then(|| PROMPT_CHANGED.to_owned());
+        self.cut.take().into_iter().chain(dropped).chain(changed).collect()
     }
 
     /// Without a schema, the model still has to be told what only the schema describes.
     fn sent_messages(&self, messages: &[Value], schema: &Schema) -> Vec<Value> {
         let mut messages = messages.to_vec();
         if self.form != Form::Schema
-            && self.asks_since(Format::Current)
             && let (Some(description), Some(Value::String(first))) =
                 (schema.1["description"].as_str(), messages.first_mut().map(|it| &mut it["content"]))
         {
@@ -273,20 +262,17 @@ impl<T: Transport> Client<T> {
     }
 
     fn sent_schema(&self, schema: &Schema) -> Value {
-        if self.asks_since(Format::V4) {
-            strict(schema.1.clone(), self.keeps_bounds())
-        } else {
-            schema.1.clone()
-        }
+        if self.is_strict { strict(schema.1.clone(), self.keeps_bounds()) } else { schema.1.clone() }
     }
 
     fn body(&self, messages: &[Value], schema: &Schema, tokens: u32) -> Value {
-        // Reasoning models know the limit by another name. Early cassettes, which have a single prompt, lack
-        // that name.
-        let renamed = self.refused.contains(&"max_tokens") && self.format.is_some();
+        // Reasoning models know the limit by another name.
+        let renamed = self.refused.contains(&"max_tokens");
+        // The keys of cassettes have the default as a whole number.
+        let temperature = if self.temperature == 0.0 { json!(0) } else { json!(self.temperature) };
         let mut body = json!({"model": self.model, "messages": self.sent_messages(messages, schema)});
         for (name, value) in [
-            ("temperature", json!(0)),
+            ("temperature", temperature),
             ("seed", json!(self.seed % (1 << 31))),
             (if renamed { "max_completion_tokens" } else { "max_tokens" }, json!(tokens)),
         ] {
@@ -301,17 +287,15 @@ impl<T: Transport> Client<T> {
         }
         if self.with_probabilities.contains(&schema.0)
             && self.form == Form::Schema
-            && self.asks_since(Format::V7)
             && !self.refused.contains(&LOGPROBS)
         {
             // The second alternative shows whether the server has masked the forbidden tokens.
-            let alternatives = if self.asks_since(Format::Current) { 2 } else { 1 };
-            (body[LOGPROBS], body["top_logprobs"]) = (json!(true), json!(alternatives));
+            (body[LOGPROBS], body["top_logprobs"]) = (json!(true), json!(2));
         }
         match self.form {
             Form::Schema => {
-                let strict = self.asks_since(Format::V4);
-                let schema = json!({"name": schema.0, "strict": strict, "schema": self.sent_schema(schema)});
+                let schema =
+                    json!({"name": schema.0, "strict": self.is_strict, "schema": self.sent_schema(schema)});
                 body["response_format"] = json!({"type": "json_schema", "json_schema": schema});
             }
             Form::JsonObject => body["response_format"] = json!({"type": "json_object"}),
@@ -323,14 +307,14 @@ impl<T: Transport> Client<T> {
     /// Asks for less after a refusal, and remembers it; false when there is nothing less to ask for.
     fn give_way(&mut self, status: u16, body: &str, schema: &Schema) -> bool {
         // Services refuse this with various statuses, 403 among them.
-        if body.to_lowercase().contains(LOGPROBS)
-            && self.asks_since(Format::V7)
-            && !self.refused.contains(&LOGPROBS)
-        {
+        if body.to_lowercase().contains(LOGPROBS) && !self.refused.contains(&LOGPROBS) {
             self.refused.push(LOGPROBS);
             return true;
         }
-        if !matches!(status, 400 | 415 | 422 | 500 | 501) || is_too_long(body) {
+        // DeepInfra refuses a schema with 405, which otherwise means a wrong URL.
+        let is_about_request =
+            matches!(status, 400 | 415 | 422 | 500 | 501) || status == 405 && names_the_form(body);
+        if !is_about_request || is_too_long(body) {
             return false;
         }
         let named = ["temperature", "seed", "max_tokens", "max_completion_tokens"]
@@ -343,14 +327,14 @@ impl<T: Transport> Client<T> {
         ];
         let described =
             described.into_iter().find(|(name, is_meant)| *is_meant && !self.refused.contains(name));
-        if let Some(name) = named.or(described.filter(|_| self.asks_since(Format::V7)).map(|it| it.0)) {
+        if let Some(name) = named.or(described.map(|it| it.0)) {
             self.refused.push(name);
             return true;
         }
         // Some services refuse a schema for its bounds, and name no reason.
         if self.form == Form::Schema
             && status < 500
-            && self.asks_since(Format::Current)
+            && self.keeps_bounds()
             && self.sent_schema(schema) != strict(schema.1.clone(), false)
         {
             self.refused.push(BOUNDS);
@@ -399,15 +383,16 @@ impl<T: Transport> Client<T> {
         // The server's count of the first prompt, with which each repair begins.
         let mut first_count = None;
         for tries in 1..=self.repairs + 1 {
-            let reply = match self.reply(&messages, schema, deadline, cancel, usage) {
+            let reply = match self.nonempty_reply(&messages, schema, deadline, cancel, usage) {
                 Ok(Said::Answer(reply)) => reply,
                 Ok(Said::No(words)) => return Ok(Said::No(words)),
                 Err(LmError::Unusable { last, .. }) => return Err(LmError::Unusable { tries, last }),
                 Err(error) => return Err(error),
             };
             let count = reply.usage.map(|(tokens, _)| tokens);
-            let warning =
-                count.and_then(|tokens| truncation::warning(letters(&messages), tokens, first_count));
+            let warning = count.and_then(|tokens| {
+                truncation::warning(self.answered_prompt(&messages).bytes, tokens, first_count)
+            });
             first_count = first_count.or(count);
             self.cut = warning.clone().or(self.cut.take());
             let report = |verdict: Verdict<'_>| {
@@ -421,7 +406,7 @@ impl<T: Transport> Client<T> {
                 }
                 Err(errors) => errors,
             };
-            if let Some(words) = self.refusal_in(&reply.content) {
+            if let Some(words) = refusal_in(&reply.content) {
                 report(Verdict::Refused);
                 return Ok(Said::No(words));
             }
@@ -443,6 +428,30 @@ impl<T: Transport> Client<T> {
         Err(LmError::Unusable { tries: self.repairs + 1, last })
     }
 
+    /// As [`Self::reply`], but asks again after an empty one. The transport's own retries would not count its tokens.
+    fn nonempty_reply(
+        &mut self,
+        messages: &[Value],
+        schema: &Schema,
+        deadline: Deadline,
+        cancel: &AtomicBool,
+        usage: &mut Usage,
+    ) -> Result<Said<Reply>, LmError> {
+        for _ in 0..=EMPTY_RETRIES {
+            match self.reply(messages, schema, deadline, cancel, usage)? {
+                Said::Answer(reply) if reply.content.trim().is_empty() => {
+                    self.report(messages, schema, "", Verdict::Failed("the reply was empty"), None);
+                }
+                said => return Ok(said),
+            }
+        }
+        let last = format!(
+            "the server sent {} replies but no answer (their content was empty): try again later, or disable reasoning on the server",
+            EMPTY_RETRIES + 1
+        );
+        Err(LmError::Unusable { tries: 1, last })
+    }
+
     /// One whole answer to these messages. What it takes is added to `usage`.
     fn reply(
         &mut self,
@@ -456,17 +465,19 @@ impl<T: Transport> Client<T> {
             return Err(LmError::Cancelled);
         }
         let granted = self.room(messages, *usage)?;
+        let result = self.ask(messages, schema, granted, deadline.at, cancel);
+        let prompt = self.answered_prompt(messages);
         // What a server has worked on costs tokens, whether or not it says how many.
         let unsaid = |completion_tokens: u64| Usage {
             requests: 1,
-            prompt_tokens: at_most(messages),
+            prompt_tokens: prompt.most_tokens(),
             completion_tokens,
             estimated: true,
             ..Usage::default()
         };
-        match self.ask(messages, schema, granted, deadline.at, cancel) {
+        match result {
             Ok(reply) => {
-                *usage += used(messages, &reply);
+                *usage += used(prompt, &reply);
                 Ok(Said::Answer(reply))
             }
             Err(TransportError::Refused(words)) => {
@@ -478,7 +489,7 @@ impl<T: Transport> Client<T> {
                 *usage += unsaid(u64::from(granted));
                 let text = self.transport.cut_off();
                 self.report(messages, schema, text.unwrap_or_default(), Verdict::CutOff(&why), None);
-                let has_thought = text.is_some_and(|text| self.is_mostly_thoughts(text));
+                let has_thought = text.is_some_and(is_mostly_thoughts);
                 if has_thought && granted == LONGEST && std::mem::take(&mut self.may_lengthen) {
                     self.longest = LONGEST_WITH_THOUGHTS;
                     return self.reply(messages, schema, deadline, cancel, usage);
@@ -497,21 +508,9 @@ impl<T: Transport> Client<T> {
         }
     }
 
-    /// Whether thoughts have used up the tokens of a text that was cut off. An answer that has used them itself is a
-    /// loop, which more tokens would only prolong.
-    fn is_mostly_thoughts(&self, text: &str) -> bool {
-        let said = without_thoughts(text);
-        if self.replays_before(Format::V7) {
-            return said.trim().is_empty();
-        }
-        !has_begun(text) || said.len() < text.len().min(LONGEST as usize)
-    }
-
-    /// The words with which an answer that has no JSON object refuses, if it does.
-    fn refusal_in(&self, answer: &str) -> Option<String> {
-        // Earlier releases looked at the thoughts too, so their cassettes have no repair of such an answer.
-        let said = if self.replays_before(Format::V6) { answer } else { without_thoughts(answer) };
-        refusal::in_words(said).filter(|_| json_part(answer).is_none())
+    /// The size of the prompt that the last answer is to. A replay accounts for what was recorded.
+    fn answered_prompt(&self, messages: &[Value]) -> PromptSize {
+        self.transport.other_prompt().unwrap_or_else(|| PromptSize::of(messages))
     }
 
     fn report(
@@ -525,6 +524,7 @@ impl<T: Transport> Client<T> {
         if self.observers.is_empty() {
             return;
         }
+        let is_prompt_changed = self.transport.other_prompt().is_some();
         let exchange = Exchange {
             model: &self.model,
             prompt: schema.0,
@@ -533,10 +533,22 @@ impl<T: Transport> Client<T> {
                 .then(|| order::text(&self.sent_schema(schema), self.key_order)),
             answer,
             verdict,
-            warning,
+            warning: warning.or(is_prompt_changed.then_some(PROMPT_CHANGED)),
+            is_prompt_changed,
         };
         self.observers.iter().for_each(|observer| observer(&exchange));
     }
+}
+
+/// Whether thoughts have used up the tokens of a text that was cut off. An answer that has used them itself is a
+/// loop, which more tokens would only prolong.
+fn is_mostly_thoughts(text: &str) -> bool {
+    !has_begun(text) || without_thoughts(text).len() < text.len().min(LONGEST as usize)
+}
+
+/// The words with which an answer that has no JSON object refuses, if it does.
+fn refusal_in(answer: &str) -> Option<String> {
+    refusal::in_words(without_thoughts(answer)).filter(|_| json_part(answer).is_none())
 }
 
 fn public(error: TransportError, deadline: Deadline) -> LmError {

@@ -17,8 +17,10 @@ pub struct Exchange<'a> {
     pub answer: &'a str,
     /// What became of the answer.
     pub verdict: Verdict<'a>,
-    /// Why the server may have cut the prompt.
+    /// Why the server may have cut the prompt, or that the answer is to another prompt.
     pub warning: Option<&'a str>,
+    /// The answer is from a cassette, which has another prompt for this question.
+    pub is_prompt_changed: bool,
 }
 
 /// What became of an answer.

@@ -34,6 +34,9 @@ const PAUSE: (Duration, Duration) = (Duration::from_millis(500), Duration::from_
 /// deadline.
 const MEANT_WAIT: Duration = Duration::from_secs(1);
 
+/// The keys of a message under which servers keep a model's thoughts apart.
+const REASONING: [&str; 2] = ["reasoning_content", "reasoning"];
+
 /// An endpoint.
 pub struct Http {
     /// It may have a login.
@@ -240,13 +243,10 @@ fn exchange(
     let read = response.body_mut().with_config().limit(longest).read_to_vec();
     if !(200..300).contains(&status) {
         let text = endpoint::without_key(read.as_deref().unwrap_or_default(), key);
-        if status == 400
-            && serde_json::from_str::<Value>(&text)
-                .is_ok_and(|body| body["error"]["code"] == "content_filter")
+        if serde_json::from_str::<Value>(&text)
+            .is_ok_and(|body| server_errors::is_flagged(status, &body["error"]))
         {
-            return Err(last(TransportError::Refused(
-                "the service's content filter rejected the prompt".to_owned(),
-            )));
+            return Err(last(flagged()));
         }
         if status == 400 && server_errors::is_out_of_tokens(&text) {
             return Err(Failure { cut_off: Some(String::new()), ..last(broke_off("")) });
@@ -286,6 +286,9 @@ fn embedded_error(response: &Value) -> Option<TransportError> {
     let error = [&response["error"], &response["choices"][0]["error"]].into_iter().find(is_error)?;
     let code = error["code"].as_u64().or_else(|| error["code"].as_str()?.parse().ok());
     let status = code.filter(|code| (400..600).contains(code)).map_or(200, |code| code as u16);
+    if server_errors::is_flagged(status, error) {
+        return Some(flagged());
+    }
     Some(TransportError::Status { status, body: excerpt(&error.to_string()) })
 }
 
@@ -311,6 +314,10 @@ fn connection(error: &ureq::Error) -> Failure {
     }
 }
 
+fn flagged() -> TransportError {
+    TransportError::Refused("the service's content filter rejected the prompt".to_owned())
+}
+
 fn no_completion(why: &str) -> TransportError {
     TransportError::Connection(format!("not a chat-completions response: {why}"))
 }
@@ -326,14 +333,22 @@ fn broke_off(when: &str) -> TransportError {
 fn cut_off(response: &Value) -> Option<String> {
     let choice = &response["choices"][0];
     let has_text = |key: &&str| choice["message"][key].as_str().is_some_and(|text| !text.trim().is_empty());
-    let has_thought = ["reasoning_content", "reasoning"].iter().any(has_text)
+    let has_thought = REASONING.iter().any(has_text)
         || response["usage"]["completion_tokens_details"]["reasoning_tokens"].as_u64() > Some(0);
     let marks = if has_thought { "<think></think>" } else { "" };
     (choice["finish_reason"] == "length")
         .then(|| format!("{marks}{}", text_of(&choice["message"]["content"], "text")))
 }
 
-/// The answer's text in a chat-completions response.
+/// Given a schema, some versions of LM Studio and vLLM take the whole answer for thoughts. An object that further
+/// thoughts follow is only a draft.
+fn answer_in_reasoning(message: &Value) -> Option<&str> {
+    let thoughts = REASONING.iter().find_map(|key| message[key].as_str().filter(|text| !text.is_empty()))?;
+    let end = thoughts.trim_end_matches(|c: char| c.is_whitespace() || c == '`');
+    json_part(thoughts).filter(|object| end.ends_with(object))
+}
+
+/// The answer's text in a chat-completions response. It is empty if the model has said nothing.
 fn reply(value: &Value) -> Result<Reply, TransportError> {
     let choice = &value["choices"][0];
     let message = &choice["message"];
@@ -361,15 +376,13 @@ fn reply(value: &Value) -> Result<Reply, TransportError> {
         let spent = usage.map(|(_, received)| format!(" after {received} tokens")).unwrap_or_default();
         return Err(broke_off(&spent));
     }
+    if content.trim().is_empty()
+        && let Some(answer) = answer_in_reasoning(message)
+    {
+        return Ok(Reply { content: answer.to_owned(), usage });
+    }
     if message.get("content").is_none() {
         return Err(no_completion("choices[0].message.content is missing"));
-    }
-    if content.trim().is_empty() {
-        return Err(TransportError::Cut(
-            "the model returned reasoning but no answer (the content is empty): raise --lm-max-tokens, or disable reasoning \
-             on the server"
-                .to_owned(),
-        ));
     }
     Ok(Reply { content, usage })
 }

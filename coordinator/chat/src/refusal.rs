@@ -27,7 +27,7 @@ const BY: usize = 160;
 const LONGEST: usize = 400;
 
 /// What a model says instead of an answer, if it refuses. The text holds no JSON object.
-pub(crate) fn in_words(text: &str) -> Option<String> {
+pub fn in_words(text: &str) -> Option<String> {
     let start: String =
         text.trim().chars().take(BY).collect::<String>().to_lowercase().replace('\u{2019}', "'");
     BEGIN.iter().any(|begin| start.contains(begin)).then(|| text.trim().chars().take(LONGEST).collect())

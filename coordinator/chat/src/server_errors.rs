@@ -1,5 +1,7 @@
 //! What the text of a server's error means. Servers share no codes for these cases, and each has its own words.
 
+use serde_json::Value;
+
 fn mentions(body: &str, phrases: &[&str]) -> bool {
     let body = body.to_ascii_lowercase();
     phrases.iter().any(|phrase| body.contains(phrase))
@@ -42,4 +44,14 @@ pub fn is_overloaded(status: u16, body: &str) -> bool {
 /// The answer's tokens were used up before it began, which OpenAI may report as a bad request.
 pub fn is_out_of_tokens(body: &str) -> bool {
     mentions(body, &["output limit was reached"])
+}
+
+/// The service's moderation has rejected the prompt. Azure says `content_filter`, OpenAI's reasoning models say
+/// `invalid_prompt`, and OpenRouter lists its reasons under a status that otherwise means a wrong key.
+pub fn is_flagged(status: u16, error: &Value) -> bool {
+    match status {
+        400 => error["code"] == "content_filter" || error["code"] == "invalid_prompt",
+        403 => error["metadata"]["reasons"].is_array(),
+        _ => false,
+    }
 }

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::probability::Probabilities;
+use crate::question::Subject;
+use crate::usage::PromptSize;
 use thiserror::Error;
 
 /// What a transport brings back.
@@ -68,5 +70,15 @@ pub trait Transport: Send {
     #[doc(hidden)]
     fn probabilities(&self) -> Probabilities {
         Probabilities::default()
+    }
+
+    /// Announces which module the following requests are for, and what they are about.
+    #[doc(hidden)]
+    fn set_subject(&mut self, _module: &'static str, _subject: &Subject) {}
+
+    /// The size of the prompt that the last answer was recorded for, if that had other words or another schema.
+    #[doc(hidden)]
+    fn other_prompt(&self) -> Option<PromptSize> {
+        None
     }
 }

@@ -4,6 +4,30 @@ use std::collections::BTreeMap;
 use std::ops::AddAssign;
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// Tokens that a chat template puts around a message, at most.
+const FRAME: u64 = 8;
+
+/// The size of a prompt, from which its tokens are estimated.
+#[derive(Clone, Copy, Debug)]
+pub struct PromptSize {
+    pub(crate) bytes: u64,
+    messages: u64,
+}
+
+impl PromptSize {
+    /// Of a request's messages.
+    pub fn of(messages: &[Value]) -> Self {
+        let texts = messages.iter().filter_map(|message| message["content"].as_str());
+        PromptSize { bytes: texts.map(|text| text.len() as u64).sum(), messages: messages.len() as u64 }
+    }
+
+    /// An upper estimate: lists of names and JSON have more tokens than prose, but less than one for two bytes.
+    pub(crate) fn most_tokens(self) -> u64 {
+        self.bytes / 2 + FRAME * self.messages
+    }
+}
 
 /// Tokens and requests used so far.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,14 +7,13 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 pub use lamma_chat::client::LONGEST;
-use lamma_chat::client::{Client, Reader, Schema};
+use lamma_chat::client::{Client, Reader};
 pub(crate) use lamma_chat::client::{Deadline, Said};
-use lamma_chat::format::Format;
 use lamma_chat::probability::Probabilities;
+use lamma_chat::question::Subject;
 pub use lamma_chat::transport::{Reply, Transport, TransportError};
 use lamma_chat::usage::Ledger;
 pub use lamma_chat::usage::Usage;
-use serde_json::Value;
 
 use crate::household::built_in::parsed::Constraints;
 use crate::household::chat::order_of_plans;
@@ -25,13 +24,15 @@ use crate::household::smart_llm::{self, Stage};
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::household::{decode, script, single_prompt as prompt};
 use crate::prompting::doubts::UNSURE;
+use crate::prompting::format::Format;
 use crate::prompting::profile::{Profile, Style};
+use crate::prompting::query::{Query, household_subject};
 use crate::prompting::setting::Setting;
 use crate::prompting::transcript::Event;
 use crate::prompting::{examples, order, refusal};
 use crate::reading::assumption::Assumption;
 use crate::reading::stand_in::StandIn;
-use crate::world::chat::glossary;
+use crate::world::chat::{glossary, subject};
 use crate::world::completeness::Checked;
 use crate::world::dialogue::Ranked;
 use crate::world::{Interpretation, Vocabulary, WorldRequest};
@@ -97,7 +98,7 @@ impl<T: Transport> ChatModel<T> {
 
     /// Sets the prompts, with which the model is asked a separate question for each of the paper's modules.
     pub fn with_prompts(mut self, prompts: Prompts) -> Self {
-        self.client.format = Some(prompts.style.format);
+        self.client.is_strict = true;
         self.client.is_bounded = !prompts.style.is_large();
         self.prompts = Some(Arc::new(prompts));
         self
@@ -120,59 +121,60 @@ impl<T: Transport> ChatModel<T> {
         self.prompts.as_ref().map_or(Style::new(Format::V7, Profile::Small), |prompts| prompts.style)
     }
 
+    /// Whether it has prompts, and its answers are read in this format or a later one.
+    fn reads_since(&self, format: Format) -> bool {
+        self.prompts.is_some() && self.style().format >= format
+    }
+
     /// Whether its readings are compared with the built-in model's.
     pub(crate) fn has_second_reader(&self) -> bool {
-        self.built_in.is_some() && self.client.asks_since(Format::V7)
+        self.built_in.is_some() && self.reads_since(Format::V7)
     }
 
     /// Whether the model is scored alone. Earlier releases asked the built-in readers even then, as their cassettes expect.
     pub(crate) fn is_scored(&self) -> bool {
-        self.is_alone && self.client.asks_since(Format::V7)
+        self.is_alone && self.reads_since(Format::V7)
     }
 
     /// Asks until an answer can be read, and sends those that cannot back with what is wrong with them.
     pub(crate) fn insist<A>(
         &mut self,
-        first: &[Value],
-        schema: &Schema,
+        query: Query,
         deadline: Deadline,
         cancel: &AtomicBool,
         read: &dyn Fn(&str) -> Result<A, Vec<String>>,
     ) -> Result<Said<A>, LmError> {
-        self.insist_with_probabilities(first, schema, deadline, cancel, &|text, _| read(text))
+        self.insist_with_probabilities(query, deadline, cancel, &|text, _| read(text))
     }
 
     pub(crate) fn insist_with_probabilities<A>(
         &mut self,
-        first: &[Value],
-        schema: &Schema,
+        query: Query,
         deadline: Deadline,
         cancel: &AtomicBool,
         read: Reader<'_, A>,
     ) -> Result<Said<A>, LmError> {
+        let Query { mut messages, schema, subject } = query;
         // Their examples are made for their schemas.
-        let is_fitting = [GOALS, VERIFICATION].contains(&schema.0) && self.client.asks_since(Format::V7);
-        let first = if self.client.asks_since(Format::V6) && !is_fitting {
-            examples::fitted(first, &schema.1)
-        } else {
-            first.to_vec()
-        };
-        self.client.insist(&first, schema, deadline, cancel, read)
+        if ![GOALS, VERIFICATION].contains(&schema.0) {
+            messages = examples::fitted(&messages, &schema.1);
+        }
+        self.client.transport.set_subject(schema.0, &subject);
+        self.client.insist(&messages, &schema, deadline, cancel, read)
     }
 
     /// As `insist`, but an answer with omissions or doubtful goals is sent back too. `merge` adds to a repair what it
     /// has lost of the best answer so far. If no flawless answer comes, the best is returned with its flaws.
     pub(crate) fn insist_on_complete<A>(
         &mut self,
-        first: &[Value],
-        schema: &Schema,
+        query: Query,
         deadline: Deadline,
         cancel: &AtomicBool,
         read: Reader<'_, Checked<A>>,
         merge: &dyn Fn(&str, &str) -> Option<String>,
     ) -> Result<Said<Checked<A>>, LmError> {
         let (best, repairs) = (RefCell::new(None::<(String, Checked<A>)>), Cell::new(self.client.repairs));
-        let keeps_best = !self.client.replays_before(Format::V7);
+        let keeps_best = self.style().format >= Format::V7;
         let read = |text: &str, probabilities: &Probabilities| {
             let read = |text: &str| read(text, probabilities);
             let is_last = repairs.replace(repairs.get().saturating_sub(1)) == 0;
@@ -194,13 +196,12 @@ impl<T: Transport> ChatModel<T> {
             best.replace(Some(chosen));
             Err(objections)
         };
-        let error = match self.insist_with_probabilities(first, schema, deadline, cancel, &read) {
+        let error = match self.insist_with_probabilities(query, deadline, cancel, &read) {
             Err(error) if !matches!(error, LmError::Cancelled) => error,
             said => return said,
         };
         // The release that recorded the answer did not send it back, so it found nothing missing.
-        let was_accepted =
-            self.client.replays_before(Format::V5) && matches!(error, LmError::Configuration(_));
+        let was_accepted = self.style().format < Format::V5 && matches!(error, LmError::Configuration(_));
         let (_, mut checked) = best.take().ok_or(error)?;
         if was_accepted {
             checked.omissions.clear();
@@ -213,11 +214,15 @@ impl<T: Transport> ChatModel<T> {
     fn write_in_stages(&mut self, request: &Request, cancel: &AtomicBool) -> Result<Script, LmError> {
         let deadline = Deadline::within(request.deadline);
         let mut earlier = [String::new(), String::new()];
+        let subject_after =
+            |answers: &[String]| Subject { items: answers.to_vec(), ..household_subject(request, false) };
         for (at, stage) in [Stage::Decomposition, Stage::Coalitions].into_iter().enumerate() {
-            let (first, read) = (stage.messages(request, &earlier), |text: &str| Ok(smart_llm::lines(text)));
-            earlier[at] = self.insist(&first, &stage.schema(), deadline, cancel, &read)?.unless_refused()?;
+            let (messages, read) =
+                (stage.messages(request, &earlier), |text: &str| Ok(smart_llm::lines(text)));
+            let query = Query { messages, schema: stage.schema(), subject: subject_after(&earlier[..at]) };
+            earlier[at] = self.insist(query, deadline, cancel, &read)?.unless_refused()?;
         }
-        let (first, schema) =
+        let (messages, schema) =
             match self.prompts.as_ref().filter(|prompts| prompts.is_changed(Question::Steps)) {
                 Some(prompts) => {
                     let instruction = format!("{}\n{}", request.instruction, earlier.join("\n"));
@@ -233,7 +238,8 @@ impl<T: Transport> ChatModel<T> {
                 None => (Stage::Program.messages(request, &earlier), Stage::Program.schema()),
             };
         let read = |text: &str| smart_llm::script(text, request).map_err(|why| vec![why]);
-        self.insist(&first, &schema, deadline, cancel, &read)?.unless_refused()
+        self.insist(Query { messages, schema, subject: subject_after(&earlier) }, deadline, cancel, &read)?
+            .unless_refused()
     }
 
     /// The transport, for tests and records.
@@ -271,10 +277,14 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         let said = match self.prompts.clone() {
             Some(prompts) => self.by_modules(&prompts, asked, deadline, cancel)?,
             None => {
-                let first = prompt::messages(request, &self.wording);
+                let query = Query {
+                    messages: prompt::messages(request, &self.wording),
+                    schema: ("decomposition", prompt::schema()),
+                    subject: household_subject(request, self.wording.bare),
+                };
                 let read =
                     |text: &str| Ok((decode::decode(text, request)?, Supplement::of(asked.constraints)));
-                self.insist(&first, &("decomposition", prompt::schema()), deadline, cancel, &read)?
+                self.insist(query, deadline, cancel, &read)?
             }
         };
         let (mut answer, supplement) = match said {
@@ -323,11 +333,13 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         time: Duration,
         cancel: &AtomicBool,
     ) -> Result<String, LmError> {
-        let (first, schema) = (glossary::messages(vocabulary), ("glossary", glossary::schema()));
-        self.insist(&first, &schema, Deadline::within(time), cancel, &|text| {
-            glossary::read(text, vocabulary)
-        })?
-        .unless_refused()
+        let query = Query {
+            messages: glossary::messages(vocabulary),
+            schema: ("glossary", glossary::schema()),
+            subject: subject::of_vocabulary(vocabulary),
+        };
+        self.insist(query, Deadline::within(time), cancel, &|text| glossary::read(text, vocabulary))?
+            .unless_refused()
     }
 
     fn stand_in(&self) -> Option<StandIn> {
@@ -343,6 +355,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             Setting::WithoutDomains => self.knows_domains = false,
             Setting::LongerAnswers => self.client.may_lengthen = true,
             Setting::WithoutSecondReader => (self.built_in, self.is_alone) = (None, true),
+            Setting::Temperature(temperature) => self.client.temperature = temperature,
             Setting::SmartLlm => self.writes_in_stages = true,
         }
     }
@@ -364,7 +377,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
         if !self.knows_domains {
             asked.request = scene::with_all_skills(&asked.request);
         }
-        let (first, schema) = match &self.prompts {
+        let (messages, schema) = match &self.prompts {
             Some(prompts) => (
                 script::messages(&asked, &self.wording, prompts, self.knows_domains),
                 script::schema(&asked.request, prompts),
@@ -377,7 +390,10 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             if errors.is_empty() { Ok(script) } else { Err(errors) }
         };
         let deadline = Deadline::within(asked.request.deadline);
-        self.insist(&first, &("plan", schema), deadline, cancel, &read)?.unless_refused()
+        let items = asked.parts.iter().map(script::allotment).collect();
+        let subject = Subject { items, ..household_subject(&asked.request, self.wording.bare) };
+        self.insist(Query { messages, schema: ("plan", schema), subject }, deadline, cancel, &read)?
+            .unless_refused()
     }
 
     fn order(
@@ -392,16 +408,17 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
                 "cassettes recorded by earlier releases cannot be used to order plans".to_owned(),
             )
         })?;
-        let (first, schema) = (
-            order_of_plans::messages(plans, &prompts),
-            order_of_plans::schema(plans.len(), prompts.style.format),
-        );
+        let query = Query {
+            messages: order_of_plans::messages(plans, &prompts),
+            schema: ("order", order_of_plans::schema(plans.len())),
+            subject: Subject { items: plans.to_vec(), ..Subject::default() },
+        };
         let read = |text: &str| {
             let order = order_of_plans::read(text, plans.len(), prompts.style.format)?;
             let errors = check(&order);
             if errors.is_empty() { Ok(order) } else { Err(errors) }
         };
-        self.insist(&first, &("order", schema), Deadline::within(time), cancel, &read)?.unless_refused()
+        self.insist(query, Deadline::within(time), cancel, &read)?.unless_refused()
     }
 
     fn usage(&self) -> Usage {

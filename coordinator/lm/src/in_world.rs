@@ -2,18 +2,18 @@
 
 use std::sync::atomic::AtomicBool;
 
-use lamma_chat::format::Format;
 use lamma_chat::probability::Probabilities;
+use lamma_chat::question::Subject;
 
 use crate::chat::{Deadline, GOALS, Said, Transport, VERIFICATION};
 use crate::prompting::doubts::UNSURE;
+use crate::prompting::query::Query;
 use crate::reading::assumption::Assumption;
-use crate::reading::rejection::Rejection;
 use crate::reading::stand_in::StandIn;
-use crate::world::chat::legacy as v6;
 use crate::world::chat::prompt::Prompt;
 use crate::world::chat::repairs::merged;
 use crate::world::chat::second_reader::SecondReader;
+use crate::world::chat::subject;
 use crate::world::chat::verification::{self, Trust};
 use crate::world::completeness::{Checked, DISPUTED};
 use crate::world::dialogue::Ranked;
@@ -67,16 +67,13 @@ impl<T: Transport> ChatModel<T> {
         request: &WorldRequest<'_>,
         cancel: &AtomicBool,
     ) -> Result<Said<Ranked>, LmError> {
-        let is_legacy = self.client.replays_before(Format::V7);
         let prompt = Prompt::new(request, self.wording.allocate, self.is_scored(), self.style());
         let grammar = SecondReader::new(request);
-        let mut objections = std::mem::take(&mut self.objections);
-        objections
-            .retain(|why| !self.client.replays_before(Format::V5) || Rejection::of(why) == Rejection::Goals);
-        let (first, schema) = if is_legacy {
-            (v6::messages(&prompt, &objections), v6::schema(&prompt))
-        } else {
-            (prompt.messages(&objections), prompt.schema())
+        let objections = std::mem::take(&mut self.objections);
+        let query = Query {
+            messages: prompt.messages(&objections),
+            schema: (GOALS, prompt.schema()),
+            subject: Subject { objections: objections.len(), ..subject::of_request(request) },
         };
         let read =
             |text: &str, probabilities: &Probabilities| reading(&prompt, &grammar, text, probabilities);
@@ -90,7 +87,7 @@ impl<T: Transport> ChatModel<T> {
         };
         let deadline = Deadline::within(request.deadline);
         let Checked { answer, omissions, doubts } =
-            match self.insist_on_complete(&first, &(GOALS, schema), deadline, cancel, &read, &merge)? {
+            match self.insist_on_complete(query, deadline, cancel, &read, &merge)? {
                 Said::Answer(checked) => checked,
                 Said::No(words) => return Ok(Said::No(words)),
             };
@@ -118,10 +115,17 @@ impl<T: Transport> ChatModel<T> {
         deadline: Deadline,
         cancel: &AtomicBool,
     ) -> Result<bool, LmError> {
-        let messages = verification::messages(instruction, commands);
-        let schema = (VERIFICATION, verification::schema());
+        let query = Query {
+            messages: verification::messages(instruction, commands),
+            schema: (VERIFICATION, verification::schema()),
+            subject: Subject {
+                instruction: instruction.to_owned(),
+                items: vec![commands.to_owned()],
+                ..Subject::default()
+            },
+        };
         let read = |text: &str, probabilities: &Probabilities| Ok(verification::is_sure(text, probabilities));
-        match self.insist_with_probabilities(&messages, &schema, deadline, cancel, &read) {
+        match self.insist_with_probabilities(query, deadline, cancel, &read) {
             Err(LmError::Cancelled) => Err(LmError::Cancelled),
             said => Ok(matches!(said, Ok(Said::Answer(true)))),
         }

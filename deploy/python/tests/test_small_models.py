@@ -15,7 +15,7 @@ from test_method import WithService, WithTeam, completion, prompt_of, right_answ
 QUICK = ["--bus=inproc", "--no-improve", "--stall-limit=60", "--format=json"]
 KITCHEN = ["--scene=6", "--team=robot1,robot2"]
 ROOT = Path(__file__).resolve().parents[3]
-EARLIER_PROMPTS = ROOT / "coordinator/lm/src/household/chat/legacy/v6"
+EARLIER_PROMPTS = ROOT / "deploy/lamma/tests/released/c88245d5/prompts"
 APPLE_IN_BOWL = ("Put the apple in the bowl.", [{"object": "Bowl", "contains": ["Apple"]}])
 
 

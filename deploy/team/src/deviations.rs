@@ -1,4 +1,4 @@
-//! Completes a run's deviations with what only the launcher knows: restarts, the disk, and the injected faults.
+//! Completes a run's deviations with what only the launcher knows: restarts, the disk, changed prompts and the injected faults.
 
 use std::path::Path;
 
@@ -10,7 +10,7 @@ use crate::inject::evidence::gather;
 use crate::inject::story::Story;
 use crate::record::ProcessRecord;
 use crate::run::spec::RunSpec;
-use crate::run::storage;
+use crate::run::{account, storage};
 
 /// The deviations of a run that has ended, given those that were `noted` on the way.
 pub fn complete(
@@ -28,6 +28,7 @@ pub fn complete(
             Deviation::new(DeviationCode::MemberLost, format!("{} was restarted", process.name))
         }),
     );
+    noted.extend(account::deviation(folder));
     // A full disk is the likely cause of the others.
     storage::deviation(folder).into_iter().chain(noted).collect()
 }

@@ -8,7 +8,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use lamma_chat::format::Format;
 use lamma_chat::json::json_part;
 use lamma_chat::repair::wrong_format;
 use lamma_domains::robots::{SKILLS, actions_of, union_domain};
@@ -86,28 +85,29 @@ pub(crate) fn messages(
     for (action, parameters) in actions(&asked.request) {
         let _ = write!(known, "\n{action} {}", parameters.join(" "));
     }
-    if !prompts.is_v3() && !wording.bare {
+    if !wording.bare {
         let (places, loads) = (accepted(&asked.request), loads(&asked.request));
-        let needs = |title| if knows_domains { preconditions(title, &asked.request) } else { String::new() };
-        known = if prompts.style.format < Format::V6 {
-            format!("{known}{}{places}{loads}", needs("Their preconditions"))
-        } else {
-            // What depends least on the team comes first, so that a server can cache it.
-            format!("What fits where:{places}{}\n{known}{loads}", needs("The actions' preconditions"))
-        };
+        let needs = if knows_domains { preconditions(&asked.request) } else { String::new() };
+        // What depends least on the team comes first, so that a server can cache it.
+        known = format!("What fits where:{places}{needs}\n{known}{loads}");
     }
     let mut said = asked.request.instruction.clone();
     for (number, part) in (1..).zip(&asked.parts) {
-        let who = if part.robots.is_empty() { "whoever can".to_string() } else { part.robots.join(", ") };
-        let _ = write!(said, "\n{number}. {} ({who})", part.text);
+        let _ = write!(said, "\n{number}. {}", allotment(part));
     }
     let mut told = vec![("objects", objects.as_str()), ("team", &team), ("actions", &known)];
     told.extend(scene::cast(&asked.request));
     prompts.messages(Question::Steps, &told, |_| true, &said)
 }
 
-fn preconditions(title: &str, request: &Request) -> String {
-    let (mut text, known) = (format!("\n{title} (PDDL):"), actions(request));
+/// A sub-task in words, with its robots.
+pub(crate) fn allotment(part: &Allotted) -> String {
+    let who = if part.robots.is_empty() { "whoever can".to_string() } else { part.robots.join(", ") };
+    format!("{} ({who})", part.text)
+}
+
+fn preconditions(request: &Request) -> String {
+    let (mut text, known) = (String::from("\nThe actions' preconditions (PDDL):"), actions(request));
     for action in union_domain().actions.iter().filter(|action| known.contains_key(action.name.as_str())) {
         let _ = write!(text, "\n{}: {}", action.name, action.precondition);
     }
@@ -157,14 +157,13 @@ fn loads(request: &Request) -> String {
     text
 }
 
-/// The messages of earlier releases.
+/// The messages of a model without prompts.
 pub(crate) fn earlier_messages(asked: &ScriptRequest, wording: &prompt::Wording) -> Vec<Value> {
     let mut text = prompt::scene(&asked.request, wording);
     if !asked.parts.is_empty() {
         text.push_str("\nSub-tasks and who does them:\n");
         for (index, part) in asked.parts.iter().enumerate() {
-            let who = if part.robots.is_empty() { "whoever can".to_string() } else { part.robots.join(", ") };
-            let _ = writeln!(text, "{}. {} ({who})", index + 1, part.text);
+            let _ = writeln!(text, "{}. {}", index + 1, allotment(part));
         }
     }
     text.push_str("\nActions:\n");
@@ -206,40 +205,19 @@ fn is_object(parameter: &str) -> bool {
 /// The JSON schema of an answer, with the names that there are.
 pub(crate) fn schema(request: &Request, prompts: &Prompts) -> Value {
     // A service may refuse a schema that asks for `reasoning`. A user's prompt from an earlier release names that key.
-    let asks_for_reasoning =
-        prompts.style.format < Format::V6 || prompts.names_key(Question::Steps, "reasoning");
+    let asks_for_reasoning = prompts.names_key(Question::Steps, "reasoning");
     let mut schema = schema_with(if asks_for_reasoning { "reasoning" } else { "outline" });
     let robots: Vec<&String> = request.robots.iter().map(|robot| &robot.name).collect();
-    if !prompts.is_v3() {
-        // Strict mode allows no alternatives that begin with the same key.
-        let step = &mut schema["properties"]["steps"]["items"]["properties"];
-        step["robot"] = json!({"enum": robots});
-        step["action"] = json!({"enum": actions(request).into_keys().collect::<Vec<_>>()});
-        step["args"]["maxItems"] = actions(request).values().map(Vec::len).max().unwrap_or(1).into();
-        schema["properties"]["steps"]["maxItems"] = MOST_STEPS.into();
-        return schema;
-    }
-    let mut alike: BTreeMap<(usize, bool), Vec<&str>> = BTreeMap::new();
-    for (action, parameters) in actions(request) {
-        alike.entry((parameters.len(), parameters.iter().all(|p| is_object(p)))).or_default().push(action);
-    }
-    let step = |((count, of_objects), actions): ((usize, bool), Vec<&str>)| {
-        let mut step = schema["properties"]["steps"]["items"].clone();
-        let arg = if of_objects { json!({"$ref": "#/$defs/object"}) } else { json!({"type": "string"}) };
-        step["properties"]["robot"] = json!({"enum": robots});
-        step["properties"]["action"] = json!({"enum": actions});
-        step["properties"]["args"] =
-            json!({"type": "array", "minItems": count, "maxItems": count, "items": arg});
-        step
-    };
-    let steps: Vec<Value> = alike.into_iter().map(step).collect();
-    schema["properties"]["steps"]["items"] = json!({"anyOf": steps});
-    let objects: Vec<&String> = request.objects.iter().map(|object| &object.name).collect();
-    schema["$defs"] = json!({"object": {"enum": objects}});
+    // Strict mode allows no alternatives that begin with the same key.
+    let step = &mut schema["properties"]["steps"]["items"]["properties"];
+    step["robot"] = json!({"enum": robots});
+    step["action"] = json!({"enum": actions(request).into_keys().collect::<Vec<_>>()});
+    step["args"]["maxItems"] = actions(request).values().map(Vec::len).max().unwrap_or(1).into();
+    schema["properties"]["steps"]["maxItems"] = MOST_STEPS.into();
     schema
 }
 
-/// The JSON schema of an answer, as earlier releases sent it.
+/// The JSON schema of an answer, for a model without prompts.
 pub(crate) fn earlier_schema() -> Value {
     schema_with("reasoning")
 }

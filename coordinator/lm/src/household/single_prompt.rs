@@ -1,4 +1,4 @@
-//! The one question of earlier releases, with goals in goals: cassettes recorded by them are replayed with it. Today's
+//! The one question of a `ChatModel` without prompts, with goals in goals. Early releases asked only this. The modules'
 //! questions are in [`crate::household::chat`].
 
 use std::collections::BTreeMap;

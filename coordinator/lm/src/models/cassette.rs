@@ -1,6 +1,7 @@
 //! Records a model's answers and plays them back, keyed by what was asked. [`lamma_chat::cassette`] describes the file.
 //!
-//! A replay also finds the answers that earlier releases recorded for prompts whose wording has changed since.
+//! A replay first looks for the very request. Otherwise it takes an answer to the same question and attempt, however the
+//! prompt was worded, and says if the prompt differs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -8,14 +9,17 @@ use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 pub use lamma_chat::cassette::Record;
-use lamma_chat::cassette::{Asked, FORMAT, Line, key, unpacked};
-use lamma_chat::format::Format;
+use lamma_chat::cassette::{Asked, Line, key, unpacked};
 use lamma_chat::probability::Probabilities;
+use lamma_chat::question::{Question, Subject};
 use lamma_chat::transport::{Reply, Transport, TransportError};
+use lamma_chat::usage::PromptSize;
 use lamma_domains::records::{decode, records};
 use serde_json::Value;
 
-use crate::prompting::objections::without_wording;
+use super::earlier_cassettes::{self, EarlierRequest};
+use crate::prompting::format::Format;
+use crate::prompting::objections::Dialogue;
 
 /// What came of a request.
 #[derive(Clone)]
@@ -25,38 +29,99 @@ struct Recorded {
     probabilities: Probabilities,
 }
 
-/// A prompt about a PDDL world other than the household. Its wording depends on the release that wrote it, so
-/// an older recording is found by its instruction and its facts, and not by its hash.
-struct WorldPrompt {
-    /// The instruction, and how many messages of repair follow it.
-    key: (String, usize),
-    /// The facts that it shows, without their parentheses.
-    facts: BTreeSet<String>,
-    /// The request's settings and the answer that it sends back, which tell the tries of one question apart.
-    attempt: Value,
+/// A request, in the parts that a replay compares.
+struct Parts {
+    dialogue: Dialogue,
+    /// The name and the hash of its schema, unless the server took none.
+    schema: Option<(String, String)>,
+    /// The model, the seed and the temperature, each unless the server refused it.
+    sampling: [Value; 3],
+    token_limit: Option<u64>,
+    size: PromptSize,
 }
 
-impl WorldPrompt {
-    fn of(body: &Value) -> Option<Self> {
-        body["messages"].as_array()?.iter().rev().enumerate().find_map(|(later, message)| {
-            let text = message["content"].as_str()?;
-            // Releases up to adcfa98 began it with the named objects.
-            let is_about_world = text.starts_with("True now") || text.starts_with("Named: ");
-            let (state, instruction) = text.split_once("\nInstruction: ")?;
-            let facts =
-                state.split('(').filter_map(|part| Some(part.split_once(')')?.0.to_owned())).collect();
-            let key = (instruction.to_owned(), later);
-            is_about_world.then(|| WorldPrompt { key, facts, attempt: Self::attempt(body, later) })
-        })
+impl Parts {
+    fn of(request: &Value) -> Self {
+        let schema = &request["response_format"]["json_schema"];
+        Parts {
+            dialogue: Dialogue::of(request),
+            size: PromptSize::of(request["messages"].as_array().map_or(&[], Vec::as_slice)),
+            schema: schema["name"].as_str().map(|name| (name.to_owned(), key(&schema["schema"]))),
+            sampling: ["model", "seed", "temperature"].map(|name| request[name].clone()),
+            token_limit: request["max_tokens"].as_u64().or(request["max_completion_tokens"].as_u64()),
+        }
     }
 
-    fn attempt(body: &Value, later: usize) -> Value {
-        let mut attempt = body.clone();
-        let repair = body["messages"].as_array().into_iter().flatten().rev().take(later);
-        attempt["messages"] = repair.filter(|it| it["role"] == "assistant").cloned().collect();
-        attempt["response_format"] = body["response_format"]["type"].clone();
-        attempt
+    fn is_sampled_as(&self, other: &Parts) -> bool {
+        self.sampling.iter().zip(&other.sampling).all(|(a, b)| a == b || a.is_null() || b.is_null())
     }
+
+    fn has_prompt_of(&self, other: &Parts) -> bool {
+        // A server that took no schema was sent none.
+        let has_schema = self.schema == other.schema || self.schema.is_none() || other.schema.is_none();
+        self.dialogue == other.dialogue && has_schema
+    }
+}
+
+/// A recorded request.
+struct Entry {
+    request: Parts,
+    question: Option<Question>,
+    format: Option<u32>,
+    /// The line on which it was last recorded.
+    line: usize,
+    /// In their order.
+    answers: Vec<Recorded>,
+}
+
+impl Entry {
+    fn earlier(&self) -> EarlierRequest<'_> {
+        let module = self.request.schema.as_ref().map(|(name, _)| name.as_str());
+        EarlierRequest { dialogue: &self.request.dialogue, module, format: self.format }
+    }
+
+    /// Whether it is the same attempt at the same question.
+    fn matches(&self, request: &Parts, asking: Option<&Asking>) -> bool {
+        if self.request.dialogue.sent_back != request.dialogue.sent_back {
+            return false;
+        }
+        let is_sampled_alike = self.request.is_sampled_as(request);
+        if is_sampled_alike && self.request.dialogue == request.dialogue {
+            return true;
+        }
+        let Some(Asking { module, subject, question }) = asking else { return false };
+        match &self.question {
+            Some(own) => is_sampled_alike && own == question,
+            None => {
+                let earlier = self.earlier();
+                (is_sampled_alike || earlier.suits_any_sampling(module)) && earlier.asks(module, subject)
+            }
+        }
+    }
+
+    /// The server has rejected the request, as it does while the client finds out what the server takes.
+    fn is_rejected(&self) -> bool {
+        self.answers.iter().all(|answer| matches!(answer.result, Err(TransportError::Status { .. })))
+    }
+}
+
+/// What the next requests are about.
+struct Asking {
+    module: &'static str,
+    subject: Subject,
+    question: Question,
+}
+
+/// How well a matching entry suits a request. The fields are compared in their order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Suitability {
+    objections: usize,
+    shared_facts: usize,
+    is_answered: bool,
+    shared_lines: usize,
+    /// An answer that was cut off may have been requested again with a higher limit.
+    has_token_limit: bool,
+    line: usize,
 }
 
 /// [`Replay::read`] reports a cassette that cannot be read.
@@ -78,13 +143,9 @@ pub(crate) fn is_before_format_7(path: &Path) -> bool {
 /// Answers from a cassette alone.
 pub struct Replay {
     path: PathBuf,
-    /// The answers to each question, in their order.
-    lines: BTreeMap<String, Vec<Recorded>>,
-    /// The answers to prompts that contain objections, by a key that leaves out their wording.
-    objected: BTreeMap<String, Vec<Recorded>>,
-    /// What earlier releases have asked about worlds other than the household, by the instruction. Each prompt has its
-    /// key in `lines`.
-    earlier: BTreeMap<(String, usize), Vec<(WorldPrompt, String)>>,
+    /// By the hash of the request.
+    entries: BTreeMap<String, Entry>,
+    asking: Option<Asking>,
     asked: Asked,
     model: Option<String>,
     /// The format of its last request.
@@ -92,9 +153,12 @@ pub struct Replay {
     /// The profile of its last request.
     pub(crate) profile: Option<String>,
     pub(crate) reasoning_effort: Option<String>,
+    /// The temperature of its last request.
+    pub(crate) temperature: f64,
     prompts: Option<String>,
-    cut_off: Option<String>,
-    probabilities: Probabilities,
+    /// What came of the last request.
+    last: Option<Recorded>,
+    other_prompt: Option<PromptSize>,
 }
 
 impl Replay {
@@ -108,64 +172,50 @@ impl Replay {
         };
         let bytes = unpacked(path).map_err(|error| unread(&error.to_string()))?;
         let text = decode(&bytes).map_err(|what| unread(&what))?;
-        let mut lines: BTreeMap<String, Vec<_>> = BTreeMap::new();
-        let (mut model, mut prompts, mut format) = (None, None, Format::V4);
-        let mut earlier: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        let mut objected: BTreeMap<String, Vec<_>> = BTreeMap::new();
-        let (mut reasoning_effort, mut profile) = (None, None);
+        let mut replay = Self {
+            path: path.to_owned(),
+            entries: BTreeMap::new(),
+            asking: None,
+            asked: Asked::default(),
+            model: None,
+            format: Format::V4,
+            profile: None,
+            reasoning_effort: None,
+            temperature: 0.0,
+            prompts: None,
+            last: None,
+            other_prompt: None,
+        };
         for record in records(&text) {
-            let mut line: Line = record.read().map_err(|flaw| unread(&flaw.to_string()))?;
-            let result = match (line.reply, line.error) {
-                (Some(reply), None) => Ok(reply),
-                (None, Some(error)) => Err(error),
-                _ => {
-                    let what = format!("line {}: needs either \"reply\" or \"error\"", record.line);
-                    return Err(unread(&what));
-                }
-            };
-            format = match (line.format, line.request["response_format"]["json_schema"]["strict"].as_bool()) {
-                (Some(FORMAT..), _) => Format::Current,
-                (Some(7), _) => Format::V7,
-                (Some(6), _) => Format::V6,
-                (Some(_), _) => Format::V5,
-                (None, Some(true)) => Format::V4,
-                (None, Some(false)) => Format::V3,
-                (None, None) => format,
-            };
-            let shortened = without_wording(&line.request);
-            if let Some(asked) = WorldPrompt::of(shortened.as_ref().unwrap_or(&line.request))
-                && line.format < Some(7)
-            {
-                earlier.entry(asked.key.clone()).or_default().push((asked, line.key.clone()));
-            }
-            prompts = line.prompts.or(prompts);
-            profile = line.profile;
-            line.probabilities.distortion = line.distortion;
-            model = line.request["model"].as_str().map(str::to_owned).or(model);
-            reasoning_effort =
-                line.request["reasoning_effort"].as_str().map(str::to_owned).or(reasoning_effort);
-            let recorded = Recorded { result, cut_off: line.cut_off, probabilities: line.probabilities };
-            let by_objections = shortened.map(|request| objected.entry(key(&request)).or_default());
-            for answers in by_objections.into_iter().chain([lines.entry(line.key).or_default()]) {
-                answers.truncate(line.again.unwrap_or(0) as usize);
-                answers.push(recorded.clone());
-            }
+            let line = record.read().map_err(|flaw| unread(&flaw.to_string()))?;
+            replay.add(line, record.line).map_err(|what| unread(&format!("line {}: {what}", record.line)))?;
         }
-        let (path, asked) = (path.to_owned(), Asked::default());
-        Ok(Self {
-            path,
-            lines,
-            objected,
-            earlier,
-            asked,
-            model,
-            format,
-            profile,
-            reasoning_effort,
-            prompts,
-            cut_off: None,
-            probabilities: Probabilities::default(),
-        })
+        Ok(replay)
+    }
+
+    fn add(&mut self, mut line: Line, number: usize) -> Result<(), &'static str> {
+        earlier_cassettes::mark_refusal(&mut line);
+        self.format = earlier_cassettes::format_of(&line).unwrap_or(self.format);
+        let result = match (line.reply, line.error) {
+            (Some(reply), None) => Ok(reply),
+            (None, Some(error)) => Err(error),
+            _ => return Err("needs either \"reply\" or \"error\""),
+        };
+        let setting = |name: &str| line.request[name].as_str().map(str::to_owned);
+        self.model = setting("model").or(self.model.take());
+        self.reasoning_effort = setting("reasoning_effort").or(self.reasoning_effort.take());
+        self.temperature = line.request["temperature"].as_f64().unwrap_or(self.temperature);
+        self.prompts = line.prompts.or(self.prompts.take());
+        self.profile = line.profile;
+
+        let earlier = self.entries.remove(&line.key);
+        let mut answers = earlier.map(|entry| entry.answers).unwrap_or_default();
+        answers.truncate(line.again.unwrap_or(0) as usize);
+        line.probabilities.distortion = line.distortion;
+        answers.push(Recorded { result, cut_off: line.cut_off, probabilities: line.probabilities });
+        let (request, question, format) = (Parts::of(&line.request), line.question, line.format);
+        self.entries.insert(line.key, Entry { request, question, format, line: number, answers });
+        Ok(())
     }
 
     /// The version of the questions that were recorded; `None` for a cassette of an early release, which
@@ -179,49 +229,60 @@ impl Replay {
         self.model.as_deref()
     }
 
-    /// What an earlier release has recorded for the same instruction in the most similar state, in which a standing team may
-    /// have read it several times. An error counts only for the same attempt: another may be the way around it.
-    fn earlier_answers(&self, body: &Value) -> Option<&Vec<Recorded>> {
-        let asked = WorldPrompt::of(body)?;
-        let recorded =
-            self.earlier.get(&asked.key)?.iter().filter_map(|(old, key)| Some((old, self.lines.get(key)?)));
-        let usable = recorded.filter(|(old, answers)| {
-            old.attempt == asked.attempt || answers.iter().all(|it| it.result.is_ok())
-        });
-        let likeness =
-            |old: &WorldPrompt| (old.facts.intersection(&asked.facts).count(), old.attempt == asked.attempt);
-        usable.max_by_key(|(old, _)| likeness(old)).map(|(_, answers)| answers)
+    /// The entry that best suits a request which was not recorded as it is, with its key.
+    fn find_by_question(&self, request: &Parts) -> Option<(&String, &Entry)> {
+        let asking = self.asking.as_ref();
+        let lines = BTreeSet::from_iter(request.dialogue.lines());
+        let matching = self.entries.iter().filter(|(_, entry)| entry.matches(request, asking));
+        matching.max_by_key(|(_, entry)| Suitability {
+            objections: entry.request.dialogue.objections,
+            shared_facts: asking.map_or(0, |asking| entry.earlier().shared_facts(&asking.subject.world)),
+            is_answered: !entry.is_rejected(),
+            shared_lines: entry.request.dialogue.lines().filter(|line| lines.contains(line)).count(),
+            has_token_limit: entry.request.token_limit == request.token_limit,
+            line: entry.line,
+        })
     }
 }
 
 impl Transport for Replay {
     fn send(&mut self, body: &Value, _: Instant, _: &AtomicBool) -> Result<Reply, TransportError> {
-        let shortened = without_wording(body);
-        let by_objections = shortened.as_ref().and_then(|request| self.objected.get(&key(request)));
-        let key = key(body);
-        let again = self.asked.before(&key) as usize;
-        let earlier = || self.earlier_answers(shortened.as_ref().unwrap_or(body));
-        let answers = self.lines.get(&key).or(by_objections).or_else(earlier);
-        let answer = answers.and_then(|answers| answers.get(again).or(answers.last())).cloned();
-        self.cut_off = answer.as_ref().and_then(|answer| answer.cut_off.clone());
-        self.probabilities = answer.as_ref().map(|answer| answer.probabilities.clone()).unwrap_or_default();
-        answer.map(|answer| answer.result).unwrap_or_else(|| {
-            Err(TransportError::Cassette(format!(
-                "{}: none of its {} answers matches this prompt ({key}): the instruction, the scene, the team, the \
-                 model, the token limit (--lm-max-tokens) or the prompts (version {}) have changed; record it again \
-                 with --lm record:FILE",
+        (self.last, self.other_prompt) = (None, None);
+        let (key, request) = (key(body), Parts::of(body));
+        if let Some((found, _)) = self.entries.get_key_value(&key).or_else(|| self.find_by_question(&request))
+        {
+            let found = found.clone();
+            let (again, entry) = (self.asked.before(&found) as usize, &self.entries[&found]);
+            self.last = entry.answers.get(again).or(entry.answers.last()).cloned();
+            if !entry.request.has_prompt_of(&request) {
+                self.other_prompt = Some(entry.request.size);
+            }
+        }
+        match &self.last {
+            Some(answer) => answer.result.clone(),
+            None => Err(TransportError::Cassette(format!(
+                "{}: none of its {} answers matches this prompt ({key}): the instruction, the world, the team, the \
+                 model, the seed or the temperature has changed; record it again with --lm record:FILE",
                 self.path.display(),
-                self.lines.len(),
-                self.prompts().unwrap_or("of an earlier release"),
-            )))
-        })
+                self.entries.len(),
+            ))),
+        }
     }
 
     fn cut_off(&self) -> Option<&str> {
-        self.cut_off.as_deref()
+        self.last.as_ref()?.cut_off.as_deref()
     }
 
     fn probabilities(&self) -> Probabilities {
-        self.probabilities.clone()
+        self.last.as_ref().map(|answer| answer.probabilities.clone()).unwrap_or_default()
+    }
+
+    fn set_subject(&mut self, module: &'static str, subject: &Subject) {
+        self.asking =
+            Some(Asking { module, subject: subject.clone(), question: Question::new(module, subject) });
+    }
+
+    fn other_prompt(&self) -> Option<PromptSize> {
+        self.other_prompt
     }
 }

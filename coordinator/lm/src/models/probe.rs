@@ -4,9 +4,11 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use lamma_chat::client::{Deadline, Form, Said};
+use lamma_chat::question::Subject;
 use serde_json::{Value, json};
 
 use crate::models::spec::{Options, chat, http, prompts};
+use crate::prompting::query::Query;
 use crate::{LanguageModel, LmError};
 
 /// Only the schema has this word: a model that says it was held to the schema, or shown it.
@@ -39,8 +41,8 @@ pub struct Abilities {
 /// Asks the model that the options name, and waits so long at most.
 pub fn probe(options: &Options, patience: Duration) -> Result<Abilities, LmError> {
     let mut model = chat(http(options)?, options)?.with_prompts(prompts(options)?);
-    let question =
-        [json!({"role": "user", "content": "Name one fruit. Answer with JSON: {\"fruit\": NAME}"})];
+    let messages =
+        vec![json!({"role": "user", "content": "Name one fruit. Answer with JSON: {\"fruit\": NAME}"})];
     let schema = json!({
         "type": "object", "additionalProperties": false, "required": ["fruit"], "properties": {"fruit": {"enum": [WORD]}}
     });
@@ -50,7 +52,8 @@ pub fn probe(options: &Options, patience: Duration) -> Result<Abilities, LmError
         Ok(answer.is_some_and(|answer| answer["fruit"] == WORD))
     };
     let (start, deadline) = (Instant::now(), Deadline::within(patience));
-    let said = model.insist(&question, &("check", schema), deadline, &AtomicBool::new(false), &follows)?;
+    let query = Query { messages, schema: ("check", schema), subject: Subject::default() };
+    let said = model.insist(query, deadline, &AtomicBool::new(false), &follows)?;
     let schemas = match (model.client.form, said) {
         (Form::Schema, Said::Answer(true)) => Schemas::Followed,
         (Form::Schema, _) => Schemas::Ignored,

@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use lamma_chat::format::Format;
 use lamma_chat::secret::without_secrets;
 use lamma_domains::records::decode;
 
 use crate::chat::{ChatModel, LONGEST};
 use crate::models::cassette::{Record, Replay, is_before_format_7, is_legacy};
 use crate::models::http::Http;
+use crate::prompting::format::Format;
 use crate::prompting::profile::{self, Profile, Style};
 use crate::prompting::setting::Setting;
 use crate::{Fallback, LanguageModel, LmError, Offline, Prompts, Wording};
@@ -103,9 +103,10 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
                 ))
             })?;
             let (by_modules, style) = (replay.prompts().is_some(), Style::new(replay.format, profile));
-            let reasoning_effort = replay.reasoning_effort.clone();
+            let (reasoning_effort, temperature) = (replay.reasoning_effort.clone(), replay.temperature);
             let mut model = chat(replay, &options)?;
             model.client.reasoning_effort = reasoning_effort;
+            model.client.temperature = temperature;
             if by_modules {
                 model = model.with_prompts(prompts_of_style(&options, style)?);
             }

@@ -3,8 +3,7 @@
 //! A strict schema requires every key, and some keys exist only for some instructions. A small model that has to write a
 //! key of which it has seen no example fills it with nonsense.
 //!
-//! The chat client calls [`fitted`] on the messages of each question before it sends them, unless it replays
-//! a cassette of an older format.
+//! The chat client calls [`fitted`] on the messages of each question before it sends them.
 
 use serde_json::{Map, Value, json};
 

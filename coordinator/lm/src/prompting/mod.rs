@@ -3,9 +3,11 @@
 pub mod checks;
 pub mod doubts;
 pub mod examples;
+pub mod format;
 pub mod objections;
 pub mod order;
 pub mod profile;
+pub mod query;
 pub mod refusal;
 pub mod schema;
 pub mod setting;

@@ -1,6 +1,6 @@
-//! Takes lamma's objections out of a request: the errors in an answer that is sent back, and the planner's reasons why an
-//! earlier answer cannot be achieved. Users read the same texts, and their wording changes between releases. A replay
-//! therefore looks up a cassette's answer without it.
+//! Separates lamma's objections from the rest of a request: the errors in an answer that is sent back, and the planner's
+//! reasons why an earlier answer cannot be achieved. Users read the same texts, and their wording changes between releases.
+//! A replay therefore looks up a cassette's answer without it.
 
 use lamma_chat::repair;
 use serde_json::Value;
@@ -12,23 +12,46 @@ const OPENINGS: [&str; 3] = [
     "\nAllocate otherwise, since ",
 ];
 
-/// A request without the wording of its objections; `None` if it has none.
-pub(crate) fn without_wording(request: &Value) -> Option<Value> {
-    let mut result = None;
-    for (index, message) in request["messages"].as_array()?.iter().enumerate() {
-        if let Some(text) = message["content"].as_str().and_then(shortened) {
-            result.get_or_insert_with(|| request.clone())["messages"][index]["content"] = text.into();
-        }
-    }
-    result
+/// The messages of a request, without the wording of their objections.
+#[derive(Debug, Default, PartialEq)]
+pub struct Dialogue {
+    /// The system message and the examples.
+    pub preamble: Vec<String>,
+    /// The message that asks.
+    pub said: String,
+    /// How many objections of the planner follow it.
+    pub objections: usize,
+    /// The faulty answer, if the request is a repair. It tells one repair from another.
+    pub sent_back: Option<String>,
 }
 
-fn shortened(text: &str) -> Option<String> {
-    // The request also contains the faulty answer, which tells one repair from another.
-    if text.starts_with(repair::OPENING) {
-        return Some(repair::OPENING.to_owned());
+impl Dialogue {
+    pub fn of(request: &Value) -> Self {
+        let messages = request["messages"].as_array().into_iter().flatten();
+        let mut preamble = Vec::from_iter(
+            messages.map(|message| message["content"].as_str().unwrap_or_default().to_owned()),
+        );
+        let mut sent_back = None;
+        while preamble.len() > 2 && preamble.last().is_some_and(|text| text.starts_with(repair::OPENING)) {
+            preamble.pop();
+            let answer = preamble.pop();
+            sent_back = sent_back.or(answer);
+        }
+        let mut said = preamble.pop().unwrap_or_default();
+        let objections = OPENINGS.iter().map(|opening| said.matches(opening).count()).sum();
+        if let Some(first) = OPENINGS.iter().filter_map(|opening| said.find(opening)).min() {
+            said.truncate(first);
+        }
+        Dialogue { preamble, said, objections, sent_back }
     }
-    let first = OPENINGS.iter().filter_map(|opening| text.find(opening)).min()?;
-    let count: usize = OPENINGS.iter().map(|opening| text.matches(opening).count()).sum();
-    Some(format!("{}\n{count} objections", &text[..first]))
+
+    /// The system message.
+    pub fn system(&self) -> &str {
+        self.preamble.first().map_or("", String::as_str)
+    }
+
+    /// The lines of the system message and of the message that asks.
+    pub fn lines(&self) -> impl Iterator<Item = &str> {
+        self.system().lines().chain(self.said.lines())
+    }
 }

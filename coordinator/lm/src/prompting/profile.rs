@@ -4,7 +4,7 @@
 //! every fact. A model of a few billion parameters misuses whatever it is told of and does not need, and has to be held to a
 //! list of legal commands. `tests/language/ablation.py` measures the checks of both profiles.
 
-use lamma_chat::format::Format;
+use crate::prompting::format::Format;
 
 /// The environment variable that selects the profile. The released `Options` have no field for it.
 pub const VARIABLE: &str = "LAMMA_LM_PROFILE";
@@ -40,7 +40,7 @@ impl Profile {
     }
 }
 
-/// What decides the text of a request, and the checks of its answer.
+/// What decides the checks of an answer. The profile also decides the text of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Style {
     pub format: Format,

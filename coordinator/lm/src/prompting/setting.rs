@@ -11,6 +11,8 @@ pub enum Setting {
     WithoutDomains,
     /// The user has set no limit on an answer, so a model whose thoughts use up the default gets more tokens.
     LongerAnswers,
+    /// The sampling temperature.
+    Temperature(f64),
     /// The model is being scored, so the built-in model's readings count neither for nor against its own.
     WithoutSecondReader,
     /// A plan for a whole instruction is written in SMART-LLM's three stages.

@@ -6,6 +6,7 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::time::Instant;
 
+use lamma_chat::question::Subject;
 use lamma_lm::cassette::Replay;
 use lamma_lm::chat::{Reply, Transport, TransportError};
 use serde_json::{Value, json};
@@ -48,10 +49,14 @@ fn an_answer_to_a_repair_is_found_whatever_the_wording_of_the_errors() {
 }
 
 #[test]
-fn a_world_prompt_with_other_examples_gets_its_errors_and_its_repairs_in_their_order() {
+fn a_world_prompt_with_other_examples_gets_its_answer_and_its_repairs() {
     let request = |example: &str, form: &str, sent_back: Option<&str>| {
         let mut turns = vec![("user", example), ("user", "True now: (at a p)\nInstruction: a to q")];
-        turns.extend(sent_back.into_iter().flat_map(|answer| [("assistant", answer), ("user", "Mend it")]));
+        turns.extend(
+            sent_back
+                .into_iter()
+                .flat_map(|answer| [("assistant", answer), ("user", lamma_chat::repair::OPENING)]),
+        );
         let messages =
             Vec::from_iter(turns.into_iter().map(|(role, it)| json!({"role": role, "content": it})));
         json!({"messages": messages, "response_format": {"type": form}})
@@ -73,8 +78,16 @@ fn a_world_prompt_with_other_examples_gets_its_errors_and_its_repairs_in_their_o
     std::fs::write(&file, cassette).unwrap();
     let mut replay = Replay::read(&file).unwrap();
     std::fs::remove_file(&file).unwrap();
-    for (form, sent_back, result) in exchanges {
-        assert_eq!(replay.send(&request("new", form, sent_back), Instant::now(), &false.into()), result);
+    replay.set_subject("goals", &Subject { instruction: "a to q".into(), ..Subject::default() });
+    // The server's refusal of the recorded schema says nothing about today's.
+    for (_, sent_back, result) in &exchanges[1..] {
+        assert_eq!(
+            &replay.send(&request("new", "json_schema", *sent_back), Instant::now(), &false.into()),
+            result
+        );
+        assert!(replay.other_prompt().is_some());
     }
     assert_eq!(replay.cut_off(), Some("{"));
+    replay.set_subject("goals", &Subject { instruction: "a to".into(), ..Subject::default() });
+    assert!(replay.send(&request("new", "json_schema", None), Instant::now(), &false.into()).is_err());
 }

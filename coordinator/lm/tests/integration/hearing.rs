@@ -80,7 +80,6 @@ fn what_is_cut_off_says_what_to_raise() {
     for (finish, message, wanted) in [
         ("length", json!({"content": "{\"subtasks\":[{\"id\":"}), "truncated after 4096 tokens"),
         ("length", json!({"content": null}), "truncated after 4096 tokens"),
-        ("stop", json!({"content": null, "reasoning_content": "Hm."}), "but no answer"),
     ] {
         let server = Server::start(Box::new(move |_, _| finishes(finish, message.clone())));
         let error = ask(&mut server.model(3)).unwrap_err().to_string();
@@ -90,6 +89,26 @@ fn what_is_cut_off_says_what_to_raise() {
     let whole = json!({"content": format!("{GOOD} and so on")});
     let server = Server::start(Box::new(move |_, _| finishes("length", whole.clone())));
     assert_understood(ask(&mut server.model(0)));
+}
+
+#[test]
+fn an_empty_reply_is_requested_again_a_few_times_and_its_tokens_count() {
+    let draft = format!("Perhaps {GOOD}, but no.");
+    for message in [json!({"content": ""}), json!({"content": null, "reasoning_content": draft})] {
+        let empty = message.clone();
+        let server =
+            Server::start(Box::new(
+                move |n, _| if n <= 2 { finishes("stop", empty.clone()) } else { says(GOOD) },
+            ));
+        let mut model = server.model(0);
+        assert_understood(ask(&mut model));
+        assert_eq!((model.usage().requests, model.usage().prompt_tokens), (3, 300));
+
+        let server = Server::start(Box::new(move |_, _| finishes("stop", message.clone())));
+        let error = ask(&mut server.model(0)).unwrap_err().to_string();
+        assert!(error.contains("but no answer") && !error.contains("--lm-max-tokens"), "{error}");
+        assert_eq!(server.requests().len(), 3);
+    }
 }
 
 #[test]
@@ -121,7 +140,7 @@ fn a_fault_of_the_server_does_not_change_the_form_for_good() {
         Server::start(Box::new(|_, _| refuses(400, "the request exceeds the available context size")));
     let error = ask(&mut server.model(3)).unwrap_err().to_string();
     assert!(error.contains("OLLAMA_CONTEXT_LENGTH"), "{error}");
-    assert_eq!(server.requests().len(), 1, "no other form is shorter");
+    assert!(server.requests().iter().all(|it| form(it) == "json_schema"), "no other form is shorter");
 }
 
 #[test]

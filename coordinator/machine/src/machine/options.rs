@@ -61,6 +61,10 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub withholds_domains: bool,
+    /// A chat model's sampling temperature, if the user has set one.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lm_temperature: Option<f64>,
     /// When the goals arrive, as `--arrivals` takes it.
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -164,6 +168,7 @@ impl Default for Options {
             effort: Effort::Normal,
             own_methods: OwnMethods::default(),
             withholds_domains: false,
+            lm_temperature: None,
             arrivals: None,
             given_plan: None,
             judged_by: None,

@@ -137,6 +137,9 @@ pub struct CommonArgs {
     #[arg(long, value_name = "TOKENS", value_parser = clap::value_parser!(u32).range(1..))]
     #[arg(help_heading = "Language model")]
     pub lm_max_tokens: Option<u32>,
+    /// Sampling temperature of the chat model, from 0 to 2 [default: 0].
+    #[arg(long, value_name = "NUMBER", value_parser = values::temperature, help_heading = "Language model")]
+    pub lm_temperature: Option<f64>,
     /// Maximum number of input and output tokens for all tasks together. Tasks that exceed the budget count as
     /// unanswered.
     #[arg(long, value_name = "TOKENS", help_heading = "Language model")]

@@ -102,3 +102,11 @@ impl TypedValueParser for PublicUrl {
         Ok(url)
     }
 }
+
+/// A sampling temperature, in the range of the chat-completions interface.
+pub fn temperature(text: &str) -> Result<f64, String> {
+    match text.trim().parse() {
+        Ok(temperature) if (0.0..=2.0).contains(&temperature) => Ok(temperature),
+        _ => Err("expected a number from 0 to 2".into()),
+    }
+}

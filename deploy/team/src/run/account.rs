@@ -1,11 +1,14 @@
 //! A chat model's usage in a run: its answers, tokens, time and cost. The process that calls the model writes them to
 //! `model.json` in the run's folder, and the launcher reads them.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use lamma_coordinator::result::{Deviation, DeviationCode};
+use lamma_lm::internal::{Event, Setting};
 use lamma_lm::{LanguageModel, Ledger, Overheard, Usage};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -30,6 +33,27 @@ pub struct Account {
     /// What its tokens cost, where that is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub price: Option<Price>,
+}
+
+/// The content of the file.
+#[derive(Serialize, Deserialize)]
+struct Stored {
+    #[serde(flatten)]
+    account: Account,
+    /// The kinds of prompt that differ from those of the cassette that is replayed.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    changed_prompts: BTreeSet<String>,
+}
+
+/// The deviation of a run whose cassette was recorded with other prompts.
+pub(crate) fn deviation(folder: &Path) -> Option<Deviation> {
+    let stored: Stored = serde_json::from_slice(&std::fs::read(folder.join(FILE)).ok()?).ok()?;
+    if stored.changed_prompts.is_empty() {
+        return None;
+    }
+    let prompts = Vec::from_iter(stored.changed_prompts).join(", ");
+    let text = format!("these prompts differ from those that the cassette was recorded with: {prompts}");
+    Some(Deviation::new(DeviationCode::PromptChanged, text))
 }
 
 /// The price of a million input tokens, and of a million output tokens.
@@ -138,15 +162,29 @@ pub(crate) struct JointAccount {
     price: Option<Price>,
     /// One for each model.
     parts: Arc<Mutex<Vec<Account>>>,
+    changed_prompts: Arc<Mutex<BTreeSet<String>>>,
 }
 
 impl JointAccount {
     pub fn new(file: &Path, price: Option<Price>) -> JointAccount {
-        JointAccount { file: file.to_path_buf(), price, parts: Arc::default() }
+        JointAccount {
+            file: file.to_path_buf(),
+            price,
+            parts: Arc::default(),
+            changed_prompts: Arc::default(),
+        }
     }
 
     /// Wraps a model. After each of its calls, the sum over all wrapped models is written to the file.
-    pub fn of(&self, model: Box<dyn LanguageModel>) -> Box<dyn LanguageModel> {
+    pub fn of(&self, mut model: Box<dyn LanguageModel>) -> Box<dyn LanguageModel> {
+        let (noted, changed_prompts) = (self.changed_prompts.clone(), self.changed_prompts.clone());
+        model.adjust(Setting::Observer(Arc::new(move |event: &Event<'_>| {
+            if let Event::Exchange(exchange) = event
+                && exchange.is_prompt_changed
+            {
+                noted.lock().unwrap_or_else(PoisonError::into_inner).insert(exchange.prompt.to_owned());
+            }
+        })));
         let (file, price, parts) = (self.file.clone(), self.price, self.parts.clone());
         let mut own = None;
         Box::new(Overheard::new(model, move |model, call| {
@@ -162,7 +200,9 @@ impl JointAccount {
             let name = model.name().trim_start_matches("openai ").to_string();
             let mut sum = Account { name, price, ..Account::default() };
             parts.iter().for_each(|part| sum.add(part));
-            if let Err(error) = std::fs::write(&file, serde_json::to_string(&sum).unwrap_or_default()) {
+            let changed_prompts = changed_prompts.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            let stored = Stored { account: sum, changed_prompts };
+            if let Err(error) = std::fs::write(&file, serde_json::to_string(&stored).unwrap_or_default()) {
                 file.parent().into_iter().for_each(note_failed_write);
                 tracing::warn!("cannot write {}: {error}", file.display());
             }

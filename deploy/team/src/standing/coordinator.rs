@@ -115,8 +115,12 @@ fn models(spec: &RunSpec, folder: &Path, timeout: Duration) -> Result<Models, Fa
     let account = spec.lm.account.as_deref().filter(|_| spec.lm.spec != "offline");
     let account = account.map(|file| JointAccount::new(file, spec.lm.price));
     let (lm, seed, pen) = (LmSpec { account: None, ..spec.lm.clone() }, spec.seed, spec.pen(folder));
+    let temperature = spec.options.lm_temperature;
     let make = move || {
         let mut model = language_model(&lm, seed)?;
+        if let Some(temperature) = temperature {
+            model.adjust(lamma_lm::internal::Setting::Temperature(temperature));
+        }
         if let Some(account) = &account {
             model = account.of(model);
         }

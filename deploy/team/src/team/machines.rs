@@ -458,6 +458,9 @@ impl Reading {
         if self.spec.options.withholds_domains {
             model.adjust(Setting::WithoutDomains);
         }
+        if let Some(temperature) = self.spec.options.lm_temperature {
+            model.adjust(Setting::Temperature(temperature));
+        }
         // Only experiments have this option, and they score the answers that the model does give as they are.
         if self.spec.options.falls_back {
             model.adjust(Setting::WithoutSecondReader);

@@ -7,14 +7,13 @@
 
 use std::collections::BTreeMap;
 
-use lamma_chat::format::Format;
 use lamma_chat::repair::wrong_format;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::parts::Part;
 use super::prohibitions::{self, ANYTHING, Never};
-use super::{goals, repairs, requested};
+use super::{goals, legacy, repairs, requested};
 use crate::Request;
 use crate::household::built_in::commands::for_each_visitor;
 use crate::household::built_in::parsed::Prohibition;
@@ -25,6 +24,7 @@ use crate::household::built_in::states::{FURTHER_STATES, STATES, States, states_
 use crate::household::built_in::{amounts, instruments};
 use crate::household::decode::{MOST_SUBTASKS, nearest, spelt};
 use crate::prompting::checks::Check;
+use crate::prompting::format::Format;
 use crate::text::quotations::is_sequel;
 use crate::world::completeness::negations;
 use crate::world::dialogue::answers::split;
@@ -100,10 +100,7 @@ fn parse(body: &str, format: Format, room: &Room<'_>) -> Result<(ByPart, Vec<Str
         }
         return Ok((serde_json::from_value(answer.into()).map_err(|it| it.to_string())?, unused));
     }
-    // The message is a part of the next request, so it must not name the keys that have come since.
-    let since_v3 = if format == Format::V3 { ", `other`, `using`, `item`, `ask`, `note`" } else { "" };
-    let newer = format!("{since_v3}, `robots`, `idle`, `within`");
-    Ok((serde_json::from_str(body).map_err(|error| error.to_string().replace(&newer, ""))?, Vec::new()))
+    Ok((serde_json::from_str(body).map_err(|error| error.to_string())?, Vec::new()))
 }
 
 /// What the facts of all parts come to, or everything that is wrong with them. In version 3 they are merged by type, as
@@ -144,7 +141,7 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
                 all.unrequested.extend(goals.into_iter().map(|goal| (part.text.clone(), goal)));
             }
             Format::V3 => {}
-            _ => super::legacy::v6::limit_counts(&mut reading, &room),
+            _ => legacy::limit_counts(&mut reading, &room),
         }
         let wishes = reading.wishes.into_iter().map(|wish| Wish { deadline, ..wish });
         reading.wishes = wishes.flat_map(|wish| for_each_visitor(wish, &robots)).collect();
@@ -157,7 +154,7 @@ pub fn read(body: &str, parts: &[Part], request: &Request, format: Format) -> Re
     if !errors.is_empty() {
         return Err(errors);
     }
-    all.reading = if v3 { super::legacy::v3::merge(stages, &room) } else { join(stages, &room) };
+    all.reading = if v3 { legacy::merge(stages, &room) } else { join(stages, &room) };
     // The user's answers may take any part of the instruction back.
     if format >= Format::V7 && Check::Unkept.is_on() && split(&request.instruction).1.is_empty() {
         let unkept = amounts::unkept(&all.reading.wishes, &request.instruction, &room);

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use lamma_chat::format::Format;
 use lamma_domains::nearest::same;
 use lamma_pddl::Name;
 use serde_json::{Value, json};
@@ -14,6 +13,7 @@ use crate::Request;
 use crate::household::built_in::nouns::nouns;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{FURTHER_STATES, STATES};
+use crate::prompting::format::Format;
 use crate::prompting::schema::{IMPOSSIBLE, defined, list, name_among, object, one_of, text};
 use crate::text::letter_case::strip_prefix;
 

@@ -4,11 +4,9 @@
 
 use std::collections::BTreeSet;
 
-use lamma_chat::format::Format;
-
 use super::coverage;
 use super::facts::Facts;
-use super::legacy::v4;
+use super::legacy;
 use crate::household::built_in::answer::answer;
 use crate::household::built_in::instruments;
 use crate::household::built_in::parsed::Constraints;
@@ -18,6 +16,7 @@ use crate::household::built_in::states::states_of;
 use crate::household::built_in::subtasks::deadlines;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::prompting::checks::Check;
+use crate::prompting::format::Format;
 use crate::reading::assumption::Assumption;
 use crate::world::completeness::Checked;
 use crate::{Answer, Ban, Clarification, Decomposition, Request};
@@ -40,7 +39,7 @@ pub fn of_facts(
         return checked(answer, facts, asked, is_scored);
     }
     let omissions = match &answer {
-        Answer::Understood(reading) if format == Format::V4 => v4::omissions(request, reading),
+        Answer::Understood(reading) if format == Format::V4 => legacy::omissions(request, reading),
         _ => Vec::new(),
     };
     Checked { omissions, ..Checked::whole((answer, Supplement::of(asked.constraints))) }

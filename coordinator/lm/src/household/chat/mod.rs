@@ -20,9 +20,10 @@ mod crews;
 mod facts;
 pub(crate) mod goals;
 mod inventory;
-pub(crate) mod legacy;
+mod legacy;
 mod mission;
 mod numbers;
+mod object_facts;
 pub(crate) mod order_of_plans;
 pub(crate) mod parts;
 mod prohibitions;
@@ -39,8 +40,8 @@ pub use prompts::{Prompts, Question};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicBool;
 
-use lamma_chat::format::Format;
 use lamma_chat::probability::{FORCED, Probabilities};
+use lamma_chat::question::Subject;
 use serde_json::{Value, json};
 
 use crate::chat::{Deadline, FACTS, Said, Transport};
@@ -50,13 +51,14 @@ use crate::household::decode;
 use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
 use crate::prompting::checks::Check;
 use crate::prompting::doubts::{self, TRANSLATED};
+use crate::prompting::format::Format;
 use crate::prompting::profile::Profile;
+use crate::prompting::query::{Query, household_subject};
 use crate::reading::assumption::Assumption;
 use crate::reading::rejection::Rejection;
 use crate::text::language::foreign;
 use crate::world::completeness::{Checked, DISPUTED, interpreted, not_requested};
 use crate::{Answer, ChatModel, Clarification, Decomposition, LmError, Request};
-use legacy::{v3, v4, v6};
 use numbers::{numbered, object};
 use parts::Part;
 use robots::Allocation;
@@ -103,27 +105,31 @@ struct Inquiry<'a> {
 }
 
 impl Inquiry<'_> {
+    fn subject(&self) -> Subject {
+        household_subject(self.asked.request, self.is_bare)
+    }
+
     /// The messages of a question about the room.
     fn messages(&self, question: Question, said: &str) -> Vec<Value> {
-        let (request, format) = (self.asked.request, self.prompts.style.format);
+        let request = self.asked.request;
         let (mut things, mut states) = (scene::room(request, self.is_bare), scene::states(request, &STATES));
         if self.is_bare {
             states.clear();
-        } else if format != Format::V3 {
+        } else {
             things.push_str(&scene::details(request));
             // Robots matter here only if the person speaks of them. Without them, a server can keep the prompt for any team.
-            if format < Format::V6 || !parts::named(request).is_empty() {
+            if !parts::named(request).is_empty() {
                 things = format!("{things}\n{}", scene::members(request));
             }
             states = scene::states(request, &[&STATES[..], &FURTHER_STATES[..1]].concat());
-            if format >= Format::V5 && question == Question::Facts {
+            if question == Question::Facts {
                 things.push_str(&scene::particulars(request, self.asked.fixtures));
             }
         }
         let room = Room::new(&request.objects);
         let named = parts::named(request).first().map_or("", |&robot| request.robots[robot].name.as_str());
         let (types, cast) = (scene::types(request, self.is_bare), scene::example_types(request));
-        let verbs = prohibitions::verbs(format).join(", ");
+        let verbs = prohibitions::verbs(Format::Current).join(", ");
         let mut known = vec![("room", things.as_str()), ("states", &states), ("named", named)];
         if self.prompts.is_short(question) {
             known.extend([("types", types.as_str()), ("verbs", &verbs)]);
@@ -282,16 +288,14 @@ impl<T: Transport> ChatModel<T> {
         } else if self.wording.whole {
             Said::Answer(Told::This(vec![Part::whole(request)]))
         } else {
-            let first = inquiry.messages(Question::Parts, &request.instruction);
+            let messages = inquiry.messages(Question::Parts, &request.instruction);
             let read = |text: &str| told(text, request, |body| parts::read(body, request));
-            let schema = match inquiry.prompts.style.format {
-                _ if inquiry.prompts.style.is_large() => parts::schema(request, false),
-                Format::V7 | Format::Current => {
-                    parts::bounded_schema(request, inquiry.prompts.is_short(Question::Parts))
-                }
-                format => parts::schema(request, format == Format::V3),
+            let schema = match inquiry.prompts.style.profile {
+                Profile::Large => parts::schema(request),
+                Profile::Small => parts::bounded_schema(request, inquiry.prompts.is_short(Question::Parts)),
             };
-            self.insist(&first, &("parts", schema), inquiry.deadline, inquiry.cancel, &read)?
+            let query = Query { messages, schema: ("parts", schema), subject: inquiry.subject() };
+            self.insist(query, inquiry.deadline, inquiry.cancel, &read)?
         };
         if let Said::Answer(Told::This(parts)) = &said {
             self.divided = Some((request.instruction.clone(), parts.clone()));
@@ -310,13 +314,15 @@ impl<T: Transport> ChatModel<T> {
         let needs_whole = if inquiry.prompts.is_short(Question::Facts) {
             !parts::are_whole(parts, &request.instruction)
         } else {
-            let is_reworded = format >= Format::V5 && parts[0].text != request.instruction.trim();
-            format != Format::V3 && parts.len() > 1 || is_reworded
+            parts.len() > 1 || parts[0].text != request.instruction.trim()
         };
         if needs_whole {
             said = format!("The whole instruction: {}\n{said}", request.instruction);
         }
+        let mut subject = inquiry.subject();
+        subject.items = parts.iter().map(|part| part.text.clone()).collect();
         for why in self.objections.iter().filter(|why| Rejection::of(why) == Rejection::Goals) {
+            subject.objections += 1;
             said.push_str("\nYour last answer cannot be brought about, so take it otherwise: ");
             said.push_str(why);
         }
@@ -345,12 +351,12 @@ impl<T: Transport> ChatModel<T> {
                         .splice(0..0, unrequested.iter().map(|(part, goal)| not_requested(part, goal)));
                 }
             }
-            if let Some(goals) = &goals {
+            if let Some(goals) = goals.as_ref().filter(|_| format >= Format::V7) {
                 inquiry.weigh(&mut checked, text, probabilities, goals, !unrequested.is_empty());
             }
             Ok(inquiry.unless_confirmed(checked).map(|answer| (answer, is_allocated)))
         };
-        let (first, schema) = if let Some(goals) = &goals {
+        let (messages, schema) = if let Some(goals) = &goals {
             let schema = match style.profile {
                 Profile::Large => {
                     goals::open_schema(parts.len(), inquiry.prompts.names_key(Question::Facts, "which"))
@@ -359,19 +365,15 @@ impl<T: Transport> ChatModel<T> {
             };
             (inquiry.messages_for_goals(&said, goals), schema)
         } else {
-            let schema = match format {
-                Format::V3 => v3::facts_schema(request, parts.len()),
-                Format::V4 => v4::facts_schema(request, parts.len()),
-                _ => v6::facts::schema(request, parts.len()),
-            };
-            (inquiry.messages(Question::Facts, &said), schema)
+            (inquiry.messages(Question::Facts, &said), object_facts::schema(request, parts.len()))
         };
-        let (schema, deadline, cancel) = ((FACTS, schema), inquiry.deadline, inquiry.cancel);
+        let query = Query { messages, schema: (FACTS, schema), subject };
+        let (deadline, cancel) = (inquiry.deadline, inquiry.cancel);
         if format >= Format::V5 {
             let merge = |earlier: &str, later: &str| repairs::merged(earlier, later, request);
-            self.insist_on_complete(&first, &schema, deadline, cancel, &read, &merge)
+            self.insist_on_complete(query, deadline, cancel, &read, &merge)
         } else {
-            self.insist(&first, &schema, deadline, cancel, &|text| read(text, &Probabilities::default()))
+            self.insist(query, deadline, cancel, &|text| read(text, &Probabilities::default()))
         }
     }
 
@@ -392,7 +394,7 @@ impl<T: Transport> ChatModel<T> {
         let mut allocation = Allocation::new(&request, reading, supplement, planner);
         let failures = self.objections.iter().filter(|why| Rejection::of(why) == Rejection::Allocation);
         let failures = Vec::from_iter(failures.cloned());
-        if self.knows_domains && prompts.is_short(Question::Robots) {
+        if self.knows_domains && prompts.is_short(Question::Robots) && prompts.style.format >= Format::V7 {
             allocation.offer_crews(!failures.is_empty());
             if failures.is_empty() {
                 team = scene::team(&allocation.with_needed_skills());
@@ -401,16 +403,16 @@ impl<T: Transport> ChatModel<T> {
         if let Some(allocated) = allocation.only_choice() {
             return Ok(Said::Answer(allocated));
         }
-        let (first, schema) = if prompts.style.format >= Format::V5 {
-            (allocation.messages(prompts, &team, &failures), allocation.schema(prompts.style.format))
-        } else {
-            let subtasks = &reading.subtasks;
-            (
-                v4::robots::messages(subtasks, &request, prompts),
-                v4::robots::schema(subtasks, &request, prompts.is_v3()),
-            )
+        let query = Query {
+            messages: allocation.messages(prompts, &team, &failures),
+            schema: ("robots", allocation.schema()),
+            subject: Subject {
+                items: reading.subtasks.iter().map(robots::goal_in_short).collect(),
+                objections: failures.len(),
+                ..household_subject(&request, inquiry.is_bare)
+            },
         };
         let read = |text: &str| allocation.read(object(text)?);
-        self.insist(&first, &("robots", schema), inquiry.deadline, inquiry.cancel, &read)
+        self.insist(query, inquiry.deadline, inquiry.cancel, &read)
     }
 }

@@ -1,7 +1,6 @@
 //! Helpers for prompts whose items are numbered, and for the JSON schemas of their answers, which have a key
 //! for each item: `{"1": …, "2": …}`.
 
-use lamma_chat::format::Format;
 use lamma_chat::json::json_part;
 use serde_json::{Map, Value, json};
 
@@ -22,9 +21,9 @@ pub fn schema(count: usize, value: &Value) -> Value {
 
 /// The schema of an object that has a list of these names for each number from 1 to `count`. `list` is the
 /// schema of such a list without its `items`.
-pub fn schema_of_lists(count: usize, mut list: Value, names: &[String], format: Format) -> Value {
+pub fn schema_of_lists(count: usize, mut list: Value, names: &[String]) -> Value {
     let name = json!({"enum": names});
-    if count * names.len() <= MOST_VALUES || format < Format::V6 {
+    if count * names.len() <= MOST_VALUES {
         list["items"] = name;
         return schema(count, &list);
     }

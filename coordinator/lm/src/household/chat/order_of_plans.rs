@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use lamma_chat::format::Format;
 use lamma_chat::repair::wrong_format;
 use serde_json::{Value, json};
 
 use super::numbers::{self, numbered, object};
 use super::prompts::{Prompts, Question};
+use crate::prompting::format::Format;
 
 /// The messages that ask for the order of `plans`.
 pub fn messages(plans: &[String], prompts: &Prompts) -> Vec<Value> {
@@ -15,9 +15,9 @@ pub fn messages(plans: &[String], prompts: &Prompts) -> Vec<Value> {
 }
 
 /// The schema of the answer: for each plan, the numbers of the plans that it waits for.
-pub fn schema(plans: usize, format: Format) -> Value {
+pub fn schema(plans: usize) -> Value {
     let numbers: Vec<String> = (1..=plans).map(|number| number.to_string()).collect();
-    numbers::schema_of_lists(plans, json!({"type": "array", "maxItems": plans}), &numbers, format)
+    numbers::schema_of_lists(plans, json!({"type": "array", "maxItems": plans}), &numbers)
 }
 
 /// For each plan those that it waits for, counted from 0, or what is wrong with the answer.

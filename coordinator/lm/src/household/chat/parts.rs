@@ -58,13 +58,11 @@ pub fn named(request: &Request) -> Vec<usize> {
 }
 
 /// The schema of an answer. Who does a part is asked only where somebody is named.
-pub fn schema(request: &Request, v3: bool) -> Value {
+pub fn schema(request: &Request) -> Value {
     let mut properties = json!({"text": {"type": "string"}, "then": {"type": "boolean"}});
     let named: Vec<&str> =
         named(request).into_iter().map(|robot| request.robots[robot].name.as_str()).collect();
-    if !v3 {
-        properties["after"] = json!({"type": "array", "items": {"type": "integer"}});
-    }
+    properties["after"] = json!({"type": "array", "items": {"type": "integer"}});
     if !named.is_empty() {
         properties["robots"] = json!({"type": "array", "items": {"enum": named}});
     }
@@ -79,7 +77,7 @@ pub fn schema(request: &Request, v3: bool) -> Value {
 
 /// The same with bounds. If the prompt asks for `quotations`, a part can only be clauses of the instruction.
 pub fn bounded_schema(request: &Request, quotations: bool) -> Value {
-    let (mut schema, said) = (schema(request, false), request.instruction.as_str());
+    let (mut schema, said) = (schema(request), request.instruction.as_str());
     let clauses = quotations::clauses(said).len();
     let most = MOST.min(if quotations { clauses + 1 } else { clauses + FURTHER_PARTS });
     schema["properties"]["parts"]["maxItems"] = most.into();

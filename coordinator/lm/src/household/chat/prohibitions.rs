@@ -2,12 +2,11 @@
 //! `{"never": "open", "object": "Fridge"}`, into what it forbids: skills, or states that no skill alone
 //! brings about. `facts.rs` checks the names and builds a [`Never`].
 
-use lamma_chat::format::Format;
-
 use crate::Ban;
 use crate::household::built_in::parsed::{FORBIDDEN_STATES, Prohibition};
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::FORBIDDEN;
+use crate::prompting::format::Format;
 use crate::reading::assumption::Assumption;
 
 /// The `object` of a prohibition that applies to every object.

@@ -17,11 +17,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use lamma_chat::format::Format;
 use lamma_domains::kinds::Kinds;
 use serde_json::{Value, json};
 
-use super::legacy::{v3, v4, v5, v6};
+use crate::prompting::format::Format;
 use crate::prompting::profile::{Profile, Style};
 
 /// The questions, by the paper's module that asks them.
@@ -50,8 +49,8 @@ const BUILT_IN: [(Question, &str, &str); 5] = [
     (Steps, "steps", include_str!("steps.txt")),
 ];
 
-/// The prompt that differs for a small model. Cassettes of format 7 were recorded with it too.
-const SMALL: (&str, &str) = ("facts", include_str!("facts_small.txt"));
+/// The prompt that differs for a small model.
+const SMALL_FACTS: &str = include_str!("facts_small.txt");
 
 /// The most examples in a prompt: more cost time and help little.
 const EXAMPLES: usize = 6;
@@ -88,26 +87,11 @@ impl Prompts {
     }
 
     pub(crate) fn of_style(style: Style) -> Result<Self, String> {
-        let versions = [
-            (Format::V3, &v3::PROMPTS[..]),
-            (Format::V4, &v4::PROMPTS),
-            (Format::V5, &v5::PROMPTS),
-            (Format::V6, &v6::PROMPTS),
-        ];
-        let mut earlier =
-            Vec::from_iter(versions.into_iter().filter(|it| it.0 >= style.format).flat_map(|it| it.1));
-        if !style.is_large() {
-            earlier.push(&SMALL);
-        }
         let read = |&(question, name, text): &(Question, &str, &str)| {
-            let text = earlier.iter().find(|(known, _)| *known == name).map_or(text, |(_, old)| old);
+            let text = if question == Facts && !style.is_large() { SMALL_FACTS } else { text };
             Ok((question, Prompt::read(text).map_err(|why| format!("the prompt {name}: {why}"))?))
         };
         BUILT_IN.iter().map(read).collect::<Result<_, String>>().map(|texts| Self { texts, style })
-    }
-
-    pub(crate) fn is_v3(&self) -> bool {
-        self.style.format == Format::V3
     }
 
     /// Whether a prompt speaks of this key of the answer.
@@ -118,7 +102,7 @@ impl Prompts {
     /// Whether a prompt asks for the short form of its answer: quoted clauses, whole goals or whole crews. A user's prompt
     /// that does not keeps the schema that it was written for.
     pub(crate) fn is_short(&self, question: Question) -> bool {
-        let Some(prompt) = self.texts.get(&question).filter(|_| self.style.format >= Format::V7) else {
+        let Some(prompt) = self.texts.get(&question) else {
             return false;
         };
         let shows =
@@ -201,8 +185,7 @@ impl Prompts {
             let named = |word: &&str| Kinds::get().names().any(|kind| kind == *word);
             let lacks =
                 |(name, value): &(&str, &str)| value.is_empty() && answer.contains(&format!("{{{name}}}"));
-            let is_end =
-                |c: char| c == '"' || c == ' ' && question == Facts && self.style.format >= Format::V7;
+            let is_end = |c: char| c == '"' || c == ' ' && question == Facts;
             answer.split(is_end).filter(named).all(&here) && !told.iter().any(lacks)
         };
         for (said, answer) in prompt.examples.iter().filter(is_here).take(EXAMPLES) {

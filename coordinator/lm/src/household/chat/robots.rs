@@ -3,7 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_chat::format::Format;
 use lamma_chat::repair::wrong_format;
 use lamma_domains::goal::{Content, GoalEntry, PropertyValue};
 use serde_json::{Value, json};
@@ -130,7 +129,7 @@ impl<'a> Allocation<'a> {
     pub fn messages(&self, prompts: &Prompts, team: &str, failures: &[String]) -> Vec<Value> {
         // Sub-tasks are told by their goals: several may come from the same words.
         let line = |(at, subtask): (usize, &Subtask)| {
-            let goal = Vec::from_iter(subtask.goal.iter().map(entry_in_short)).join("; ");
+            let goal = goal_in_short(subtask);
             let Needs { skills, carried } = self.needs(at);
             let loads = carried.iter().map(|name| format!("{name} {} kg", self.mass(name)));
             let lists = [
@@ -151,7 +150,7 @@ impl<'a> Allocation<'a> {
     }
 
     /// One of its crews for each sub-task, or else any robots of the team.
-    pub fn schema(&self, format: Format) -> Value {
+    pub fn schema(&self) -> Value {
         if let count @ 1.. = self.crews.len() {
             let one = |at| {
                 let crew = name_among(self.offered(at), MOST_LISTED / count);
@@ -164,7 +163,6 @@ impl<'a> Allocation<'a> {
             self.planned.len(),
             json!({"type": "array", "minItems": 1, "maxItems": names.len().max(1)}),
             &names,
-            format,
         )
     }
 
@@ -215,12 +213,16 @@ impl<'a> Allocation<'a> {
     }
 }
 
+pub fn goal_in_short(subtask: &Subtask) -> String {
+    Vec::from_iter(subtask.goal.iter().map(entry_in_short)).join("; ")
+}
+
 pub fn has(robot: &RobotView, skill: &str) -> bool {
     robot.skills.iter().any(|known| known == skill)
 }
 
 /// The skills without which a goal cannot be brought about, unless it is so already.
-pub fn needs(goal: &[GoalEntry]) -> BTreeSet<&'static str> {
+fn needs(goal: &[GoalEntry]) -> BTreeSet<&'static str> {
     let mut skills = BTreeSet::new();
     for entry in goal {
         for (property, value) in &entry.is {

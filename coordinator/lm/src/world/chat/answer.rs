@@ -7,7 +7,6 @@
 
 use std::collections::BTreeMap;
 
-use lamma_chat::format::Format;
 use lamma_chat::json::json_part;
 use lamma_chat::probability::Probabilities;
 use lamma_chat::repair::wrong_format;
@@ -25,6 +24,7 @@ use super::unkept::unkept;
 use super::verification::Trust;
 use crate::prompting::checks::Check;
 use crate::prompting::doubts::{may_paraphrase, unsure};
+use crate::prompting::format::Format;
 use crate::prompting::schema::IMPOSSIBLE;
 use crate::reading::assumption::Assumption;
 use crate::world::Vocabulary;

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_chat::format::Format;
 use lamma_pddl::Name;
 use lamma_pddl::ast::{GroundAtom, Signature, TypedName};
 
@@ -56,8 +55,7 @@ pub struct Arguments<'a> {
 impl<'a> Arguments<'a> {
     pub fn new(request: &'a WorldRequest<'a>, named: &'a BTreeSet<Name>, mentions: &'a [Mention]) -> Self {
         let mut facts = Vec::from_iter(request.facts.iter().map(|fact| (fact, None)));
-        // The commands that a schema offers have not changed since this format.
-        relevance::sort(&mut facts, request, named, Format::V7);
+        relevance::sort(&mut facts, request, named, false);
         let mut closeness = BTreeMap::new();
         for (at, object) in facts.iter().flat_map(|(fact, _)| &fact.args).enumerate() {
             closeness.entry(object).or_insert(at);

@@ -1,5 +1,4 @@
-//! What the prompts call a move. They also count a turn or a change of tools, unlike the table of roles. Recorded
-//! cassettes match a prompt by its text, so this can change only with a new version of the prompts.
+//! What the prompts call a move. They also count a turn or a change of tools, unlike the table of roles.
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Domain, Term};

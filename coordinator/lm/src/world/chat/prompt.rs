@@ -4,7 +4,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use lamma_chat::format::Format;
 use lamma_pddl::Name;
 use lamma_pddl::ast::TypedName;
 use serde_json::{Value, json};
@@ -14,6 +13,7 @@ use super::goals::Goals;
 use super::objects::{Distinction, joined, shown, type_of};
 use super::state::{ShownState, StateView, grouped};
 use super::{cues, domain};
+use crate::prompting::format::Format;
 use crate::prompting::order;
 use crate::prompting::profile::Style;
 use crate::text::language::foreign;

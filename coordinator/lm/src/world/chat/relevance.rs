@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_chat::format::Format;
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
@@ -26,8 +25,8 @@ enum Closeness {
 }
 
 /// Orders entries by their relevance. Within a rank the predicates take turns, so that none crowds the others out.
-/// So do the series of names, such as motor1 to motor40, except in the prompts of earlier formats.
-pub fn sort(entries: &mut [Entry<'_>], request: &WorldRequest<'_>, named: &BTreeSet<Name>, format: Format) {
+/// With `by_series`, so do the series of names, such as motor1 to motor40.
+pub fn sort(entries: &mut [Entry<'_>], request: &WorldRequest<'_>, named: &BTreeSet<Name>, by_series: bool) {
     let vocabulary = request.vocabulary;
     let said = BTreeSet::from_iter(stems(request.instruction));
     let is_said = |name: &&Name| {
@@ -47,7 +46,7 @@ pub fn sort(entries: &mut [Entry<'_>], request: &WorldRequest<'_>, named: &BTree
     let close = entries.iter().filter(|(atom, _)| has(atom, named) && !is_edge(atom));
     let neighbours = BTreeSet::from_iter(close.flat_map(|(atom, _)| atom.args.iter().cloned()));
     let series = |atom: &GroundAtom| {
-        let first = atom.args.first().filter(|_| format == Format::Current);
+        let first = atom.args.first().filter(|_| by_series);
         first.map(|name| name.as_str().replace(|c: char| c.is_ascii_digit(), "")).unwrap_or_default()
     };
     let mut said_series = BTreeSet::from_iter(entries.iter().map(|(atom, _)| series(atom)));

@@ -1,13 +1,13 @@
 //! The JSON schema that is sent with the prompt about any PDDL world. For a small model it offers whole commands, and bounds
 //! every list and text. For a large model it only gives the shape of the entries that the prompt describes.
 
-use lamma_chat::format::Format;
 use lamma_chat::json::json_part;
 use serde_json::{Value, json};
 
 use super::domain::OBJECTS_PER_TYPE;
 use super::prompt::{CONDITIONS, EXTENT, Prompt};
 use crate::prompting::doubts;
+use crate::prompting::format::Format;
 use crate::prompting::schema::{IMPOSSIBLE, defined, list, name_among, object, one_of, text};
 use crate::text::quotations;
 

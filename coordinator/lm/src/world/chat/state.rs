@@ -80,7 +80,7 @@ impl StateView<'_> {
         let mut constant = Vec::new();
         let is_partial = if is_large { listed(&all).len() > FACT_BYTES } else { all.len() > MOST_FACTS };
         let present = if is_partial {
-            relevance::sort(&mut all, self.request, self.named, self.style.format);
+            relevance::sort(&mut all, self.request, self.named, true);
             all.truncate(if is_large { fitting(all.chunks(1).map(in_pddl)) } else { MOST_FACTS });
             all.sort_by_key(|(atom, _)| *atom);
             format!("True now (incomplete): {}", in_pddl(&all))

@@ -21,6 +21,8 @@ pub enum DeviationCode {
     Host,
     /// The team waited for steps that did not concern it, or a failed step took no time.
     TeamWaited,
+    /// An answer from a cassette was recorded for another prompt.
+    PromptChanged,
 }
 
 impl DeviationCode {
@@ -34,6 +36,7 @@ impl DeviationCode {
             Self::MethodFailed => {
                 "an allocator, planner or chat model crashed, hung or gave an invalid answer"
             }
+            Self::PromptChanged => "an answer from a cassette was recorded for a different prompt",
             Self::Host => "the host ran out of disk space, memory or another resource",
             Self::TeamWaited => {
                 "the whole team waited after an arrival or a fault, or a step failed instantly"

@@ -321,13 +321,6 @@ pub fn deadlines(request: &WorldRequest<'_>) -> Vec<(Range<usize>, f64)> {
     times
 }
 
-pub fn interpret(request: &WorldRequest<'_>) -> Interpretation {
-    match read(request) {
-        Heard::Sure(meaning) => Interpretation::Understood(meaning),
-        Heard::Unsure(question) => Interpretation::Clarify(question.clarification),
-    }
-}
-
 /// Whether an instruction may correct the one before it: "actually, …", or "… instead" in its first sentence.
 pub fn is_correction(text: &str) -> bool {
     let first = Vec::from_iter(sentence::tokens(text).into_iter().take_while(|word| !sentence::is_end(word)));

@@ -1,6 +1,5 @@
-//! The schema of the Problem Generator's answer, also for users' prompts that ask for such facts.
+//! The schema of the Problem Generator's answer for a user's prompt that asks for each fact as a JSON object.
 
-use lamma_chat::format::Format;
 use serde_json::{Value, json};
 
 use crate::Request;
@@ -8,6 +7,7 @@ use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{FURTHER_STATES, STATES};
 use crate::household::chat::prohibitions::{self, ANYTHING};
 use crate::household::chat::{goals, numbers};
+use crate::prompting::format::Format;
 use crate::prompting::schema::{list, object};
 
 /// Up to this many robots are listed by name in the schema, whose size services limit.
@@ -16,25 +16,17 @@ const MOST_LISTED_ROBOTS: usize = 100;
 /// The schema of the answer to so many parts.
 pub fn schema(request: &Request, parts: usize) -> Value {
     let robot = json!({"$ref": "#/$defs/robot"});
-    let further = vec![json!({"idle": robot}), json!({"within": {"type": "integer"}})];
-    let never = json!({
-        "never": {"enum": prohibitions::verbs(Format::V6)},
-        "object": {"anyOf": [{"$ref": "#/$defs/name"}, {"enum": [ANYTHING]}]},
-        "robots": list(&robot, request.robots.len()),
-    });
-    let mut schema = schema_of(request, parts, never, further);
+    let mut schema = facts_schema(request, parts, &robot);
     let team = Vec::from_iter(request.robots.iter().map(|robot| robot.name.as_str()));
     let is_listed = (1..=MOST_LISTED_ROBOTS).contains(&team.len());
     schema["$defs"]["robot"] = if is_listed { json!({"enum": team}) } else { json!({"type": "string"}) };
     schema["properties"]["unused"] = goals::unused_schema(request);
-    // Only a user's prompt is sent with the bounds.
     schema["$defs"]["facts"]["maxItems"] = goals::most_facts(request).into();
     schema
 }
 
-/// The schema of an answer. `never` overrides or adds keys of a prohibition, and `further` adds kinds of
-/// fact.
-pub fn schema_of(request: &Request, parts: usize, mut never: Value, further: Vec<Value>) -> Value {
+/// The schema without `unused`, and without the definition of a `robot`.
+fn facts_schema(request: &Request, parts: usize, robot: &Value) -> Value {
     let room = Room::new(&request.objects);
     let names = |affordance: Option<&str>| {
         let kinds = room.kinds().filter(|kind| {
@@ -58,12 +50,12 @@ pub fn schema_of(request: &Request, parts: usize, mut never: Value, further: Vec
     let most = room.kinds().map(|kind| room.all(kind).len()).max().unwrap_or(1);
     let many = json!({"enum": (1..=most).map(|count| count.to_string()).chain(["all".to_owned()]).collect::<Vec<_>>()});
     let states: Vec<_> = STATES.iter().chain(&FURTHER_STATES).flat_map(|(_, words)| *words).collect();
-    let verbs = json!({"enum": prohibitions::verbs(Format::V4)});
-    for (key, value) in [("never", verbs), ("object", name.clone()), ("item", optional.clone())] {
-        if never[key].is_null() {
-            never[key] = value;
-        }
-    }
+    let never = json!({
+        "never": {"enum": prohibitions::verbs(Format::Current)},
+        "object": {"anyOf": [name, {"enum": [ANYTHING]}]},
+        "item": optional,
+        "robots": list(robot, request.robots.len()),
+    });
     let facts = [
         json!({"put": names(Some("pickupable")), "in": names(Some("receptacle")), "many": many, "other": other}),
         json!({"make": name, "be": {"enum": states}, "many": many, "other": other, "using": optional}),
@@ -71,8 +63,10 @@ pub fn schema_of(request: &Request, parts: usize, mut never: Value, further: Vec
         // Without a way out, constrained decoding would turn a banana that is not there into the bread that is.
         json!({"ask": text}),
         json!({"note": text}),
+        json!({"idle": robot}),
+        json!({"within": {"type": "integer"}}),
     ];
-    let facts = Vec::from_iter(facts.into_iter().chain(further).map(object));
+    let facts = Vec::from_iter(facts.map(object));
     // Defined once for all parts: services count the schema among the input tokens.
     let mut schema = numbers::schema(parts, &json!({"$ref": "#/$defs/facts"}));
     schema["$defs"] = json!({"name": names(None), "facts": {"type": "array", "items": {"anyOf": facts}}});

@@ -1,0 +1,148 @@
+//! The cassettes of releases up to 0.1.8, whose lines do not store their question. It is recognised in the text of the
+//! recorded request instead. The texts here are those of the releases, and do not follow today's prompts.
+
+use std::collections::BTreeSet;
+
+use lamma_chat::cassette::{FORMAT, Line};
+use lamma_chat::json::json_part;
+use lamma_chat::question::{Subject, World};
+use lamma_chat::refusal;
+use lamma_chat::transport::TransportError;
+
+use crate::prompting::format::Format;
+use crate::prompting::objections::Dialogue;
+
+/// The format of a line's answer, if the line shows it.
+pub fn format_of(line: &Line) -> Option<Format> {
+    let is_strict = line.request["response_format"]["json_schema"]["strict"].as_bool();
+    Some(match line.format {
+        Some(FORMAT..) => Format::Current,
+        Some(7) => Format::V7,
+        Some(6) => Format::V6,
+        Some(_) => Format::V5,
+        None if is_strict? => Format::V4,
+        None => Format::V3,
+    })
+}
+
+/// Up to format 5, a refusal among the model's thoughts counted as one, so no repair of such an answer was recorded.
+pub fn mark_refusal(line: &mut Line) {
+    let Some(reply) = line.reply.as_ref().filter(|_| line.format < Some(6)) else { return };
+    let has_thoughts = lamma_chat::json::without_thoughts(&reply.content) != reply.content;
+    if has_thoughts
+        && json_part(&reply.content).is_none()
+        && let Some(words) = refusal::in_words(&reply.content)
+    {
+        (line.reply, line.error) = (None, Some(TransportError::Refused(words)));
+    }
+}
+
+/// A recorded request without a stored question.
+pub struct EarlierRequest<'a> {
+    pub dialogue: &'a Dialogue,
+    /// The name of its schema, unless the server took none.
+    pub module: Option<&'a str>,
+    pub format: Option<u32>,
+}
+
+impl EarlierRequest<'_> {
+    /// Whether it asks a module about this subject.
+    pub fn asks(&self, module: &str, subject: &Subject) -> bool {
+        // Up to format 4, some prompts left the planner's objections out.
+        let has_objections = if self.format.is_none() && ["robots", "goals"].contains(&module) {
+            self.dialogue.objections <= subject.objections
+        } else {
+            self.dialogue.objections == subject.objections
+        };
+        self.module.is_none_or(|own| own == module)
+            && has_objections
+            && self.has_words(module, subject)
+            && (["order", "goals"].contains(&module) || self.fits_household(&subject.world))
+    }
+
+    /// Up to format 6, an answer about a PDDL world was replayed with any model and seed.
+    pub fn suits_any_sampling(&self, module: &str) -> bool {
+        module == "goals" && self.format < Some(7)
+    }
+
+    /// How many facts of a PDDL world it shows. A standing team may have read one instruction in several states.
+    pub fn shared_facts(&self, world: &World) -> usize {
+        let shown = self.dialogue.said.split('(').filter_map(|part| Some(part.split_once(')')?.0));
+        BTreeSet::from_iter(shown).into_iter().filter(|fact| world.facts.contains(*fact)).count()
+    }
+
+    fn has_words(&self, module: &str, Subject { instruction, items, .. }: &Subject) -> bool {
+        let said = self.dialogue.said.as_str();
+        let numbered = Vec::from_iter((1..).zip(items).map(|(number, item)| format!("{number}. {item}")));
+        let list = numbered.join("\n");
+        let ends_with_lines = |text: &str| said == text || said.ends_with(&format!("\n{text}"));
+        let is_for_steps = self.dialogue.system().contains("The actions, with what they are done to:");
+        let is_smart_llm = || {
+            format!("{said}\n").contains(&format!("Task: {instruction}\n"))
+                && items.iter().all(|item| said.contains(item))
+        };
+        match module {
+            "parts" => said == instruction && !is_for_steps,
+            "facts" if said.contains("The whole instruction: ") => {
+                ends_with_lines(&format!("The whole instruction: {instruction}\n{list}"))
+            }
+            "facts" => ends_with_lines(&list),
+            "robots" => self.allocates(instruction, &numbered),
+            "order" => said == list,
+            "plan" if is_for_steps => said == [vec![instruction.clone()], numbered].concat().join("\n"),
+            "plan" if said.starts_with("Instruction: ") => {
+                said.starts_with(&format!("Instruction: {instruction}\n"))
+                    && said.contains(&list)
+                    && said.contains("\nSub-tasks and who does them:") != items.is_empty()
+            }
+            "plan" => !items.is_empty() && is_smart_llm(),
+            "functions" | "coalitions" => self.module.is_some() && is_smart_llm(),
+            "goals" => ends_with_lines(&format!("Instruction: {instruction}")),
+            "verification" => said == format!("Person: {instruction}\nCommands: {}", items.concat()),
+            _ => false,
+        }
+    }
+
+    /// Whether it asks who does these numbered sub-tasks.
+    fn allocates(&self, instruction: &str, subtasks: &[String]) -> bool {
+        let said = self.dialogue.said.as_str();
+        if let Some(list) = said.strip_prefix(&format!("The job: {instruction}\n")) {
+            return list.lines().count() == subtasks.len()
+                && list
+                    .lines()
+                    .zip(subtasks)
+                    .all(|(line, subtask)| line.starts_with(&format!("{subtask} (")));
+        }
+        // Up to format 4, the prompt had only the instruction's words for each sub-task.
+        let instruction = instruction.to_lowercase();
+        let is_quoted = |line: &str| {
+            let words = line.split_once(". ").and_then(|(_, rest)| rest.rsplit_once(" (needs"));
+            words.is_some_and(|(words, _)| instruction.contains(&words.to_lowercase()))
+        };
+        said.lines().count() == subtasks.len() && said.lines().all(is_quoted)
+    }
+
+    /// Whether the types and the robots that it lists, if it lists any, are those of a household.
+    fn fits_household(&self, world: &World) -> bool {
+        let system = self.dialogue.system();
+        let is_same = |listed: Vec<&str>, names: &BTreeSet<String>| {
+            listed.len() == names.len() && listed.iter().all(|name| names.contains(*name))
+        };
+        if let Some((_, room)) = system.split_once("In this room there are: ") {
+            let types = room.split_once('.').map_or(room, |(types, _)| types);
+            // Later formats tell the places only where the instruction needs them.
+            let hides_places = !room.contains("\nIn or on ");
+            if !is_same(types.split(", ").collect(), &world.names)
+                || self.format < Some(7) && hides_places != world.is_bare
+            {
+                return false;
+            }
+        }
+        if let Some((_, team)) = system.split_once("The robots and their skills:\n") {
+            let robots = team.lines().take_while(|line| line.contains("; lifts "));
+            let names = robots.filter_map(|line| Some(line.split_once(':')?.0));
+            return is_same(names.collect(), &world.robots);
+        }
+        true
+    }
+}
