@@ -1,4 +1,5 @@
 """Fails if a released Rust or Python item is gone or has changed, or if a public item was added without being listed.
+A new enum, or a new struct whose fields are all public, must be `#[non_exhaustive]`, so that it can grow after its release.
 
 `released/` holds the API of each release, and `added.txt` the additions since the last one. A `#[doc(hidden)] pub mod
 internal` is no interface. Any other new `#[doc(hidden)]` item is none either, since a method cannot move to a module.
@@ -27,6 +28,23 @@ def read_lines(path: Path) -> set[str]:
     return set((gzip.decompress(stored) if path.suffix == ".gz" else stored).decode().splitlines())
 
 
+def unable_to_grow(additions: set[str], released: set[str]) -> list[str]:
+    """The new types that promise to have exactly their present variants or fields."""
+
+    def without_module(line: str) -> str:
+        return line.rsplit("::", 1)[-1]
+
+    # A released type may get a further path, and cannot become non-exhaustive.
+    known = {without_module(line) for line in released if " has exactly the " in line}
+    found = []
+    for line in sorted(additions):
+        path, is_exhaustive, members = line.partition(" has exactly the ")
+        is_new_type = f"{path} enum" in additions or f"{path} struct" in additions
+        if is_exhaustive and is_new_type and members != "fields []" and without_module(line) not in known:
+            found.append(path)
+    return found
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--accept", action="store_true", help="list the present additions in added.txt")
@@ -48,9 +66,11 @@ def main() -> int:
         write_lines(args.lists / "added.txt", additions)
     listed = read_lines(args.lists / "added.txt")
 
-    problems = [f"no longer holds: {line}" for line in sorted(set().union(*releases.values()) - reachable - lapsed)]
+    released = set().union(*releases.values())
+    problems = [f"no longer holds: {line}" for line in sorted(released - reachable - lapsed)]
     problems += [f"not listed: {line}" for line in sorted(additions - listed)]
     problems += [f"listed, but no addition: {line}" for line in sorted(listed - additions)]
+    problems += [f"not #[non_exhaustive]: {path}" for path in unable_to_grow(additions, released)]
     for problem in problems:
         print(problem)
     if additions != listed:

@@ -46,6 +46,14 @@ class Check(unittest.TestCase):
         self.assertEqual(self.check(rust, python, "--accept"), (0, []))
         self.assertEqual(self.check(RUST, PYTHON)[0], 1, "the list is out of date")
 
+    def test_a_new_type_must_be_able_to_grow_even_if_accepted(self) -> None:
+        fixed = "pub enum Mode { Fast }\npub struct Bid { pub cost: u32 }\npub struct Cost(pub u32);\n"
+        refused = [f"not #[non_exhaustive]: demo::{name}" for name in ("Bid", "Cost", "Mode")]
+        self.assertEqual(self.check(RUST + fixed, PYTHON, "--accept"), (1, refused))
+        open_ended = "".join(f"#[non_exhaustive] {line}\n" for line in fixed.splitlines())
+        exempt = "pub struct Marker;\npub struct Job { pub id: u32, _cost: u32 }\npub mod again { pub use crate::State; }\n"
+        self.assertEqual(self.check(RUST + open_ended + exempt, PYTHON, "--accept"), (0, []))
+
     def test_internal_items_are_no_interface_and_released_ones_may_be_hidden(self) -> None:
         rust = RUST.replace("pub fn", "#[doc(hidden)] pub fn")
         rust += "#[doc(hidden)] pub mod internal { pub struct Bid; }\n"
