@@ -1,0 +1,5 @@
+(define (problem day) (:domain depot)
+  (:objects r1 - robot dock yard cage - place crate1 crate2 - crate)
+  (:init (at r1 yard) (free r1) (open dock) (open yard) (in crate1 cage) (in crate2 dock)
+    (next dock yard) (next yard dock) (next yard cage) (next cage yard))
+  (:goal (in crate1 dock)))
