@@ -16,7 +16,7 @@ RUSTDOC = Path(__file__).resolve().parent / "rustdoc-json"
 # No part of these crates is an interface.
 INTERNAL_CRATES = {"lamma-dispatch", "lamma-network", "lamma-schedule", "lamma-structure", "lamma-timeline", "lamma-traffic",
                    "lamma-checks", "lamma-http", "lamma-layout", "lamma-mcp", "lamma-roadmap", "lamma-roles", "lamma-vda5050",
-                   "lamma-chat", "lamma-machine", "lamma-planning", "lamma-rolling", "lamma-standing"}
+                   "lamma-chat", "lamma-machine", "lamma-planning", "lamma-rolling", "lamma-site", "lamma-standing"}
 # Of the traits that the compiler implements, users can be expected to rely on these.
 AUTO_TRAITS = {"Send", "Sync"}
 Json = dict[str, Any]

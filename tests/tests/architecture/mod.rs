@@ -24,6 +24,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("lamma-lm", &["lamma-chat", "lamma-pddl", "lamma-domains", "lamma-network", "lamma-roles"]),
     ("lamma-world", &["lamma-pddl"]),
     ("lamma-layout", &["lamma-world"]),
+    ("lamma-site", &["lamma-pddl", "lamma-world"]),
     ("lamma-checks", &["lamma-pddl", "lamma-planner", "lamma-roles", "lamma-structure", "lamma-world"]),
     ("lamma-vda5050", &[]),
     (

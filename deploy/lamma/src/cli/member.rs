@@ -157,10 +157,15 @@ pub struct NewArgs {
     /// Write an example world to this folder. You can then edit it and run it with --world.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["secure", "prompts", "agents"])]
     pub world: Option<PathBuf>,
-    /// Example to write: warehouse, hospital, assembly or traffic [default: the example with the same name as the
-    /// folder, or warehouse].
+    /// Example to write: warehouse, hospital, assembly, traffic or solar [default: the example with the same name as
+    /// the folder, or warehouse].
     #[arg(long, value_name = "NAME", requires = "world")]
-    pub example: Option<lamma_world::Shipped>,
+    pub example: Option<Example>,
+    /// Generate the world from this site file, which lists places, robots and jobs in TOML or JSON. The `solar` example
+    /// includes such a file.
+    #[arg(long, value_name = "FILE", requires = "world")]
+    #[arg(conflicts_with_all = ["example", "map", "phrases", "robots", "goals", "seed"])]
+    pub site: Option<PathBuf>,
     /// Generate a delivery world from this map instead of an example. Supported formats: LIF (.json), openTCS model
     /// (.xml), Open-RMF building or nav graph (.yaml), Nav2 route graph (.geojson) and Moving AI grid (.map). A map can
     /// have up to 125,000 places.
@@ -217,6 +222,27 @@ pub struct NewArgs {
     /// Validity of the certificates, in days.
     #[arg(long, default_value_t = 365, value_parser = clap::value_parser!(u16).range(1..=3650))]
     pub days: u16,
+}
+
+/// An example of `lamma new`.
+#[derive(Clone, Copy, Debug)]
+pub enum Example {
+    /// A world that is generated at any size.
+    Sized(lamma_world::Shipped),
+    /// A site file with its world.
+    Solar,
+}
+
+impl std::str::FromStr for Example {
+    type Err = &'static str;
+
+    fn from_str(name: &str) -> Result<Self, Self::Err> {
+        if name.eq_ignore_ascii_case("solar") {
+            return Ok(Example::Solar);
+        }
+        let unknown = "no such example: the examples are warehouse, hospital, assembly, traffic and solar";
+        name.parse().map(Example::Sized).map_err(|_| unknown)
+    }
 }
 
 fn robot_size(text: &str) -> Result<f64, &'static str> {

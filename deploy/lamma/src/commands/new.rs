@@ -4,12 +4,13 @@ use std::path::Path;
 
 use lamma_layout::internal::{DEFAULT_ROBOTS, Options, import};
 use lamma_protocol::internal::shell_word;
+use lamma_site::internal::{Generated, generate, generate_solar_farm};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_world::Shipped;
 use lamma_world::internal::Disconnected;
 
-use crate::cli::NewArgs;
+use crate::cli::{Example, NewArgs};
 use crate::out::say;
 
 /// Writes what is asked for.
@@ -30,15 +31,12 @@ pub fn new(args: &NewArgs) -> Result<u8, Failure> {
     }
 }
 
-/// Writes an example or a world on a map, and says what it is.
+/// Writes an example, the world of a site file or a world on a map, and says what it is.
 fn world(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
-    let Some(file) = &args.map else {
-        let robots = args.robots.unwrap_or(DEFAULT_ROBOTS);
-        let named = || folder.file_name()?.to_str()?.parse().ok();
-        let example = args.example.or_else(named).unwrap_or(Shipped::Warehouse);
-        example.write(folder, robots, args.goals.unwrap_or(robots), args.seed)?;
-        return Ok(format!("the {example} world"));
-    };
+    if let Some(file) = &args.site {
+        return Ok(describe(&generate(file, folder)?));
+    }
+    let Some(file) = &args.map else { return example(args, folder) };
     let options = Options {
         robots: args.robots,
         jobs: args.goals,
@@ -51,6 +49,36 @@ fn world(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
     let imported = import(file, folder, &options)?;
     imported.summary.iter().for_each(say);
     Ok(format!("a world with {} places and {} lanes", imported.places, imported.lanes))
+}
+
+fn example(args: &NewArgs, folder: &Path) -> Result<String, Failure> {
+    let has_size = args.robots.is_some() || args.goals.is_some();
+    let named = folder.file_name().and_then(|name| name.to_str()?.parse().ok());
+    let shipped = match (args.example, named) {
+        (Some(Example::Solar), _) if has_size => {
+            return Err(Failure::bad_input(
+                "the solar example has a fixed size: omit --robots and --goals, and edit its site.toml instead",
+            ));
+        }
+        (Some(Example::Solar), _) | (None, Some(Example::Solar)) if !has_size => {
+            return Ok(format!("site.toml and {}", describe(&generate_solar_farm(folder)?)));
+        }
+        (Some(Example::Sized(shipped)), _) | (None, Some(Example::Sized(shipped))) => shipped,
+        _ => Shipped::Warehouse,
+    };
+    let robots = args.robots.unwrap_or(DEFAULT_ROBOTS);
+    shipped.write(folder, robots, args.goals.unwrap_or(robots), args.seed)?;
+    Ok(format!("the {shipped} world"))
+}
+
+/// Prints the notes on a site's world, and says what it contains.
+fn describe(world: &Generated) -> String {
+    for note in &world.notes {
+        say(format_args!("note: {note}"));
+    }
+    let count = |count: usize, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
+    let (places, robots) = (count(world.places, "place"), count(world.robots, "robot"));
+    format!("a world with {places}, {robots} and {}", count(world.jobs, "job"))
 }
 
 /// The questions that a chat model is asked, each in a file.

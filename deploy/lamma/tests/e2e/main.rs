@@ -54,6 +54,7 @@ mod resuming;
 mod runs;
 mod scale;
 mod sequences;
+mod sites;
 mod storm;
 mod team;
 mod team_limits;

@@ -1,0 +1,42 @@
+//! Writes generated files without overwriting anything that a person has edited.
+
+use std::path::Path;
+
+use lamma_world::WorldError;
+
+use crate::error::Result;
+
+const NOTICE: &str =
+    "Generated from a site file. Once you edit this file, lamma no longer overwrites it. Checksum:";
+
+/// Writes all files, or none if one of them exists and is not an unedited generated file.
+pub(crate) fn write_generated(folder: &Path, files: &[(&str, String)]) -> Result<()> {
+    for (name, _) in files {
+        let path = folder.join(name);
+        if path.exists() && !std::fs::read_to_string(&path).is_ok_and(|text| is_unedited(name, &text)) {
+            let message = "it has been edited, or was not generated from a site file: remove it, or specify a \
+                           different folder";
+            return Err(WorldError::Invalid { path, message: message.into() });
+        }
+    }
+    std::fs::create_dir_all(folder).map_err(|source| WorldError::Io { path: folder.to_owned(), source })?;
+    for (name, body) in files {
+        let path = folder.join(name);
+        let text = format!("{}\n{body}", first_line(name, body));
+        std::fs::write(&path, text).map_err(|source| WorldError::Io { path, source })?;
+    }
+    Ok(())
+}
+
+fn is_unedited(name: &str, text: &str) -> bool {
+    text.split_once('\n').is_some_and(|(first, body)| first == first_line(name, body))
+}
+
+fn first_line(name: &str, body: &str) -> String {
+    // FNV-1a, because the standard library's hash may change between releases.
+    let hash = body
+        .bytes()
+        .fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3));
+    let comment = if name.ends_with(".toml") { '#' } else { ';' };
+    format!("{comment} {NOTICE} {hash:016x}")
+}

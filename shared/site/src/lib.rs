@@ -1,0 +1,22 @@
+//! Turns a site file into a world. It serves `lamma new --site` and studies, and is not a stable interface.
+//!
+//! `read` parses TOML, JSON and CSV into one tree whose values know their lines. `check` builds a `Site` from the
+//! tree, and refuses a site whose jobs cannot be done. `write` produces the PDDL. `docs/sites.md` describes the format.
+
+mod check;
+mod error;
+mod folder;
+mod generate;
+mod moves;
+mod names;
+mod read;
+mod site;
+#[cfg(test)]
+mod tests;
+mod write;
+
+/// For lamma's other crates; not a stable interface.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::generate::{Generated, generate, generate_solar_farm, input_files};
+}

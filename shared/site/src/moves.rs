@@ -1,0 +1,142 @@
+//! The single moves that robots can make on the ground and in the air.
+
+use std::collections::BTreeSet;
+use std::f64::consts::TAU;
+
+use crate::site::Site;
+
+/// PDDL has no square root, so a world lists every distance. Above this number of places, it lists only those
+/// between neighbours, because the list would grow with the square of the site.
+pub(crate) const MOST_PLACES_WITH_ALL_PAIRS: usize = 100;
+/// The number of directions in which a place has a neighbour.
+const CONES: usize = 16;
+
+/// The moves of one way of travelling.
+pub(crate) struct Moves {
+    /// The ends of each two-way connection, the lower index first.
+    pub pairs: BTreeSet<(usize, usize)>,
+    /// Whether every place is connected to every other.
+    pub is_complete: bool,
+}
+
+/// The moves of the site's robots. A way of travelling that no robot uses is `None`.
+pub(crate) struct Network {
+    pub ground: Option<Moves>,
+    pub air: Option<Moves>,
+}
+
+impl Network {
+    pub fn of(site: &Site) -> Network {
+        let is_used = |flies: bool| site.team().any(|(_, kind)| kind.flies == flies);
+        let ground = || {
+            if site.lanes.is_empty() {
+                return straight(site);
+            }
+            Moves {
+                pairs: site.lanes.iter().map(|&(a, b)| (a.min(b), a.max(b))).collect(),
+                is_complete: false,
+            }
+        };
+        Network { ground: is_used(false).then(ground), air: is_used(true).then(|| straight(site)) }
+    }
+
+    pub fn moves(&self, flies: bool) -> Option<&Moves> {
+        if flies { self.air.as_ref() } else { self.ground.as_ref() }
+    }
+}
+
+/// In metres, to the nearest centimetre. It is never zero, since a move must take time.
+pub(crate) fn distance(site: &Site, from: usize, to: usize) -> f64 {
+    let ([x1, y1], [x2, y2]) = (site.places[from].position, site.places[to].position);
+    ((x1 - x2).hypot(y1 - y2) * 100.0).round().max(1.0) / 100.0
+}
+
+fn straight(site: &Site) -> Moves {
+    let count = site.places.len();
+    if count <= MOST_PLACES_WITH_ALL_PAIRS {
+        let pairs = (0..count).flat_map(|a| (a + 1..count).map(move |b| (a, b))).collect();
+        return Moves { pairs, is_complete: true };
+    }
+    let points = Vec::from_iter(site.places.iter().map(|place| place.position));
+    Moves { pairs: theta_graph(&points), is_complete: false }
+}
+
+/// Connects each point to its nearest neighbour in each cone around it. This is the Θ-graph (Clarkson 1987; Keil 1988),
+/// whose shortest paths stay close to the straight line. One sweep per cone takes O(n log n) time.
+fn theta_graph(points: &[[f64; 2]]) -> BTreeSet<(usize, usize)> {
+    // The axes and diagonals lie in the middle of their cones, so that a grid gets its rows and columns.
+    let side_of_ray = |ray: usize| {
+        let (sin, cos) = (TAU * ((ray % CONES) as f64 - 0.5) / CONES as f64).sin_cos();
+        // Adding zero turns -0 into 0, which `total_cmp` would tell apart.
+        Vec::from_iter(points.iter().map(|[x, y]| cos * y - sin * x + 0.0))
+    };
+    let mut pairs = BTreeSet::new();
+    for cone in 0..CONES {
+        // Point q is in the cone of p if left[q] >= left[p] and right[q] <= right[p].
+        let (left, right) = (side_of_ray(cone), side_of_ray(cone + 1));
+        let depth = |point: usize| left[point] - right[point];
+        let nearer = |a: Option<usize>, b: Option<usize>| {
+            a.into_iter().chain(b).min_by(|a, b| depth(*a).total_cmp(&depth(*b)).then(b.cmp(a)))
+        };
+        let mut ranks = right.clone();
+        ranks.sort_by(f64::total_cmp);
+        let mut order = Vec::from_iter(0..points.len());
+        order.sort_by(|&a, &b| left[b].total_cmp(&left[a]).then(right[a].total_cmp(&right[b])));
+        // A Fenwick tree over the ranks of `right`, with the shallowest point swept so far.
+        let mut tree = vec![None; points.len() + 1];
+        for point in order {
+            let rank = ranks.partition_point(|other| *other <= right[point]);
+            let (mut at, mut nearest) = (rank, None);
+            while at > 0 {
+                nearest = nearer(nearest, tree[at]);
+                at &= at - 1;
+            }
+            pairs.extend(nearest.map(|other| (point.min(other), point.max(other))));
+            at = rank;
+            while at < tree.len() {
+                tree[at] = nearer(tree[at], Some(point));
+                at += at & at.wrapping_neg();
+            }
+        }
+    }
+    pairs
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The largest and the mean ratio of the shortest path to the straight line.
+    fn stretch(points: &[[f64; 2]]) -> (f64, f64) {
+        let line = |a: usize, b: usize| (points[a][0] - points[b][0]).hypot(points[a][1] - points[b][1]);
+        let (count, pairs) = (points.len(), theta_graph(points));
+        assert!(pairs.len() <= CONES * count);
+        let mut path = vec![vec![f64::INFINITY; count]; count];
+        for (a, b) in pairs {
+            (path[a][b], path[b][a]) = (line(a, b), line(a, b));
+        }
+        let all = || (0..count).flat_map(|a| (0..count).map(move |b| (a, b)));
+        for via in 0..count {
+            for (a, b) in all() {
+                path[a][b] = path[a][b].min(path[a][via] + path[via][b]);
+            }
+        }
+        let ratios =
+            Vec::from_iter(all().filter(|&(a, b)| line(a, b) > 0.0).map(|(a, b)| path[a][b] / line(a, b)));
+        (ratios.iter().copied().fold(0.0, f64::max), ratios.iter().sum::<f64>() / ratios.len() as f64)
+    }
+
+    #[test]
+    fn paths_between_neighbours_stay_close_to_the_straight_line() {
+        let scattered = |n: usize| [(n * n * 37 % 1009) as f64, (n * n * n * 11 % 997) as f64];
+        let grid = |n: usize| [(n % 11) as f64, (n / 11) as f64];
+        let repeated_on_a_line = |n: usize| [(n / 3) as f64, 0.0];
+        let far_clusters = |n: usize| [(n % 2 * 5000 + n % 7) as f64, (n % 13) as f64];
+        let layouts: [&dyn Fn(usize) -> [f64; 2]; 4] =
+            [&scattered, &grid, &repeated_on_a_line, &far_clusters];
+        for layout in layouts {
+            let (worst, mean) = stretch(&Vec::from_iter((0..110).map(layout)));
+            assert!(worst < 1.5 && mean < 1.03, "{worst} {mean}");
+        }
+    }
+}

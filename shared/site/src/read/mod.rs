@@ -1,0 +1,25 @@
+//! Parses the files of a site into one tree.
+
+mod csv;
+mod json;
+mod text;
+mod toml;
+mod tree;
+
+use std::path::Path;
+use std::rc::Rc;
+
+pub(crate) use self::text::read_text;
+pub(crate) use self::tree::{Entry, Node, Value};
+use crate::error::Result;
+
+/// Parses a site file. The content says whether it is TOML or JSON.
+pub(crate) fn parse(file: &Path, text: &str) -> Result<Node> {
+    let file = Rc::from(file);
+    if text.trim_start().starts_with('{') { json::parse(&file, text) } else { toml::parse(&file, text) }
+}
+
+/// Reads a CSV file as a table of rows.
+pub(crate) fn read_csv(file: &Path) -> Result<Vec<Entry>> {
+    csv::parse(&Rc::from(file), &read_text(file)?)
+}

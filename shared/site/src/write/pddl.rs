@@ -1,0 +1,150 @@
+//! Collects the declarations, actions and facts of a world, and lays them out as text.
+
+use std::collections::BTreeSet;
+use std::fmt::Write;
+
+use indexmap::{IndexMap, IndexSet};
+
+const LINE_WIDTH: usize = 110;
+
+#[derive(Default)]
+pub(super) struct Pddl {
+    requirements: IndexSet<&'static str>,
+    predicates: IndexSet<String>,
+    functions: IndexSet<String>,
+    actions: Vec<String>,
+    /// The initial facts under their predicate or function.
+    init: IndexMap<String, Vec<String>>,
+    /// The objects that actions name, which must be constants of the domain.
+    pub constants: BTreeSet<String>,
+}
+
+/// A durative action. Its conditions and effects include their `at start`, `over all` or `at end`.
+pub(super) struct Action {
+    pub comment: String,
+    pub name: String,
+    pub parameters: String,
+    pub duration: String,
+    pub conditions: Vec<String>,
+    pub effects: Vec<String>,
+}
+
+pub(super) fn at_start(formula: impl AsRef<str>) -> String {
+    format!("(at start {})", formula.as_ref())
+}
+
+pub(super) fn over_all(formula: impl AsRef<str>) -> String {
+    format!("(over all {})", formula.as_ref())
+}
+
+pub(super) fn at_end(formula: impl AsRef<str>) -> String {
+    format!("(at end {})", formula.as_ref())
+}
+
+impl Pddl {
+    pub fn require(&mut self, requirements: &[&'static str]) {
+        self.requirements.extend(requirements);
+    }
+
+    pub fn predicate(&mut self, name: &str, parameters: &str) {
+        self.predicates.insert(format!("({name} {parameters})"));
+    }
+
+    pub fn function(&mut self, name: &str, parameters: &str) {
+        self.functions.insert(format!("({name} {parameters})"));
+    }
+
+    pub fn fact(&mut self, predicate: &str, args: &[&str]) {
+        self.initially(predicate, format!("({predicate} {})", args.join(" ")));
+    }
+
+    pub fn value(&mut self, function: &str, args: &[&str], value: f64) {
+        self.initially(function, format!("(= ({function} {}) {value})", args.join(" ")));
+    }
+
+    /// Makes a fact about one object hold from `opens` until `closes`.
+    pub fn window(&mut self, predicate: &str, object: &str, opens: Option<f64>, closes: Option<f64>) {
+        self.require(&[":timed-initial-literals"]);
+        let fact = format!("({predicate} {object})");
+        self.initially(predicate, opens.map_or(fact.clone(), |time| format!("(at {time} {fact})")));
+        if let Some(time) = closes {
+            self.initially(predicate, format!("(at {time} (not {fact}))"));
+        }
+    }
+
+    fn initially(&mut self, group: &str, item: String) {
+        self.init.entry(group.to_owned()).or_default().push(item);
+    }
+
+    pub fn action(&mut self, action: Action) {
+        let Action { comment, name, parameters, duration, conditions, effects } = action;
+        let (conditions, effects) = (conditions.join("\n      "), effects.join("\n      "));
+        self.actions.push(format!(
+            "  ; {comment}\n  (:durative-action {name}\n    :parameters ({parameters})\n    :duration (= ?duration \
+             {duration})\n    :condition (and\n      {conditions})\n    :effect (and\n      {effects}))"
+        ));
+    }
+
+    pub fn verbatim_action(&mut self, text: &str) {
+        self.actions.push(text.to_owned());
+    }
+
+    /// `types` and `objects` pair each name with its type.
+    pub fn domain(&self, types: &[(String, String)], objects: &[(String, String)]) -> String {
+        let requirements = Vec::from_iter(self.requirements.iter().copied()).join(" ");
+        let mut text =
+            String::from("; What the robots can do. Distances are in metres, and times are in seconds.\n");
+        let _ = write!(
+            text,
+            "(define (domain site)\n  (:requirements {requirements})\n  (:types{})\n",
+            typed(types.iter())
+        );
+        if !self.constants.is_empty() {
+            let constants = objects.iter().filter(|(name, _)| self.constants.contains(name));
+            let _ = writeln!(text, "  (:constants{})", typed(constants));
+        }
+        for (section, items) in [("predicates", &self.predicates), ("functions", &self.functions)] {
+            let _ = writeln!(
+                text,
+                "  (:{section}\n    {})",
+                Vec::from_iter(items.iter().map(String::as_str)).join("\n    ")
+            );
+        }
+        format!("{text}\n{})\n", self.actions.join("\n\n"))
+    }
+
+    pub fn problem(&self, objects: &[(String, String)], goal: &[String]) -> String {
+        let objects = typed(objects.iter().filter(|(name, _)| !self.constants.contains(name)));
+        let init =
+            String::from_iter(self.init.values().map(|items| wrapped(items.iter().map(String::as_str))));
+        let goal = wrapped(goal.iter().map(String::as_str));
+        format!(
+            "; The places, robots and objects, and the initial state.\n(define (problem jobs) (:domain site)\n  \
+             (:objects{objects})\n  (:init{init})\n  ; One fact for each job. An instruction or --goal takes the \
+             place of this goal.\n  (:goal (and{goal})))\n"
+        )
+    }
+}
+
+/// Indented lines, each of which begins with a line break.
+fn wrapped<'a>(items: impl Iterator<Item = &'a str>) -> String {
+    let (mut text, mut column) = (String::new(), LINE_WIDTH);
+    for item in items {
+        if column + 1 + item.len() > LINE_WIDTH {
+            text.push_str("\n   ");
+            column = 3;
+        }
+        text.extend([" ", item]);
+        column += 1 + item.len();
+    }
+    text
+}
+
+/// A typed list, with the names of each type together.
+fn typed<'a>(names: impl Iterator<Item = &'a (String, String)>) -> String {
+    let mut by_type: IndexMap<&str, Vec<&str>> = IndexMap::new();
+    for (name, kind) in names {
+        by_type.entry(kind).or_default().push(name);
+    }
+    by_type.into_iter().map(|(kind, names)| format!("{} - {kind}", wrapped(names.into_iter()))).collect()
+}

@@ -1,0 +1,277 @@
+//! Writes one action for each verb, and two for `carry`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::pddl::{Action, Pddl, at_end, at_start, over_all};
+use super::symbols::Symbols;
+use super::travel::stays;
+use crate::site::{Job, Location, Site, Verb};
+
+pub(super) const ON_LOST: &str = "drop-load";
+const DROP_LOAD: &str = "  ; The simulator applies this action to a lost robot, and lamma never plans with it (see on_lost in world.toml).
+  ; Delete it before you give this domain to another planner.
+  (:action drop-load
+    :parameters (?r - robot)
+    :effect (and
+      (assign (carried-weight ?r) 0)
+      (forall (?x - item ?p - place)
+        (when (and (carries ?r ?x) (robot-at ?r ?p))
+          (and (not (carries ?r ?x)) (item-at ?x ?p))))))";
+
+pub(super) struct WorkWriter<'a> {
+    pddl: &'a mut Pddl,
+    site: &'a Site,
+    symbols: &'a mut Symbols,
+    /// The predicate of each skill that has been written.
+    skills: BTreeMap<&'a str, String>,
+    stations: BTreeSet<usize>,
+}
+
+/// An object on which a verb may be done, and how.
+struct Offer<'a> {
+    object: &'a str,
+    takes: f64,
+    earliest: Option<f64>,
+    deadline: Option<f64>,
+}
+
+/// The fact that holds once the job is done.
+pub(super) fn result(site: &Site, symbols: &Symbols, job: &Job) -> String {
+    let object = site.object_name(job.object);
+    match site.objects[job.object].location {
+        Location::Carried { to, .. } => format!("(item-at {object} {})", site.place_name(to)),
+        _ => format!("({} {object})", symbols.done[job.verb]),
+    }
+}
+
+impl<'a> WorkWriter<'a> {
+    pub fn write(pddl: &'a mut Pddl, site: &'a Site, symbols: &'a mut Symbols) {
+        let mut writer =
+            WorkWriter { pddl, site, symbols, skills: BTreeMap::new(), stations: BTreeSet::new() };
+        for object in &site.objects {
+            if let Location::At(place) = object.location {
+                writer.pddl.predicate("target-at", "?x - target ?p - place");
+                writer.pddl.fact("target-at", &[&object.label.name, site.place_name(place)]);
+            }
+        }
+        for (index, jobs) in site.jobs_by_verb().iter().enumerate().filter(|(_, jobs)| !jobs.is_empty()) {
+            if site.verbs[index].is_carry() {
+                writer.carry(&site.verbs[index], jobs);
+            } else {
+                writer.work(index, jobs);
+            }
+        }
+    }
+
+    fn work(&mut self, index: usize, jobs: &[&'a Job]) {
+        let site = self.site;
+        let (verb, done) = (&site.verbs[index], self.symbols.done[index].clone());
+        let name = &verb.label.name;
+        let robots = Vec::from_iter(
+            (1..=verb.crew.len()).map(|n| if n == 1 { "?r".into() } else { format!("?r{n}") }),
+        );
+        let (mut conditions, mut effects) = (Vec::new(), Vec::new());
+        for (position, (robot, skill)) in robots.iter().zip(&verb.crew).enumerate() {
+            conditions.extend([stays(robot), at_start(format!("({} {robot})", self.skill(skill)))]);
+            for other in &robots[..position] {
+                self.pddl.require(&[":negative-preconditions", ":equality"]);
+                conditions.push(at_start(format!("(not (= {other} {robot}))")));
+            }
+        }
+        if let Some(tool) = verb.tool {
+            conditions.push(over_all(format!("(has-tool ?r {})", site.tools[tool].label.name)));
+        }
+        let comment = if verb.stations.is_empty() {
+            conditions.push(at_start("(target-at ?x ?p)"));
+            let who = if robots.len() > 1 { "A crew works" } else { "A robot works" };
+            format!("{who} on ?x at its place.")
+        } else {
+            conditions
+                .extend([at_start(format!("({} ?p)", self.stations(verb))), at_start("(station-free ?p)")]);
+            effects.extend([at_start("(not (station-free ?p))"), at_end("(station-free ?p)")]);
+            "A robot works on ?x at a station, which serves one robot at a time.".to_owned()
+        };
+        let offers = self.offers(verb, jobs);
+        // Without a place or a common duration, nothing else would tell which objects the verb applies to.
+        if !verb.stations.is_empty() || common_duration(&offers).is_none() {
+            let predicate = self.symbols.claim(&format!("to-{name}"), "job");
+            self.pddl.predicate(&predicate, "?x - target");
+            for offer in &offers {
+                self.pddl.fact(&predicate, &[offer.object]);
+            }
+            conditions.push(at_start(format!("({predicate} ?x)")));
+        }
+        conditions
+            .extend(verb.after.iter().map(|&first| at_start(format!("({} ?x)", self.symbols.done[first]))));
+        conditions.extend(self.order(jobs));
+        if offers.iter().any(|offer| offer.earliest.or(offer.deadline).is_some()) {
+            let predicate = self.symbols.claim(&format!("may-{name}"), "now");
+            self.pddl.predicate(&predicate, "?x - target");
+            for offer in &offers {
+                self.pddl.window(&predicate, offer.object, offer.earliest, offer.deadline);
+            }
+            conditions.push(over_all(format!("({predicate} ?x)")));
+        }
+        self.pddl.predicate(&done, "?x - target");
+        effects.push(at_end(format!("({done} ?x)")));
+        let parameters = format!("{} - robot ?x - target ?p - place", robots.join(" "));
+        let duration = self.duration(name, "target", &offers);
+        self.pddl.action(Action { comment, name: name.clone(), parameters, duration, conditions, effects });
+    }
+
+    fn carry(&mut self, verb: &Verb, jobs: &[&'a Job]) {
+        let site = self.site;
+        self.pddl.predicate("item-at", "?x - item ?p - place");
+        self.pddl.predicate("carries", "?r - robot ?x - item");
+        self.pddl.function("weight", "?x - item");
+        self.pddl.function("payload", "?r - robot");
+        self.pddl.function("carried-weight", "?r - robot");
+        for (robot, kind) in site.team() {
+            self.pddl.value("payload", &[&robot.label.name], kind.payload);
+            self.pddl.value("carried-weight", &[&robot.label.name], 0.0);
+        }
+        for object in &site.objects {
+            if let Location::Carried { from, weight, .. } = object.location {
+                self.pddl.fact("item-at", &[&object.label.name, site.place_name(from)]);
+                self.pddl.value("weight", &[&object.label.name], weight);
+            }
+        }
+        let offers = self.offers(verb, jobs);
+        let fits = "(<= (+ (carried-weight ?r) (weight ?x)) (payload ?r))";
+        let mut to_load = vec![stays("?r"), at_start("(item-at ?x ?p)"), at_start(fits)];
+        let mut to_unload = vec![stays("?r"), at_start("(carries ?r ?x)")];
+        to_load.extend(self.order(jobs));
+        if offers.iter().any(|offer| offer.earliest.is_some()) {
+            self.pddl.predicate("may-pick-up", "?x - item");
+            for offer in &offers {
+                self.pddl.window("may-pick-up", offer.object, offer.earliest, None);
+            }
+            to_load.push(over_all("(may-pick-up ?x)"));
+        }
+        if offers.iter().any(|offer| offer.deadline.is_some()) {
+            self.pddl.predicate("may-put-down", "?x - item");
+            for offer in &offers {
+                self.pddl.window("may-put-down", offer.object, None, offer.deadline);
+            }
+            to_unload.push(over_all("(may-put-down ?x)"));
+        }
+        let parameters = String::from("?r - robot ?x - item ?p - place");
+        let duration = self.duration("handling", "item", &offers);
+        self.pddl.action(Action {
+            comment: "A robot can carry several items, up to its payload.".into(),
+            name: "pick-up".into(),
+            parameters: parameters.clone(),
+            duration: duration.clone(),
+            conditions: to_load,
+            effects: vec![
+                at_start("(not (item-at ?x ?p))"),
+                at_start("(increase (carried-weight ?r) (weight ?x))"),
+                at_end("(carries ?r ?x)"),
+            ],
+        });
+        self.pddl.action(Action {
+            comment: "Unload one item.".into(),
+            name: "put-down".into(),
+            parameters,
+            duration,
+            conditions: to_unload,
+            effects: vec![
+                at_start("(not (carries ?r ?x))"),
+                at_end("(decrease (carried-weight ?r) (weight ?x))"),
+                at_end("(item-at ?x ?p)"),
+            ],
+        });
+        self.pddl.require(&[":conditional-effects"]);
+        self.pddl.verbatim_action(DROP_LOAD);
+    }
+
+    /// The verb's jobs, followed by the other objects of their types, so that "wash every panel" can include a panel
+    /// that has no washing job.
+    fn offers(&self, verb: &Verb, jobs: &[&Job]) -> Vec<Offer<'a>> {
+        let site = self.site;
+        let mut offers = Vec::from_iter(jobs.iter().map(|job| Offer {
+            object: site.object_name(job.object),
+            takes: job.takes,
+            earliest: job.earliest,
+            deadline: job.deadline,
+        }));
+        let Some(takes) = common_duration(&offers).or(verb.takes) else { return offers };
+        let own = BTreeSet::from_iter(jobs.iter().map(|job| job.object));
+        let types = BTreeSet::from_iter(own.iter().map(|&object| &self.symbols.objects[object]));
+        for (index, object) in site.objects.iter().enumerate() {
+            let needs_station = object.location == Location::Station;
+            if !own.contains(&index)
+                && types.contains(&self.symbols.objects[index])
+                && needs_station != verb.stations.is_empty()
+            {
+                offers.push(Offer { object: &object.label.name, takes, earliest: None, deadline: None });
+            }
+        }
+        offers
+    }
+
+    /// A number if all objects take the same time, or else a function of the object.
+    fn duration(&mut self, name: &str, kind: &str, offers: &[Offer<'_>]) -> String {
+        if let Some(takes) = common_duration(offers) {
+            return takes.to_string();
+        }
+        let function = self.symbols.claim(&format!("{name}-time"), "job");
+        self.pddl.function(&function, &format!("?x - {kind}"));
+        for offer in offers {
+            self.pddl.value(&function, &[offer.object], offer.takes);
+        }
+        format!("({function} ?x)")
+    }
+
+    /// The conditions for each job's own `after`. They name their objects, because a `forall` over a relation would
+    /// make a new step wait for every running step that it might depend on.
+    fn order(&mut self, jobs: &[&Job]) -> Vec<String> {
+        let site = self.site;
+        let mut conditions = Vec::new();
+        for job in jobs {
+            let object = site.object_name(job.object);
+            for first in job.after.iter().map(|&first| &site.jobs[first]) {
+                self.pddl.require(&[":equality", ":disjunctive-preconditions"]);
+                self.pddl.constants.extend([object.into(), site.object_name(first.object).into()]);
+                if let Location::Carried { to, .. } = site.objects[first.object].location {
+                    self.pddl.constants.insert(site.place_name(to).into());
+                }
+                conditions
+                    .push(at_start(format!("(imply (= ?x {object}) {})", result(site, self.symbols, first))));
+            }
+        }
+        conditions
+    }
+
+    fn skill(&mut self, skill: &'a str) -> String {
+        if let Some(predicate) = self.skills.get(skill) {
+            return predicate.clone();
+        }
+        let predicate = self.symbols.claim(&format!("can-{skill}"), "skill");
+        self.pddl.predicate(&predicate, "?r - robot");
+        for (robot, _) in self.site.team().filter(|(_, kind)| kind.skills.iter().any(|own| own == skill)) {
+            self.pddl.fact(&predicate, &[&robot.label.name]);
+        }
+        self.skills.insert(skill, predicate.clone());
+        predicate
+    }
+
+    /// Writes the verb's stations, and returns their predicate.
+    fn stations(&mut self, verb: &Verb) -> String {
+        let predicate = self.symbols.claim(&format!("{}-station", verb.label.name), "at");
+        self.pddl.predicate(&predicate, "?p - place");
+        self.pddl.predicate("station-free", "?p - place");
+        for &place in &verb.stations {
+            self.pddl.fact(&predicate, &[self.site.place_name(place)]);
+            if self.stations.insert(place) {
+                self.pddl.fact("station-free", &[self.site.place_name(place)]);
+            }
+        }
+        predicate
+    }
+}
+
+fn common_duration(offers: &[Offer<'_>]) -> Option<f64> {
+    let first = offers.first()?.takes;
+    offers.iter().all(|offer| offer.takes == first).then_some(first)
+}
