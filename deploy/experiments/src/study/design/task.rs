@@ -14,8 +14,9 @@ use super::placeholders::placeholders;
 const SOURCES: [&str; 6] = ["example", "map", "world", "tasks", "scene", "generator"];
 
 /// The other keys of a task.
-const DETAILS: [&str; 14] = [
+const DETAILS: [&str; 15] = [
     "robots",
+    "same_map",
     "goals",
     "goals_per_robot",
     "instruction",
@@ -233,6 +234,9 @@ impl Task {
             task.agent_types = settings.list("agent_type")?;
             task.first_robots = settings.count("robots")?;
         }
+        if !matches!(task.source, Source::Tasks { .. }) && settings.flag("same_map")? {
+            task.use_world_of(largest_team(file));
+        }
         let Some((key, Entry { name, line, .. })) = settings.unused.pop_first() else { return Ok(task) };
         if keys().any(|known| known == key) {
             return Err(file.error(*line, format!("`{name}` cannot be used with this `{kind}`: remove it")));
@@ -243,6 +247,29 @@ impl Task {
             format!("[task] has no key `{name}`; options of `lamma run` go under [factors]{hint}"),
         ))
     }
+
+    /// Has a smaller team work in the world that is generated for so many robots. The other sources have one map anyway.
+    fn use_world_of(&mut self, largest: usize) {
+        match &mut self.source {
+            Source::Example { robots, .. } if *robots < largest => {
+                self.first_robots = Some(std::mem::replace(robots, largest));
+            }
+            Source::Generator { values, .. } => {
+                let own = values.get("robots").and_then(|robots| robots.parse().ok());
+                if let Some(own) = own.filter(|own| *own < largest) {
+                    self.first_robots = Some(own);
+                    values.insert("robots".into(), largest.to_string());
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The highest level of the factor `robots`, or 0 without that factor.
+fn largest_team(file: &StudyFile) -> usize {
+    let levels = file.factors.iter().filter(|entry| entry.key() == "robots").flat_map(|it| items(&it.value));
+    levels.filter_map(|level| label(level).parse().ok()).max().unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -263,6 +290,20 @@ mod tests {
             task("generator = 'make ${HOME} {folder} {mix} {mix} {1}'\nmix = 0.5\nrobots = 3").unwrap();
         assert!(matches!(made.source, Source::Generator { values, .. } if values.len() == 1));
         assert_eq!(made.first_robots, Some(3));
+    }
+
+    #[test]
+    fn with_the_same_map_a_smaller_team_keeps_its_goals_in_the_world_of_the_largest() {
+        let smaller = |source: &str| {
+            let text = format!("[task]\n{source}\nsame_map = true\n[factors]\nrobots = [9, 2]");
+            let file = StudyFile::parse(Path::new("s.toml"), &text).unwrap();
+            Task::of(&file, &[Entry { value: 2.into(), ..file.factors[0].clone() }]).unwrap()
+        };
+        let example = smaller("example = 'warehouse'\ngoals_per_robot = 2");
+        assert!(matches!(example.source, Source::Example { robots: 9, goals: 4, .. }));
+        let made = smaller("generator = 'make {folder} {robots}'");
+        assert!(matches!(made.source, Source::Generator { values, .. } if values["robots"] == "9"));
+        assert_eq!([example.first_robots, made.first_robots], [Some(2); 2]);
     }
 
     #[test]

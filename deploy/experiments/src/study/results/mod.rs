@@ -6,6 +6,7 @@ mod axis;
 mod caveats;
 mod comparisons;
 mod figures;
+mod maps;
 mod measures;
 mod page;
 mod selection;
@@ -134,6 +135,7 @@ pub fn summarise(
     if numbering.has_added_methods() {
         of_log.push(warnings::ADDED_METHODS.into());
     }
+    let growing_map = maps::of_team_size(design, &measurements);
     let table = table::of(design, numbering, &selection, measurements, folder);
     let view = View::new(
         &table,
@@ -149,6 +151,7 @@ pub fn summarise(
     if design.has_message_faults() {
         sentences.push(answer::MESSAGE_FAULTS.into());
     }
+    sentences.extend(growing_map);
     let answer = sentences.join(" ");
     let warnings = [summary.warnings, warnings::of(&view, &comparisons, hosts.len()), of_log].concat();
     let (main_tables, other_tables) = tables::of(&view, &comparisons);

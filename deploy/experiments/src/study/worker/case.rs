@@ -4,16 +4,20 @@
 //! A `Subject` is a task with its seed. A `Course` has the steps and times from which a fault's `random` moment is
 //! drawn. Here they are spread evenly, and are not those of any plan.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
 use lamma_coordinator::result::{DeviationCode, OutcomeKind};
+use lamma_planner::Interpreter;
+use lamma_roles::Roles;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::internal::Injection;
 use lamma_team::fault::sweep::Course;
 use lamma_team::inject::internal::Arrivals;
 use lamma_team::run::spec::RunSpec;
+use lamma_team::run::world::World;
 use lamma_team::watch::Silent;
 use serde::{Deserialize, Serialize};
 
@@ -46,6 +50,9 @@ pub struct Case {
     /// Equal for equal worlds.
     pub world: u64,
     pub robots: usize,
+    /// The size of the map. None if the world has no type for places, and in the logs of releases up to 0.1.8.
+    #[serde(default)]
+    pub places: Option<usize>,
     pub faults: Drawn,
     /// The same for each of [`ToDraw::variants`]. None in the logs of 0.1.7, whose runs have all met `faults`.
     #[serde(default)]
@@ -75,7 +82,8 @@ impl Case {
         let variant = |options: &Vec<String>| Ok((options.clone(), draw_levels(&spec_with(options)?)?));
         let variants = Some(wanted.variants.iter().map(variant).collect::<Result<_, Failure>>()?);
         let robots = spec.source.robot_names().len();
-        Ok(Case { world: world_fingerprint(&spec)?, robots, faults, variants, is_cut_short })
+        let places = count_places(&spec.world()?);
+        Ok(Case { world: world_fingerprint(&spec)?, robots, places, faults, variants, is_cut_short })
     }
 
     /// The faults of the runs in a cell.
@@ -103,6 +111,16 @@ impl Case {
             earlier.variant(options).into_iter().for_each(|drawn| copy(own, drawn));
         }
     }
+}
+
+/// The number of objects between which the robots move.
+fn count_places(world: &World) -> Option<usize> {
+    let World::Team(task) = world else { return None };
+    let roles = Roles::of(&task.domain);
+    let interpreter = Interpreter::new(&task.domain, &task.objects).ok()?;
+    let types = roles.place_types().iter().filter(|name| **name != "object");
+    let places = BTreeSet::from_iter(types.flat_map(|name| interpreter.objects_of(name)));
+    (!places.is_empty()).then_some(places.len())
 }
 
 /// Settles the robots and moments of faults that come together. Without an estimate, `random` is among the first six steps.
@@ -163,8 +181,6 @@ fn first_half(team: &[&str], task: Range<f64>, steps: usize) -> Course {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use super::*;
 
     #[test]
