@@ -1,16 +1,20 @@
 //! What `--format json` prints: the coordinator's result with what only the launcher knows.
 
+use std::collections::BTreeSet;
+
 use lamma_coordinator::result::{OutcomeKind, RunResult};
 use serde_json::{Value, json};
 
 use crate::Transport;
 use crate::error::{DEVIATION, Failure};
 use crate::launch::Launched;
+use crate::record::ProcessRecord;
 use crate::run::account::Account;
 
 /// One run, as the contract lays it out.
 pub fn run(launched: &Launched, bus: Transport, seed: u64, lm: &str) -> Value {
     let mut value = serde_json::to_value(&launched.result).unwrap_or_default();
+    list_crews(&mut value, &launched.processes);
     if let Value::Object(object) = &mut value {
         object.insert("run_dir".into(), json!(launched.folder));
         object.insert("seed".into(), json!(seed));
@@ -27,6 +31,24 @@ pub fn run(launched: &Launched, bus: Transport, seed: u64, lm: &str) -> Value {
         }
     }
     value
+}
+
+/// Adds `robots` to each step that has other robots among its arguments, since it occupies them too.
+fn list_crews(result: &mut Value, processes: &[ProcessRecord]) {
+    let robots = processes.iter().filter(|process| process.role == "robot");
+    let team = BTreeSet::from_iter(robots.map(|robot| robot.name.to_lowercase()));
+    let steps = result.pointer_mut("/plan/actions").and_then(Value::as_array_mut);
+    for step in steps.into_iter().flatten() {
+        let mut crew = vec![step["robot"].clone()];
+        for arg in step["args"].as_array().into_iter().flatten() {
+            if arg.as_str().is_some_and(|name| team.contains(&name.to_lowercase())) && !crew.contains(arg) {
+                crew.push(arg.clone());
+            }
+        }
+        if crew.len() > 1 {
+            step["robots"] = crew.into();
+        }
+    }
 }
 
 /// Writes [`run`] to `result.json` in the run's folder, and returns it.

@@ -63,6 +63,9 @@ fn step<'a>(steps: &'a [Value], action: &str, object: &str) -> (&'a Value, f64, 
 fn the_solar_farm_keeps_its_skills_and_its_order() {
     let folder = Folder::new("site-solar");
     create(&folder, &["new", "--world", "solar"]);
+    let site = std::fs::read_to_string(folder.0.join("solar/site.toml")).unwrap();
+    folder.file("solar/site.toml", &site.replace("range = 200", "range = 170"));
+    create(&folder, &["new", "--world", "solar", "--site", "solar/site.toml"]);
     let steps = steps(&folder, &["run", "--world", "solar"]);
     let (repair, start, _) = step(&steps, "repair", "panel4");
     assert_eq!(repair["robot"], "spot");
