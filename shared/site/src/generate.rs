@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use lamma_world::WorldError;
 use lamma_world::internal::{printable, write_new};
 
-use crate::check::{check, csv_files};
+use crate::check::check;
 use crate::error::list;
 use crate::folder::write_generated;
 use crate::moves::{MOST_PLACES_WITH_ALL_PAIRS, Network};
@@ -39,10 +39,9 @@ pub fn generate_solar_farm(folder: &Path) -> Result<Generated, WorldError> {
     generate_from(&folder.join("site.toml"), SOLAR_FARM, folder)
 }
 
-/// The site file and the CSV files that it names.
-pub fn input_files(file: &Path) -> Result<Vec<PathBuf>, WorldError> {
-    let tables = csv_files(parse(file, &read_text(file)?)?)?;
-    Ok([file.to_owned()].into_iter().chain(tables).collect())
+/// The CSV files that a site file names.
+pub fn csv_files(file: &Path) -> Result<Vec<PathBuf>, WorldError> {
+    crate::check::csv_files(parse(file, &read_text(file)?)?)
 }
 
 fn generate_from(file: &Path, text: &str, folder: &Path) -> Result<Generated, WorldError> {

@@ -18,5 +18,5 @@ mod write;
 /// For lamma's other crates; not a stable interface.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::generate::{Generated, generate, generate_solar_farm, input_files};
+    pub use crate::generate::{Generated, csv_files, generate, generate_solar_farm};
 }

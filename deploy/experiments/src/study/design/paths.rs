@@ -32,7 +32,7 @@ pub const OUTPUTS: [&str; 14] = [
 ];
 
 /// The keys of a task whose values are paths.
-const PATH_KEYS: [&str; 3] = ["world", "map", "tasks"];
+const PATH_KEYS: [&str; 4] = ["world", "map", "site", "tasks"];
 
 /// A word with such an ending is taken for a script, which must exist.
 pub const SCRIPT_ENDINGS: [&str; 2] = [".py", ".sh"];
@@ -92,10 +92,21 @@ pub fn localise(file: &mut StudyFile) -> Result<(Inputs, Vec<String>), Failure> 
     let (paths, mut others): (Vec<_>, Vec<_>) =
         file.task.iter_mut().chain(&mut file.factors).partition(is_path);
     for entry in paths {
-        let is_world = entry.key() == "world";
+        let (key, wrong) = (entry.key(), |failure: Failure| original.error(entry.line, failure));
         for written in strings(&mut entry.value) {
-            let copy = add_task_file(&mut inputs, original.folder(), written, is_world);
-            *written = copy.map_err(|failure| original.error(entry.line, failure))?.display().to_string();
+            let copy =
+                add_task_file(&mut inputs, original.folder(), written, key == "world").map_err(wrong)?;
+            if key == "site" {
+                let tables =
+                    add_site_tables(&mut inputs, &original.folder().join(&written), &copy).map_err(wrong)?;
+                // As listed files, they count towards the fingerprint that tells whether the inputs have changed.
+                for table in tables {
+                    if !file.files.contains(&table) {
+                        file.files.push(table);
+                    }
+                }
+            }
+            *written = copy.display().to_string();
         }
     }
     others.retain(|entry| !PLAIN_KEYS.contains(&entry.key().as_str()));
@@ -130,7 +141,7 @@ fn in_virtual_environment(folder: &Path, word: &str) -> Option<String> {
         .then(|| shell_word(program.display()))
 }
 
-/// The copies that a localised study names: its `files`, worlds, maps and tasks.
+/// The copies that a localised study names: its `files`, worlds, maps, sites and tasks.
 pub fn roots(file: &StudyFile) -> Vec<PathBuf> {
     let entries =
         file.task.iter().chain(&file.factors).filter(|entry| PATH_KEYS.contains(&entry.key().as_str()));
@@ -157,7 +168,7 @@ pub fn scripts(file: &StudyFile) -> Vec<PathBuf> {
     file.measure_with.iter().flat_map(named).filter(is_own).collect()
 }
 
-/// Adds a world, a map or a file of tasks, and gives the path of its copy.
+/// Adds a world, a map, a site file or a file of tasks, and gives the path of its copy.
 fn add_task_file(
     inputs: &mut Inputs,
     folder: &Path,
@@ -171,6 +182,24 @@ fn add_task_file(
     });
     if is_world { inputs.add_world(&source, &copy) } else { inputs.add(&source, &copy) }?;
     Ok(copy)
+}
+
+/// Adds the CSV files that a site file names, beside its copy, and gives the paths of their copies.
+fn add_site_tables(inputs: &mut Inputs, site: &Path, copy: &Path) -> Result<Vec<String>, Failure> {
+    let mut copies = Vec::new();
+    for table in lamma_site::internal::csv_files(site)? {
+        let relative = table.strip_prefix(site.parent().unwrap_or(Path::new(""))).ok().and_then(below);
+        let Some(copy) = relative.map(|it| copy.with_file_name(it)).filter(|copy| !is_output(copy)) else {
+            return Err(Failure::bad_input(format!(
+                "{} cannot be copied with its site file: give it a relative path within that file's folder, and a \
+                 name that the study's results do not use",
+                table.display()
+            )));
+        };
+        inputs.add(&table, &copy)?;
+        copies.push(copy.display().to_string());
+    }
+    Ok(copies)
 }
 
 /// Refuses a command or an option that names a file without a copy, since runs start in the study's folder. Also

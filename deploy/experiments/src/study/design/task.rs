@@ -11,7 +11,7 @@ use super::file::{Entry, StudyFile, items, label};
 use super::placeholders::placeholders;
 
 /// The keys that say where the worlds come from. A task has one of them.
-const SOURCES: [&str; 6] = ["example", "map", "world", "tasks", "scene", "generator"];
+const SOURCES: [&str; 7] = ["example", "map", "site", "world", "tasks", "scene", "generator"];
 
 /// The other keys of a task.
 const DETAILS: [&str; 15] = [
@@ -60,6 +60,8 @@ pub enum Source {
         goals: usize,
     },
     Map(Map),
+    /// A site file.
+    Site(String),
     World(String),
     /// A file of household tasks.
     Tasks {
@@ -194,6 +196,7 @@ impl Settings<'_> {
                     keeps_largest_part: self.flag("largest_part")?,
                 })
             }
+            "site" => Source::Site(name),
             "world" => Source::World(name),
             "tasks" => {
                 Source::Tasks { file: name, only: self.text("only")?, goals_given: self.flag("goals_given")? }
@@ -232,6 +235,8 @@ impl Task {
         }
         if matches!(task.source, Source::World(_) | Source::Generator { .. }) {
             task.agent_types = settings.list("agent_type")?;
+        }
+        if matches!(task.source, Source::Site(_) | Source::World(_) | Source::Generator { .. }) {
             task.first_robots = settings.count("robots")?;
         }
         if !matches!(task.source, Source::Tasks { .. }) && settings.flag("same_map")? {

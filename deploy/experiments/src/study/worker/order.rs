@@ -67,7 +67,7 @@ impl Subject {
         let is_instructed_scene = task.instruction.is_some() && matches!(task.source, Source::Scene { .. });
         let judged_by = campaign.goal.take_if(|_| is_instructed_scene);
         match task.source.clone() {
-            Source::Example { .. } | Source::Map(_) | Source::Generator { .. } => {
+            Source::Example { .. } | Source::Map(_) | Source::Site(_) | Source::Generator { .. } => {
                 campaign.world = Some(self.folder.clone());
             }
             Source::World(folder) => campaign.world = Some(folder),

@@ -1,5 +1,5 @@
-//! Writes the world of a study's case in a worker process, from a shipped example, a map or the user's generator
-//! command. A `Subject` is a task with its seed.
+//! Writes the world of a study's case in a worker process, from a shipped example, a map, a site file or the user's
+//! generator command. A `Subject` is a task with its seed.
 
 use std::path::Path;
 use std::time::Duration;
@@ -21,8 +21,10 @@ const GENERATOR_LIMIT: Duration = Duration::from_secs(600);
 /// Writes the subject's world, if it is generated and not there yet.
 pub fn write(subject: &Subject) -> Result<(), Failure> {
     let (folder, seed) = (Path::new(&subject.folder), subject.seed);
-    let is_generated =
-        matches!(subject.task.source, Source::Example { .. } | Source::Map(_) | Source::Generator { .. });
+    let is_generated = matches!(
+        subject.task.source,
+        Source::Example { .. } | Source::Map(_) | Source::Site(_) | Source::Generator { .. }
+    );
     if !is_generated || folder.exists() {
         return Ok(());
     }
@@ -35,6 +37,7 @@ pub fn write(subject: &Subject) -> Result<(), Failure> {
             example.parse::<Shipped>().map_err(Failure::bad_input)?.write(&name, *robots, *goals, seed)?;
         }
         Source::Map(map) => drop(import(Path::new(&map.file), &name, &options(map, seed))?),
+        Source::Site(file) => drop(lamma_site::internal::generate(Path::new(file), &name)?),
         Source::Generator { command, values } => {
             let value = |placeholder: &str| match placeholder {
                 FOLDER => Some(name.display().to_string()),
