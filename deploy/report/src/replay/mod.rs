@@ -11,6 +11,7 @@ pub(crate) mod missions;
 pub(crate) mod motion;
 pub(crate) mod names;
 mod notes;
+pub(crate) mod progress;
 mod resources;
 mod restrictions;
 pub(crate) mod run;

@@ -23,17 +23,24 @@ pub(crate) struct Site {
     /// The usual distance between neighbouring places.
     pub spacing: f64,
     pub legend: Legend,
+    /// The objects that are worked on and never move, and the place of each.
+    pub target_names: Names,
+    pub target_places: Vec<usize>,
+    /// As in the `map` event.
+    pub tools: BTreeMap<String, BTreeSet<String>>,
 }
 
 /// The parts of the same names in the `map` event, without indices that are no place.
 #[derive(Default, Serialize)]
 pub(crate) struct Legend {
     levels: BTreeMap<String, BTreeSet<usize>>,
-    place_marks: BTreeMap<String, BTreeSet<usize>>,
+    pub place_marks: BTreeMap<String, BTreeSet<usize>>,
     pub lane_marks: BTreeMap<String, BTreeSet<(usize, usize)>>,
     equipment: BTreeMap<String, BTreeSet<(usize, usize)>>,
     robot_types: BTreeMap<String, Vec<String>>,
     time_unit_s: Option<f64>,
+    straight_moves: BTreeSet<String>,
+    move_lanes: BTreeMap<String, BTreeSet<(usize, usize)>>,
 }
 
 impl Legend {
@@ -46,11 +53,16 @@ impl Legend {
             equipment: map.equipment.clone(),
             robot_types: map.robot_types.clone(),
             time_unit_s: map.time_unit_s.filter(|seconds| *seconds > 0.0),
+            straight_moves: map.straight_moves.clone(),
+            move_lanes: map.move_lanes.clone(),
         };
         for places in legend.levels.values_mut().chain(legend.place_marks.values_mut()) {
             places.retain(|place| *place < count);
         }
-        for lanes in legend.lane_marks.values_mut().chain(legend.equipment.values_mut()) {
+        for lanes in [&mut legend.lane_marks, &mut legend.equipment, &mut legend.move_lanes]
+            .into_iter()
+            .flat_map(BTreeMap::values_mut)
+        {
             lanes.retain(|(from, to)| *from.max(to) < count);
         }
         legend
@@ -66,13 +78,18 @@ pub(crate) struct Lane {
 
 impl Site {
     pub fn of_map(map: &MapEntry) -> Option<Site> {
-        let mut site = Site { legend: Legend::of(map), ..Site::default() };
+        let mut site = Site { legend: Legend::of(map), tools: map.tools.clone(), ..Site::default() };
         for place in &map.places {
             site.places.insert(place);
         }
         let count = site.places.all().len();
         if count == 0 || count != map.places.len() {
             return None;
+        }
+        for (name, place) in map.targets.iter().filter(|(_, place)| **place < count) {
+            if site.target_names.insert(name) == site.target_places.len() {
+                site.target_places.push(*place);
+            }
         }
         let is_lane = |&(from, to, _): &(usize, usize, f64)| from != to && from < count && to < count;
         let mut edges: Vec<(usize, usize, f64)> = map.lanes.iter().copied().filter(is_lane).collect();
@@ -92,7 +109,7 @@ impl Site {
         site.positions = layout(&given, &edges);
         site.stands.clone_from(&site.positions);
         site.spacing = site.usual_distance();
-        if site.is_complete_grid() {
+        if site.is_complete_grid() && map.move_lanes.is_empty() {
             site.lanes.clear();
             site.tiles.clone_from(&site.positions);
             site.tile_side = 1.0;

@@ -1,6 +1,8 @@
 //! The map of a run as an animated SVG image without a script, for pages that allow none. A viewer that does not
 //! animate shows one moment of the run.
 
+mod work;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
@@ -11,6 +13,7 @@ use crate::replay::facts::Spans;
 use crate::replay::layout::{Point, distance};
 use crate::replay::motion::{Holder, Motion, Thing};
 use crate::replay::names::words;
+use crate::replay::progress::{Target, targets};
 use crate::replay::run::Run;
 
 const WIDTH: f64 = 840.0;
@@ -49,6 +52,7 @@ struct Animation<'a> {
     /// The logical time of the still image.
     still: f64,
     ways: BTreeMap<(usize, usize), Vec<Point>>,
+    targets: Vec<Target<'a>>,
 }
 
 /// `None` for a world without places.
@@ -73,6 +77,7 @@ pub(super) fn svg(run: &Run) -> Option<String> {
         seconds: playing + PAUSE_SECONDS,
         still: still_time(run, length),
         ways: motion.ways(),
+        targets: targets(run, motion),
     };
     let mut svg = String::new();
     animation.write(&mut svg).ok().map(|()| svg)
@@ -96,6 +101,7 @@ impl Animation<'_> {
         writeln!(out, r##"<style>{STYLE}</style><rect width="100%" height="100%" rx="10" fill="#fff"/>"##)?;
         self.floor(out)?;
         self.goals_and_things(out)?;
+        self.work(out)?;
         for robot in 0..self.run.robots.len() {
             self.robot(out, robot)?;
         }
@@ -167,7 +173,8 @@ impl Animation<'_> {
             let path = square(self.pixels(site.positions[place]), side);
             writeln!(out, r#"<path class="{class}" d="{path}"{}</path>"#, self.visible(shown))
         };
-        for (goal, open) in self.run.facts.goals() {
+        let marked = BTreeSet::from_iter(self.targets.iter().flat_map(|it| &it.goals).map(|goal| goal.fact));
+        for (goal, open) in self.run.facts.goals().filter(|(goal, _)| !marked.contains(goal.fact.as_str())) {
             let args = words(&goal.fact).1;
             let Some(place) = args.iter().rev().find_map(|arg| site.places.find(arg)) else { continue };
             mark("goal", place, 1.35 * self.radius, &open)?;
@@ -277,11 +284,15 @@ impl Animation<'_> {
             |class: &str, side: f64| format!(r#"<path class="{class}" d="{}"/>"#, square([0.0; 2], side));
         let has_losses = self.run.robots.iter().any(|robot| !robot.absent.0.is_empty());
         let has_obstacles = !site.tiles.is_empty();
+        let has_work = self.targets.iter().any(|target| !target.goals.is_empty());
         let keys = [
             (true, format!(r#"<circle r="8" fill="{}"/>"#, COLOURS[0]), "robot"),
             (true, patch("thing", 13.0), "object"),
             (true, patch("goal", 14.0), "destination"),
             (true, patch("delivered", 13.0), "delivered"),
+            (has_work, work::mark(work::WAITING, [0.0; 2], "/>"), "to do"),
+            (has_work, work::mark(work::RUNNING, [0.0; 2], "/>"), "running"),
+            (has_work, work::mark(work::DONE, [0.0; 2], "/>"), "done"),
             (has_obstacles, patch("wall", 14.0), "obstacle"),
             (
                 site.legend.lane_marks.contains_key("door"),

@@ -15,6 +15,7 @@ use crate::replay::facts::Spans;
 use crate::replay::missions::MissionTable;
 use crate::replay::motion::{Holder, Motion, Thing};
 use crate::replay::names::words;
+use crate::replay::progress::{Progress, targets, tools};
 use crate::replay::run::Run;
 use crate::replay::steps::Kind;
 use crate::replay::subjects::{HiddenFact, subjects};
@@ -58,6 +59,8 @@ struct Member<'a> {
     has_steps_left: bool,
     /// The key of its charge in `Data::numbers`.
     battery: Option<&'a str>,
+    /// Each tool with the times at which the robot had it.
+    tools: Vec<Value>,
 }
 
 #[derive(Serialize)]
@@ -170,6 +173,7 @@ fn team(run: &Run) -> Vec<Member<'_>> {
             batteries.entry(run.robot_names.find(robot)).or_insert(term.as_str());
         }
     }
+    let tools = run.motion.as_ref().map(|motion| tools(run, motion)).unwrap_or_default();
     let members = run.robot_names.all().iter().zip(&run.robots).enumerate().map(|(index, (name, robot))| {
         let track = run.motion.iter().flat_map(|motion| motion.track(index));
         Member {
@@ -179,6 +183,12 @@ fn team(run: &Run) -> Vec<Member<'_>> {
             removed: robot.removed.map(Short),
             has_steps_left: run.has_steps_left(index),
             battery: batteries.get(&Some(index)).copied(),
+            tools: tools
+                .get(index)
+                .into_iter()
+                .flatten()
+                .map(|(tool, held)| json!([tool, spans(held)]))
+                .collect(),
         }
     });
     members.collect()
@@ -271,8 +281,16 @@ fn map(run: &Run, motion: &Motion) -> Value {
     let ways = motion.ways().into_iter().map(|((from, to), corners)| {
         (format!("{from},{to}"), json!(Vec::from_iter(corners.iter().map(|corner| corner.map(Short)))))
     });
+    let progress = |goal: &Progress<'_>| {
+        let [open, running, done] = [&goal.open, &goal.running, &goal.done].map(spans);
+        json!({"text": goal.fact, "open": open, "running": running, "done": done})
+    };
+    let targets = targets(run, motion).into_iter().map(|target| {
+        let goals = Value::from_iter(target.goals.iter().map(progress));
+        json!({"name": target.name, "place": target.place, "goals": goals})
+    });
     json!({
-        "ways": Value::Object(ways.collect()),
+        "ways": Value::Object(ways.collect()), "targets": Value::from_iter(targets),
         "places": Value::from_iter(places), "things": Value::from_iter(things),
         "lanes": Vec::from_iter(site.lanes.iter().map(|lane| (lane.from, lane.to, lane.both_ways))),
         "tiles": Vec::from_iter(site.tiles.iter().map(|tile| tile.map(Short))), "tile": site.tile_side,

@@ -18,6 +18,7 @@ const SCRIPT: &str = concat!(
     include_str!("page/levels.js"),
     include_str!("page/labels.js"),
     include_str!("page/chips.js"),
+    include_str!("page/work.js"),
     include_str!("page/restrictions.js"),
     include_str!("page/map.js"),
     include_str!("page/boxes.js"),

@@ -1,4 +1,4 @@
-//! What a map marks: levels, stations, chargers, doors and lifts. They are told by what the actions read and write.
+//! What a map marks: levels, stations for loads, doors and lifts. They are told by what the actions read and write.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +23,7 @@ pub(super) struct LaneMarks {
 }
 
 /// The index of each place that is one object.
-fn indices(layout: &Layout) -> BTreeMap<&Name, usize> {
+pub(super) fn indices(layout: &Layout) -> BTreeMap<&Name, usize> {
     let single = layout.places.iter().zip(0..).filter(|(objects, _)| objects.len() == 1);
     single.map(|(objects, index)| (&objects[0], index)).collect()
 }
@@ -43,22 +43,16 @@ fn properties(action: &Action) -> impl Iterator<Item = &Atom> {
     })
 }
 
-/// `station`, `charger`, and under its predicate's name what a derived predicate asks of a robot's place.
+/// `station` where loads are handled, and under its predicate's name what a derived predicate asks of a robot's place.
 pub(super) fn of_places(world: &World<'_>, roles: &Roles, layout: &Layout) -> Places {
-    let refills = lamma_structure::Roles::new(world, &BTreeSet::new()).refills;
     let mut marks: BTreeMap<&Name, String> = BTreeMap::new();
     for axiom in &world.domain.axioms {
         if atoms(&axiom.body).any(|atom| layout.positions.contains_key(&atom.predicate)) {
             marks.extend(atoms(&axiom.body).map(|atom| (&atom.predicate, atom.predicate.to_string())));
         }
     }
-    for action in &world.domain.actions {
-        let handles_load = roles.handling(&action.name).is_some();
-        let mark =
-            if refills.contains(&action.name) { Some("charger") } else { handles_load.then_some("station") };
-        if let Some(mark) = mark {
-            marks.extend(properties(action).map(|atom| (&atom.predicate, mark.to_owned())));
-        }
+    for action in world.domain.actions.iter().filter(|action| roles.handling(&action.name).is_some()) {
+        marks.extend(properties(action).map(|atom| (&atom.predicate, "station".to_owned())));
     }
     let indices = indices(layout);
     let mut places = Places::new();

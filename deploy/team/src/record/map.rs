@@ -11,13 +11,12 @@ use lamma_roles::{Role, Roles};
 use lamma_structure::{Layout, Robot};
 use serde::{Deserialize, Serialize};
 
-use super::landmarks;
+use super::movement::{self, MOST_LANES_PER_PLACE};
+use super::{landmarks, workplaces};
 use crate::pddl_task::domain_of_robots;
 use crate::run::world::{World, WorldSource};
 
-/// With more lanes per place, robots in effect drive straight from any place to any other.
-const MOST_LANES_PER_PLACE: usize = 12;
-/// Of such a map, enough lanes to tell where its places lie.
+/// Of a map on which robots drive straight, enough lanes to tell where its places lie.
 const MOST_DIRECT_LANES: usize = 20_000;
 
 /// Described in `docs/record.md`.
@@ -69,6 +68,18 @@ pub struct MapEntry {
     /// The world's `time_unit`, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_unit_s: Option<f64>,
+    /// The moves that follow no lane, such as flights, in a world whose other moves do. `lanes` leaves them out.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub straight_moves: BTreeSet<String>,
+    /// The ends of the lanes of each move, if different robots have different lanes.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub move_lanes: BTreeMap<String, BTreeSet<(usize, usize)>>,
+    /// The place of each object that is worked on and never moves.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub targets: BTreeMap<String, usize>,
+    /// The predicates that give a robot's tool, each with the tools that racks offer.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub tools: BTreeMap<String, BTreeSet<String>>,
 }
 
 /// The event for a PDDL world.
@@ -118,11 +129,18 @@ fn of_task(
     let roles = Roles::of(&domain);
     let read = |world: &lamma_structure::World<'_>| {
         let layout = Layout::of(world);
-        (landmarks::of_places(world, &roles, &layout), landmarks::of_lanes(world, &layout), layout)
+        let marks = (landmarks::of_places(world, &roles, &layout), landmarks::of_lanes(world, &layout));
+        (marks, workplaces::of(world, &roles, &layout), movement::of(world, &layout), layout)
     };
-    let (place_marks, lane_marks, layout) =
+    let ((mut place_marks, lane_marks), work, movement, mut layout) =
         lamma_structure::World::at_start(&domain, timing, &task.objects, &state, robots.collect(), read)
             .unwrap_or_default();
+    for (mark, places) in work.marks {
+        place_marks.entry(mark).or_default().extend(places);
+    }
+    if !movement.straight.is_empty() {
+        layout.lanes.retain(|&(from, to, _)| movement.lanes.contains(&(from, to)));
+    }
     let places: Vec<String> = layout.places.iter().map(|objects| texts(objects).join(" ")).collect();
     let positions: BTreeMap<Name, [f64; 2]> =
         positions.iter().map(|(name, at)| (Name::new(name), *at)).collect();
@@ -131,10 +149,13 @@ fn of_task(
         BTreeSet::from_iter(of_objects.map(|it| &it.predicate).chain(roles.unknown()).cloned());
     object_at.retain(|name| !layout.positions.contains_key(name) && !layout.resources.contains(name));
     let carrying = roles.entries().filter(|it| matches!(it.role, Role::Carried(_)));
-    let is_located = |name: &Name| layout.positions.contains_key(name) || object_at.contains(name);
+    let is_located = |name: &Name| {
+        layout.positions.contains_key(name)
+            || object_at.contains(name)
+            || work.tools.keys().any(|tool| *name == tool.as_str())
+    };
     let count = places.len();
-    let direct = layout.lanes.len() > MOST_LANES_PER_PLACE * count
-        || count > 4 && layout.lanes.len() >= count * (count - 1);
+    let direct = movement::is_direct(layout.lanes.len(), count);
     let lane_marks = if direct { landmarks::LaneMarks::default() } else { lane_marks };
     MapEntry {
         positions: places.iter().map(|place| positions.get(&Name::new(place)).copied()).collect(),
@@ -157,6 +178,10 @@ fn of_task(
         lane_marks: lane_marks.by_sort,
         equipment: lane_marks.by_name,
         robot_types: robot_types(task),
+        straight_moves: movement.straight,
+        move_lanes: movement.by_action,
+        targets: work.targets,
+        tools: work.tools,
         ..MapEntry::default()
     }
 }

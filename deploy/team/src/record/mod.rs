@@ -11,8 +11,10 @@ mod landmarks;
 mod map;
 mod model;
 mod modules;
+mod movement;
 mod opening;
 mod pen;
+mod workplaces;
 
 pub use chronicle::{Chronicle, ProcessRecord};
 pub use model::recorded;

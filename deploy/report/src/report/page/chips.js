@@ -17,11 +17,12 @@ const goalWords = goal => lower(goal.text).split(/[\s()]+/);
 /** A household's names end in a number, which says nothing of the first or only one of a type. */
 const shortName = (name, isHousehold) => isHousehold ? name.replace(/_1$/, '') : name;
 
-const chipWidth = text => Math.round(textWidth(text, 11.5, 600) + 12);
+const chipWidth = (text, marks = []) => Math.round(textWidth(text, 11.5, 600) + (text ? 12 : 6) + marks.length * GOAL_MARK_PX);
 
-/** `x` and `y` are its upper left corner. */
-const chip = (text, kind, x, y) => s('g', { class: `chip ${kind}`, transform: `translate(${pixel(x)} ${pixel(y)})` },
-  s('rect', { width: chipWidth(text), height: CHIP_PX - 1, rx: 4 }), s('text', { x: chipWidth(text) / 2, y: 12 }, text));
+/** `x` and `y` are its upper left corner. `marks` has the state and the title of each goal, which follow the text. */
+const chip = (text, kind, x, y, marks = []) => s('g', { class: `chip ${kind}`, transform: `translate(${pixel(x)} ${pixel(y)})` },
+  s('rect', { width: chipWidth(text, marks), height: CHIP_PX - 1, rx: 4 }), s('text', { x: chipWidth(text) / 2, y: 12 }, text),
+  marks.map(({ state, title }, i) => goalMark(state, chipWidth(text, marks) - 3 - (marks.length - i - 0.5) * GOAL_MARK_PX, 8, title)));
 
 /** `stacks` has the text and kind of each chip, by place. A stack goes to the side of its place where it covers least. */
 function chipLayer(stacks, map, camera, covered) {
@@ -29,7 +30,7 @@ function chipLayer(stacks, map, camera, covered) {
   const gap = map.household ? 9 : camera.radius + 4;
   return [...stacks].flatMap(([place, chips]) => {
     const [x, y] = camera.project(map.places[place].at);
-    const [width, height] = [Math.max(...chips.map(({ text }) => chipWidth(text))), chips.length * CHIP_PX];
+    const [width, height] = [Math.max(...chips.map(({ text, marks }) => chipWidth(text, marks))), chips.length * CHIP_PX];
     const [centred, right, left] = [x - width / 2, x + gap, x - gap - width];
     const [level, above, below] = [y - height / 2, y - gap - height, y + gap];
     // A robot's load is to its upper right.
@@ -38,7 +39,7 @@ function chipLayer(stacks, map, camera, covered) {
     const frame = { x: 0, y: 0, width: camera.width, height: camera.height };
     const box = least(boxes, box => Math.round(taken.reduce((sum, other) => sum + sharedArea(box, other), 3 * (width * height - sharedArea(box, frame)))));
     taken.push(box);
-    return chips.map(({ text, kind }, i) => chip(text, kind, box.x + (width - chipWidth(text)) / 2, box.y + i * CHIP_PX));
+    return chips.map(({ text, kind, marks }, i) => chip(text, kind, box.x + (width - chipWidth(text, marks)) / 2, box.y + i * CHIP_PX, marks));
   });
 }
 

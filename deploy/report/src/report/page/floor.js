@@ -14,6 +14,9 @@ const square = ([x, y], side) => `M${pixel(x - side / 2)} ${pixel(y - side / 2)}
 const disc = ([x, y], r) => `M${pixel(x - r)} ${pixel(y)}a${r} ${r} 0 1 0 ${2 * r} 0a${r} ${r} 0 1 0 ${-2 * r} 0`;
 const polyline = points => points.map(([x, y], i) => `${i ? 'L' : 'M'}${pixel(x)} ${pixel(y)}`).join('');
 
+/** Each kind of movement has its own style. Later ones are thinner, so that a shared lane shows all of them. */
+const laneStyle = index => `move-lanes style${index % 4}`;
+
 /** `camera` has `project`, the frame's `width` and `height`, and the sizes `unit` (a lane) and `radius` (a robot). The result has the boxes that are `covered`. */
 function floorLayer(map, camera, restricted) {
   const at = map.places.map(place => camera.project(place.at));
@@ -27,7 +30,11 @@ function floorLayer(map, camera, restricted) {
     const arrows = lanes.filter(([, , bothWays]) => !bothWays).map(([from, to]) => arrowhead(at[from], at[to], size + 1));
     const shown = used => at.filter((point, i) => map.places[i].used === used && inView(point) && !isFloor(map, map.places[i])).map(point => disc(point, pixel(used || map.lanes.length ? size : size / 2)));
     if (levels.length) layer.push(...corridorsAndRooms(map, lanes, at, camera));
-    layer.push(s('path', { class: 'lanes', d: lanes.map(([from, to]) => polyline([at[from], at[to]])).join('') }),
+    const lines = (name, own) => s('path', { class: name, d: own.map(([from, to]) => polyline([at[from], at[to]])).join('') });
+    const byMove = Object.values(map.legend.move_lanes);
+    const styled = new Set(byMove.flat().map(String));
+    layer.push(lines('lanes', lanes.filter(([from, to]) => !styled.has(String([Math.min(from, to), Math.max(from, to)])))),
+      ...byMove.map((own, index) => lines(laneStyle(index), own.filter(lane => !rides.has(String(lane))))),
       s('path', { class: 'one-way', d: arrows.join('') }),
       s('path', { class: 'places', d: map.household ? '' : shown(false).join('') }), s('path', { class: 'places used', d: shown(true).join('') }));
   }

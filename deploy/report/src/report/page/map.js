@@ -18,11 +18,13 @@ class MapView {
     this.clock = clock;
     this.zoom = 1;
     this.floor = s('svg', { class: 'floor', 'aria-hidden': 'true' });
+    this.trails = s('svg', { 'aria-hidden': 'true' });
     // A layer of its own, so that the browser does not paint it again for each move of a robot.
     this.objects = s('svg', { 'aria-hidden': 'true' });
+    this.links = s('path', { class: 'crew' });
     this.actors = s('svg', { class: 'actors', role: 'img', 'aria-labelledby': 'map-now' });
     this.frame = h('div', { class: 'frame', tabindex: 0, role: 'group',
-      'aria-label': 'Map. Use the arrow keys to pan, plus and minus to zoom, and space to play.', keydown: event => this.key(event) }, this.floor, this.objects, this.actors);
+      'aria-label': 'Map. Use the arrow keys to pan, plus and minus to zoom, and space to play.', keydown: event => this.key(event) }, this.floor, this.trails, this.objects, this.actors);
     onDrag(this.frame, (dx, dy) => this.pan(dx, dy), point => this.pick(point), factor => this.zoomBy(factor));
     this.choice = h('select', { id: 'map-robot', change: () => this.choose(this.choice.value) });
     this.allPaths = h('input', { type: 'checkbox', id: 'map-paths', change: () => this.layOut() });
@@ -53,13 +55,18 @@ class MapView {
     const tags = run.robots.map(short);
     const distinct = new Set(tags).size === tags.length || tags.length > 99;
     const types = new Map(Object.values(run.map.legend.robot_types).flatMap((robots, type) => robots.map(name => [name, type])));
-    this.dots = run.team.map((robot, i) => ({ robot, tag: distinct ? tags[i] : robot.name[0] + tags[i], type: types.get(robot.name) ?? 0 }));
+    this.dots = run.team.map((robot, i) => ({ robot, tag: distinct ? tags[i] : robot.name[0] + tags[i], type: types.get(robot.name) ?? 0,
+      flights: flightsOf(robot, run.map), trail: s('path', { class: 'trail', style: `--c:${robot.colour}` }) }));
+    this.dotsByName = new Map(this.dots.map(dot => [dot.robot.name, dot]));
+    this.flyers = this.dots.filter(dot => dot.flights.length > 0);
+    this.marked = new Set(run.map.targets.flatMap(target => target.goals.map(goal => goal.text)));
     const spotsOf = spotFinder(run.map);
     this.restrictions = run.restrictions.map(restriction => ({ ...restriction, spots: spotsOf(restriction) })).filter(({ spots }) => spots.length);
-    fill(this.siteLegend, siteLegend(run.map.legend, this.restrictions));
+    fill(this.siteLegend, siteLegend(run.map.legend, this.restrictions, workKeys(run)));
     if (run.team.some(robot => robot.restrictions.length)) this.legend.append(this.stoppedKey);
     const times = [...run.map.things.flatMap(thing => thing.history.map(([time]) => time)), ...run.goals.flatMap(goal => goal.open.flat()),
-      ...run.map.things.flatMap(thing => thing.delivered.flat()), ...this.restrictions.flatMap(({ span }) => span), ...beliefChanges(run)];
+      ...run.map.things.flatMap(thing => thing.delivered.flat()), ...this.restrictions.flatMap(({ span }) => span), ...beliefChanges(run), ...goalChanges(run),
+      ...run.team.flatMap(robot => robot.tools.flatMap(([, spans]) => spans.flat()))];
     if (run.hidden.subjects.some(subject => subject.facts[0].place !== null)) this.legend.append(this.beliefKey);
     this.changes = unique(times).filter(time => time !== null).sort((a, b) => a - b);
     this.layOut();
@@ -94,11 +101,13 @@ class MapView {
     const restricted = this.restrictions.filter(({ ended }) => ended === null).flatMap(({ spots }) => spots);
     const floor = floorLayer(map, this.camera, restricted);
     this.floor.replaceChildren(...floor.elements, ...paths, ...floor.names);
+    this.trails.replaceChildren(...this.flyers.map(dot => dot.trail));
     this.covered = floor.covered;
     this.named = namedThings(this.run, this.camera);
     this.changesDrawn = null;
     this.dots.forEach(dot => Object.assign(dot, robotDot(dot, this.camera.radius)));
-    this.actors.replaceChildren(...this.dots.map(dot => dot.element));
+    this.links.style.strokeWidth = 2 * this.camera.radius + 12;
+    this.actors.replaceChildren(this.links, ...this.dots.map(dot => dot.element));
     this.draw();
   }
 
@@ -127,6 +136,9 @@ class MapView {
     const { radius, unit } = this.camera;
     separate(dots.filter(dot => dot.point && (dot.activity.state !== 'lost' || unit > 4 * radius)).map(dot => dot.point),
       Math.min(2 * radius + 2, 0.9 * unit));
+    change(this.links, 'd', joinCrews(dots, this.dotsByName).map(polyline).join(''));
+    const withPast = this.flyers.reduce((sum, dot) => sum + dot.flights.length, 0) <= MOST_TRAILS;
+    this.flyers.forEach(dot => change(dot.trail, 'd', trail(dot, this.stands, time, withPast)));
     dots.forEach(dot => {
       const classes = ['robot', dot.activity.state, loads.get(dot.robot.index)?.some(name => !this.named.has(name)) && 'loaded', dot.robot.name === this.chosen && 'followed', !dot.point && 'unplaced'];
       change(dot.element, 'class', classes.filter(Boolean).join(' '));
@@ -159,15 +171,18 @@ class MapView {
     const unnamed = new Map();
     lying.forEach((things, place) => things.forEach(thing => this.named.has(thing.name)
       ? addChip(place, thing.name, during(thing.delivered, time) ? 'delivered' : 'lying') : append(unnamed, place, thing)));
+    const looseMarks = addTargets(stacks, this.run, this.camera, time);
     const open = [];
-    for (const goal of goals.filter(goal => isOpen(goal, time) && goal.place !== null)) {
+    for (const goal of goals.filter(goal => isOpen(goal, time) && goal.place !== null && !this.marked.has(goal.text))) {
       const name = !goal.text.startsWith('(not ') && [...this.named].find(name => goalWords(goal).includes(lower(name)));
       if (name) addChip(goal.place, name, 'wanted');
       else open.push(goal);
     }
-    for (const dot of this.named.size ? this.dots : []) {
+    for (const dot of this.dots.filter(({ robot }) => this.named.size || robot.tools.length)) {
+      const tool = unit >= CHIPS_FROM_PX && this.dots.length <= MOST_LISTED && toolAt(dot.robot, time);
       const names = (loads.get(dot.robot.index) ?? []).filter(name => this.named.has(name));
-      dot.chips.replaceChildren(...names.map((name, i) => chip(shortName(name, map.household), 'lying', radius * 0.5, -radius * 0.5 - (i + 1) * CHIP_PX)));
+      const held = [...tool ? [[tool, 'tool']] : [], ...names.map(name => [shortName(name, map.household), 'lying'])];
+      dot.chips.replaceChildren(...held.map(([text, kind], i) => chip(text, kind, radius * 0.5, -radius * 0.5 - (i + 1) * CHIP_PX)));
     }
     const delivered = ([, things]) => things.every(thing => during(thing.delivered, time));
     const layer = (name, places, size) => s('path', { class: name, d: places.map(place => square(at(place), size)).join('') });
@@ -178,7 +193,7 @@ class MapView {
       layer('goals', unique(open.map(goal => goal.place)), side + clamp(side / 2, 3, 5)),
       layer('believed', mistakenPlaces(this.run, time), side),
       layer('objects', piles(false), side), layer('delivered', piles(true), side), s('g', { class: 'counts' }, counts),
-      ...chipLayer(stacks, map, this.camera, this.covered), ...restrictionLayer(this.restrictions, time, map, this.camera));
+      ...looseMarks, ...chipLayer(stacks, map, this.camera, this.covered), ...restrictionLayer(this.restrictions, time, map, this.camera));
     Object.assign(this, { lying, loads });
   }
 
@@ -189,12 +204,15 @@ class MapView {
     const chosen = dots.filter(dot => dot.robot.name === this.chosen && !notable(dot));
     const items = [...chosen, ...dots.filter(notable)].slice(0, MOST_LISTED).map(dot => {
       const load = loads.get(dot.robot.index);
-      const parts = [activityText(run, dot.activity), load && `carrying ${few(load)}`, dot.robot.battery && `${dot.robot.batteryName} ${number(dot.charge)}`];
+      const [tool, { lead }] = [toolAt(dot.robot, time), dot.activity];
+      const parts = [lead ? `working with ${lead}` : activityText(run, dot.activity), tool && `tool: ${tool}`, load && `carrying ${few(load)}`, dot.robot.battery && `${dot.robot.batteryName} ${number(dot.charge)}`];
       return h('li', { style: `--c:${dot.robot.colour}` }, h('strong', {}, dot.robot.name), ' ', parts.filter(Boolean).join(' · '));
     });
     if (place !== undefined) {
-      const things = (this.lying.get(place) || []).map(thing => thing.name);
-      const goals = run.goals.filter(goal => goal.place === place && isOpen(goal, time)).map(goal => goal.text);
+      const targets = run.map.targets.filter(target => target.place === place);
+      const things = [...this.lying.get(place) || [], ...targets].map(thing => thing.name).filter(Boolean);
+      const wanted = [...run.goals.filter(goal => goal.place === place), ...targets.flatMap(target => target.goals)];
+      const goals = unique(wanted.filter(goal => isOpen(goal, time)).map(goal => goal.text));
       items.unshift(h('li', { class: 'whole' }, h('strong', {}, run.map.places[place].name), ' ',
         things.length ? `contains ${few(things)}` : 'is empty', goals.length > 0 && ` · open goals: ${few(goals)}`));
     }
@@ -242,9 +260,10 @@ class MapView {
 const legendKey = key => h('li', { class: `key ${key.replace(' ', '-')}` }, key);
 
 /** The marks and the types of robot that this world has. */
-function siteLegend({ place_marks: placeMarks, lane_marks: laneMarks, robot_types: types }, restrictions) {
+function siteLegend({ place_marks: placeMarks, lane_marks: laneMarks, robot_types: types }, restrictions, work) {
   const icon = (kind, ...parts) => s('svg', { class: `icon ${kind}`, viewBox: '-8 -8 16 16', 'aria-hidden': 'true' }, parts);
   const keys = [
+    ...work.map(([part, name]) => [icon('work', part), name]),
     ...unique(restrictions.map(({ cause }) => cause)).map(cause => [icon(`restriction ${toneOf(cause)}`, sign(cause)), spaced(cause)]),
     ...Object.keys(placeMarks).map(name => [icon('place-mark', s('path', { d: square([0, 0], 11) }), s('text', { y: 3.3 }, markLetter(name))), name]),
     laneMarks.door && [icon('doors', s('path', { d: 'M0 -6V6' })), 'door'],
