@@ -35,7 +35,7 @@ impl Label {
             );
         }
         match pddl_name(text) {
-            Some(name) => Ok(Label { text: text.to_owned(), name, at: at.clone() }),
+            Some(name) => Ok(Label { text: text.nfc().collect(), name, at: at.clone() }),
             None => Err(at.error(format!(
                 "`{text}` cannot be a name in PDDL: use Latin letters, with or without accents, and digits"
             ))),

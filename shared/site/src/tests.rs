@@ -126,6 +126,7 @@ fn csv_is_read_as_spreadsheets_save_it() {
     let utf16 = JOBS_CSV.replace(',', "\t").encode_utf16().flat_map(u16::to_le_bytes).collect();
     for csv in [
         JOBS_CSV.into(),
+        JOBS_CSV.replace('\n', ",Notes\n").into_bytes(),
         format!("\u{feff}sep=;\r\n{}", JOBS_CSV.replace(',', ";").replace('\n', ";;\r\n")).into_bytes(),
         format!("Jobs for Monday,,\n\n{}\n,,,,\n", JOBS_CSV.replace("name,at", " Name , AT")).into_bytes(),
         [vec![0xff, 0xfe], utf16].concat(),

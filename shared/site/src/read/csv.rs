@@ -12,6 +12,9 @@ const SEPARATORS: [u8; 4] = *b"|\t;,";
 /// The header must be among this many rows at the top.
 const MOST_TITLE_ROWS: usize = 20;
 
+/// Columns for people. Any other unknown column is refused, since it may be a key under another name.
+const REMARKS: [&str; 7] = ["note", "notes", "comment", "comments", "remark", "remarks", "description"];
+
 /// The rows under their names. Each row is a table of its filled cells.
 pub(super) fn parse(file: &Rc<Path>, text: &str) -> Result<Vec<Entry>> {
     let origin = |line| Origin { file: file.clone(), line };
@@ -60,6 +63,9 @@ fn entry(header: &StringRecord, row: &StringRecord, separator: u8, at: Origin) -
         let heading = header.get(column).unwrap_or_default();
         // pandas and R write the numbers of the rows in a first column without a heading.
         if heading.is_empty() && column == 0 && cell.parse::<usize>().is_ok() {
+            continue;
+        }
+        if REMARKS.iter().any(|remark| remark.eq_ignore_ascii_case(heading)) {
             continue;
         }
         if heading.is_empty() {

@@ -9,12 +9,18 @@ mod tree;
 use std::path::Path;
 use std::rc::Rc;
 
+use lamma_world::WorldError;
+
 pub(crate) use self::text::read_text;
 pub(crate) use self::tree::{Entry, Node, Value};
 use crate::error::Result;
 
 /// Parses a site file. The content says whether it is TOML or JSON.
 pub(crate) fn parse(file: &Path, text: &str) -> Result<Node> {
+    if file.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("csv")) {
+        let message = "a CSV file holds only one table: name it in a site file, with a line such as jobs = \"jobs.csv\"";
+        return Err(WorldError::Invalid { path: file.to_owned(), message: message.into() });
+    }
     let file = Rc::from(file);
     if text.trim_start().starts_with('{') { json::parse(&file, text) } else { toml::parse(&file, text) }
 }
