@@ -8,6 +8,8 @@ if [[ $1 == *.whl ]]; then
     python3 -m venv "$folder"
     "$folder/bin/pip" install -q --no-index "$1"
     "$folder/bin/python" -I -c 'import lamma'
+    (cd "$folder" && bin/lamma new --world solar >/dev/null &&
+        bin/python -I -c 'import lamma; assert "<iframe" in lamma.run("solar/site.toml").check()._repr_html_()')
 else
     cargo install -q --locked --root "$folder" lamma --git "$@"
 fi

@@ -1,12 +1,16 @@
-"""Drive a lamma team from Python, and carry out its robots' steps.
+"""Run lamma from Python, drive a standing team, and carry out its robots' steps.
 
+`run`, `solve` and `study` return results that a notebook shows as reports. `write_world` turns a site into PDDL.
 `Team` starts a team and hands it missions. `Executor` maps PDDL actions to your functions.
 `serve_allocator` makes a function the team's allocator.
 """
 
 from ._allocator import Assignment, Job, Situation, serve_allocator
 from ._executor import Executor, Failed, Step, Unknown
+from ._run import Deviation, PlanStep, Result, run, solve
+from ._site import write_world
 from ._socket import LammaError
+from ._study import Study, study
 from ._team import (
     Event,
     LeftFact,
@@ -22,8 +26,11 @@ from ._team import (
     Times,
 )
 
+__version__ = "0.1.9"
+
 __all__ = [
     "Assignment",
+    "Deviation",
     "Event",
     "Executor",
     "Failed",
@@ -32,16 +39,24 @@ __all__ = [
     "LeftFact",
     "Metrics",
     "Mission",
+    "PlanStep",
     "Reading",
+    "Result",
     "Robot",
     "Rule",
     "Shares",
     "Situation",
     "Status",
     "Step",
+    "Study",
     "Team",
     "Tidy",
     "Times",
     "Unknown",
+    "__version__",
+    "run",
     "serve_allocator",
+    "solve",
+    "study",
+    "write_world",
 ]

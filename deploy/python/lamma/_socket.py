@@ -8,6 +8,7 @@ import os
 import selectors
 import socket
 import time
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -18,14 +19,17 @@ SLOW_REQUESTS = ("add_rule", "remove_rule", "add", "remove")
 
 
 class LammaError(Exception):
-    """A request failed.
+    """A request, a run or a study failed.
 
-    `code` is bad_request, not_found, limit, storage, down, unreachable, command, unauthorized or forbidden.
+    For a request, `code` is bad_request, not_found, limit, storage, down, unreachable, command, unauthorized or forbidden.
+    For a run or a study, it is bad_input, error, command or, from `Result.check`, the outcome. `diagnostics` has the
+    code, file, line and help of each mistake in PDDL.
     """
 
-    def __init__(self, code: str, message: str) -> None:
+    def __init__(self, code: str, message: str, diagnostics: Sequence[Mapping[str, Any]] = ()) -> None:
         super().__init__(message)
         self.code = code
+        self.diagnostics = list(diagnostics)
 
 
 class Socket:

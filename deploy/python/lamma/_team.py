@@ -4,16 +4,16 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import subprocess
-import sysconfig
 import time
 import uuid
+import warnings
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Literal
 
+from ._command import not_installed, program
 from ._http import Http
 from ._socket import LammaError, Socket
 
@@ -196,7 +196,15 @@ class Team:
         equipment: str | None = None,
         options: Sequence[str] = (),
     ) -> Team:
-        """Start a team, or resume the one in `run_dir`. `options` are further arguments of `lamma up`."""
+        """Start a team, or resume the one in `run_dir`. `options` are further arguments of `lamma up`.
+
+        A team outlives this process. Without `run_dir`, a warning names each earlier team in `.lamma/runs` that is still up.
+        """
+        if run_dir is None:
+            for manifest in sorted(Path(".lamma/runs").glob("*/standing.json")):
+                if Socket(manifest.parent).is_up():
+                    advice = f"end it with Team({str(manifest.parent)!r}).down()"
+                    warnings.warn(f"an earlier team is still up: {advice}", stacklevel=2)
         flags = {"--world": world, "--run-dir": run_dir, "--executor": executor, "--equipment": equipment}
         given = [f"{flag}={os.fspath(value)}" for flag, value in flags.items() if value is not None]
         return cls(json.loads(command("up", "--format=json", *given, *options))["run_dir"])
@@ -400,12 +408,11 @@ def _metrics(fields: dict[str, Any]) -> Metrics:
 
 
 def command(*args: str) -> str:
-    """Run the `lamma` command: `$LAMMA`, the one installed with this package, or the one on the path."""
-    program = os.environ.get("LAMMA") or shutil.which("lamma", path=sysconfig.get_path("scripts")) or "lamma"
+    """Run the `lamma` command, and return what it prints."""
     try:
-        ended = subprocess.run([program, *args], capture_output=True, text=True, check=False)
+        ended = subprocess.run([program(), *args], capture_output=True, text=True, check=False)
     except OSError as error:
-        raise LammaError("command", f"cannot run {program}: install it, or set LAMMA to its path") from error
+        raise not_installed() from error
     if ended.returncode != 0:
         raise LammaError("command", ended.stderr.strip())
     return ended.stdout

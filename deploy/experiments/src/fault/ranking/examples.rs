@@ -15,10 +15,18 @@ macro_rules! package {
 const PACKAGE: &[(&str, &str)] = package![
     "__init__.py",
     "_allocator.py",
+    "_callbacks.py",
+    "_command.py",
+    "_display.py",
     "_executor.py",
     "_http.py",
     "_ledger.py",
+    "_progress.py",
+    "_relay.py",
+    "_run.py",
+    "_site.py",
     "_socket.py",
+    "_study.py",
     "_team.py"
 ];
 
