@@ -4,6 +4,7 @@ mod attention;
 mod live;
 mod map;
 mod pictures;
+mod work;
 
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};

@@ -28,13 +28,15 @@ const chip = (text, kind, x, y, marks = []) => s('g', { class: `chip ${kind}`, t
 function chipLayer(stacks, map, camera, covered) {
   const taken = [...covered];
   const gap = map.household ? 9 : camera.radius + 4;
+  // Robots that work together stand side by side.
+  const sideGap = map.targets.length ? gap + camera.radius : gap;
   return [...stacks].flatMap(([place, chips]) => {
     const [x, y] = camera.project(map.places[place].at);
     const [width, height] = [Math.max(...chips.map(({ text, marks }) => chipWidth(text, marks))), chips.length * CHIP_PX];
-    const [centred, right, left] = [x - width / 2, x + gap, x - gap - width];
+    const [centred, right, left] = [x - width / 2, x + sideGap, x - sideGap - width];
     const [level, above, below] = [y - height / 2, y - gap - height, y + gap];
     // A robot's load is to its upper right.
-    const boxes = [...map.lanes.length ? [[left, level]] : [], [centred, above], [left, level], [right, level], [centred, below], [centred, below + CHIP_PX], [centred, above - CHIP_PX],
+    const boxes = [...map.lanes.length || map.targets.length ? [[left, level]] : [], [centred, above], [left, level], [right, level], [centred, below], [centred, below + CHIP_PX], [centred, above - CHIP_PX],
       [right, above], [left, above], [right, below], [left, below]].map(([x, y]) => ({ x, y, width, height }));
     const frame = { x: 0, y: 0, width: camera.width, height: camera.height };
     const box = least(boxes, box => Math.round(taken.reduce((sum, other) => sum + sharedArea(box, other), 3 * (width * height - sharedArea(box, frame)))));

@@ -33,7 +33,8 @@ function floorLayer(map, camera, restricted) {
     const lines = (name, own) => s('path', { class: name, d: own.map(([from, to]) => polyline([at[from], at[to]])).join('') });
     const byMove = Object.values(map.legend.move_lanes);
     const styled = new Set(byMove.flat().map(String));
-    layer.push(lines('lanes', lanes.filter(([from, to]) => !styled.has(String([Math.min(from, to), Math.max(from, to)])))),
+    // A lane stays visible beneath the trail of a flight along it.
+    layer.push(lines(map.legend.straight_moves.length ? 'lanes wide' : 'lanes', lanes.filter(([from, to]) => !styled.has(String([Math.min(from, to), Math.max(from, to)])))),
       ...byMove.map((own, index) => lines(laneStyle(index), own.filter(lane => !rides.has(String(lane))))),
       s('path', { class: 'one-way', d: arrows.join('') }),
       s('path', { class: 'places', d: map.household ? '' : shown(false).join('') }), s('path', { class: 'places used', d: shown(true).join('') }));

@@ -83,7 +83,7 @@ class MapView {
     arrangeLevels(map, ...room);
     const [[left, bottom], [right, top]] = map.bounds;
     const [spanX, spanY] = [right - left, top - bottom].map(span => Math.max(span, map.spacing / 2));
-    const fit = Math.min(room[0] / spanX, room[1] / spanY, 150 / map.spacing);
+    const fit = Math.min(room[0] / spanX, room[1] / spanY, (map.targets.length ? 240 : 150) / map.spacing);
     const height = Math.max(160, Math.round(spanY * fit + 2 * margin));
     if (this.zoom === 1) this.centre = [(left + right) / 2, (bottom + top) / 2];
     const [x, y] = this.centre = [clamp(this.centre[0], left, right), clamp(this.centre[1], bottom, top)];
