@@ -71,7 +71,7 @@ def test_the_notebook_runs_from_a_wheel_and_shows_its_reports(tmp_path):
     python = home / "bin/python"
     subprocess.run([sys.executable, "-m", "pip", "--python", python, "install", "-q", "--no-index", wheel(tmp_path)], check=True)
     # Jupyter and pandas come from the tests' own environment.
-    (next(home.glob("lib/*/site-packages")) / "tests.pth").write_text(sysconfig.get_path("purelib"))
+    (next(home.glob("lib/*/site-packages")) / "tests.pth").write_text(f"import site; site.addsitedir({sysconfig.get_path('purelib')!r})")
     environment = {"PATH": os.defpath, "HOME": str(tmp_path)}
     notebook = PACKAGE / "examples/solar_farm.ipynb"
     subprocess.run([python, "-c", EXECUTE, notebook], cwd=tmp_path, env=environment, timeout=2 * HANG, check=True)

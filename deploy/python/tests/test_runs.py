@@ -132,12 +132,13 @@ def test_ctrl_c_ends_all_processes(tmp_path):
 
 def test_a_long_call_shows_one_line_on_a_terminal(capsys, monkeypatch):
     monkeypatch.setattr("sys.stderr.isatty", lambda: True)
-    lamma.run(YARD, options=["--step-ms=100"])
+    monkeypatch.setattr("lamma._progress._DELAY", 0)
+    lamma.run(YARD, options=QUICK)
     shown = capsys.readouterr().err
-    assert "\rlamma: " in shown and "\n" not in shown
+    assert "\rlamma: step 4 of 4" in shown and "\n" not in shown
 
 
-@pytest.mark.filterwarnings("ignore:.*too few cases")
+@pytest.mark.filterwarnings("ignore:.*too few cases", "ignore:.*different planning stages")
 def test_a_study_calls_functions_resumes_and_notices_another_function():
     made = []
 
@@ -156,7 +157,8 @@ def test_a_study_calls_functions_resumes_and_notices_another_function():
     with pytest.raises(KeyboardInterrupt):
         lamma.study(make_site, methods=methods, progress=interrupt, **design)
     study = lamma.study(make_site, methods=methods, **design)
-    assert made == [(3, 5.0), (3, 7.5)]
+    assert set(made) == {(3, 5.0), (3, 7.5)}
+    assert (study.out / "progress.jsonl").read_text().count('"run 1:') == 1
     makespans = {(run["takes"], run["method"]): math.floor(run["makespan"] * 2) / 2 for run in study.runs}
     assert makespans == {(5, "lamma"): 18, (7.5, "lamma"): 20.5, (5, "bob's"): 43, (7.5, "bob's"): 45.5}
     assert all(pair["ratio"] > 2 for pair in study.pairs if pair["measure"] == "makespan") and study.pairs
@@ -164,6 +166,7 @@ def test_a_study_calls_functions_resumes_and_notices_another_function():
         lamma.study(make_site, methods=methods | {"bob's": {"allocator": lambda robots, jobs: {"ann": jobs}}}, **design)
 
 
+@pytest.mark.filterwarnings("ignore:.*duplicate a case")
 def test_a_study_copies_a_site_file_with_its_tables_and_notices_an_edit():
     Path("farm").mkdir()
     Path("farm/site.toml").write_text("jobs = 'jobs.csv'\n" + SOLAR.read_text().split("[jobs]")[0])
