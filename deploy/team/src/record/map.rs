@@ -10,13 +10,12 @@ use lamma_protocol::internal::{Entry, MapEntry};
 use lamma_roles::{Role, Roles};
 use lamma_structure::{Layout, Robot};
 
-use super::landmarks;
+use super::movement::{self, MOST_LANES_PER_PLACE};
+use super::{landmarks, workplaces};
 use crate::pddl_task::domain_of_robots;
 use crate::run::world::{World, WorldSource};
 
-/// With more lanes per place, robots in effect drive straight from any place to any other.
-const MOST_LANES_PER_PLACE: usize = 12;
-/// Of such a map, enough lanes to tell where its places lie.
+/// Of a map on which robots drive straight, enough lanes to tell where its places lie.
 const MOST_DIRECT_LANES: usize = 20_000;
 
 /// The event for a PDDL world.
@@ -66,11 +65,18 @@ fn of_task(
     let roles = Roles::of(&domain);
     let read = |world: &lamma_structure::World<'_>| {
         let layout = Layout::of(world);
-        (landmarks::of_places(world, &roles, &layout), landmarks::of_lanes(world, &layout), layout)
+        let marks = (landmarks::of_places(world, &roles, &layout), landmarks::of_lanes(world, &layout));
+        (marks, workplaces::of(world, &roles, &layout), movement::of(world, &layout), layout)
     };
-    let (place_marks, lane_marks, layout) =
+    let ((mut place_marks, lane_marks), work, movement, mut layout) =
         lamma_structure::World::at_start(&domain, timing, &task.objects, &state, robots.collect(), read)
             .unwrap_or_default();
+    for (mark, places) in work.marks {
+        place_marks.entry(mark).or_default().extend(places);
+    }
+    if !movement.straight.is_empty() {
+        layout.lanes.retain(|&(from, to, _)| movement.lanes.contains(&(from, to)));
+    }
     let places: Vec<String> = layout.places.iter().map(|objects| texts(objects).join(" ")).collect();
     let positions: BTreeMap<Name, [f64; 2]> =
         positions.iter().map(|(name, at)| (Name::new(name), *at)).collect();
@@ -79,10 +85,13 @@ fn of_task(
         BTreeSet::from_iter(of_objects.map(|it| &it.predicate).chain(roles.unknown()).cloned());
     object_at.retain(|name| !layout.positions.contains_key(name) && !layout.resources.contains(name));
     let carrying = roles.entries().filter(|it| matches!(it.role, Role::Carried(_)));
-    let is_located = |name: &Name| layout.positions.contains_key(name) || object_at.contains(name);
+    let is_located = |name: &Name| {
+        layout.positions.contains_key(name)
+            || object_at.contains(name)
+            || work.tools.keys().any(|tool| *name == tool.as_str())
+    };
     let count = places.len();
-    let direct = layout.lanes.len() > MOST_LANES_PER_PLACE * count
-        || count > 4 && layout.lanes.len() >= count * (count - 1);
+    let direct = movement::is_direct(layout.lanes.len(), count);
     let lane_marks = if direct { landmarks::LaneMarks::default() } else { lane_marks };
     MapEntry {
         positions: places.iter().map(|place| positions.get(&Name::new(place)).copied()).collect(),
@@ -105,6 +114,10 @@ fn of_task(
         lane_marks: lane_marks.by_sort,
         equipment: lane_marks.by_name,
         robot_types: robot_types(task),
+        straight_moves: movement.straight,
+        move_lanes: movement.by_action,
+        targets: work.targets,
+        tools: work.tools,
         ..MapEntry::default()
     }
 }

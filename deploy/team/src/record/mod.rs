@@ -11,9 +11,11 @@ mod landmarks;
 mod map;
 mod model;
 mod modules;
+mod movement;
 mod opening;
 mod pen;
 mod reader;
+mod workplaces;
 
 pub use chronicle::{Chronicle, ProcessRecord};
 pub use model::recorded;

@@ -53,4 +53,16 @@ pub struct MapEntry {
     /// The world's `time_unit`, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_unit_s: Option<f64>,
+    /// The moves that follow no lane, such as flights, in a world whose other moves do. `lanes` leaves them out.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub straight_moves: BTreeSet<String>,
+    /// The ends of the lanes of each move, if different robots have different lanes.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub move_lanes: BTreeMap<String, BTreeSet<(usize, usize)>>,
+    /// The place of each object that is worked on and never moves.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub targets: BTreeMap<String, usize>,
+    /// The predicates that give a robot's tool, each with the tools that racks offer.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub tools: BTreeMap<String, BTreeSet<String>>,
 }
