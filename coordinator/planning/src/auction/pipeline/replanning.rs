@@ -95,7 +95,7 @@ pub(super) async fn replan<'a>(quick: Sold<'a>, afresh: &'a Request) -> Sold<'a>
     chosen.market.exchange.stage_log().add(StageEntry {
         makespan: Some(chosen.plan.makespan()),
         gain: Some(if saved > 0.0 { saved / before.abs() } else { 0.0 }),
-        who: Some(who),
+        who: Some(who.into()),
         ..timer.entry_named("replanning")
     });
     chosen
