@@ -1,5 +1,5 @@
-//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25, c88245d5 and 1bc984ad (below it) keep
-//! working. Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
+//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25, c88245d5, 1bc984ad and 95b9f93c
+//! (below it) keep working. Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
 
 use std::process::Command;
 use std::sync::Arc;
@@ -274,6 +274,70 @@ fn a_stored_study_with_arrivals_is_read_and_keeps_its_runs_and_columns() {
     check_study("1bc984ad", 4);
 }
 
+#[test]
+fn a_stored_study_with_a_deferring_allocator_is_read_and_keeps_its_runs_and_columns() {
+    check_study("95b9f93c", 4);
+}
+
+#[test]
+#[ignore = "long"]
+fn a_run_of_a_given_plan_and_a_world_that_restores_are_read() {
+    let folder = fixtures("released-given-plan");
+    let inside = |command: &str| {
+        let args = Vec::from_iter(command.split(' '));
+        lamma(&folder, &args).current_dir(folder.0.join("95b9f93c")).output().unwrap()
+    };
+    for (command, prints) in [
+        ("logs run", "ended: success"),
+        ("top run --once", "success"),
+        ("report run", "report.html"),
+        ("export run --to bt --out -", "open-gate"),
+        ("logs team", "mission first done"),
+        ("report team", "report.html"),
+    ] {
+        let out = inside(command);
+        assert!(
+            out.status.success() && String::from_utf8_lossy(&out.stdout).contains(prints),
+            "{command}: {out:?}"
+        );
+    }
+    let stored = RunSpec::read(&folder.0.join("95b9f93c/run")).unwrap().options.given_plan.clone().unwrap();
+    assert_eq!(stored.text, include_str!("../released/95b9f93c/given.plan"));
+    let old: Value = serde_json::from_str(include_str!("../released/95b9f93c/run/result.json")).unwrap();
+    let (code, new) = json(&inside("run --world depot --execute-plan given.plan --bus inproc --format json"));
+    assert_eq!((code, &new["plan"]["actions"]), (0, &old["plan"]["actions"]));
+    let (code, tidy) = json(&inside("run --world depot --bus inproc --format json"));
+    assert_eq!((code, &tidy["tidy"]["restored"][0]), (0, &"(not (open cage))".into()), "{tidy:#}");
+}
+
+/// The team was stopped after `r1` had opened the gate.
+#[test]
+fn a_stopped_team_restores_what_its_open_mission_has_changed() {
+    let folder = fixtures("released-ledger");
+    let team = Team::resume(&folder, "95b9f93c/team");
+    assert_eq!(team.mission("first")["state"], "done");
+    team.ok(&["resume"]);
+    assert_eq!(team.until_done("open")["tidy"]["restored"][0], "(not (open cage))");
+}
+
+/// Recorded from a scripted server. Its lines do not store their question.
+#[test]
+#[ignore = "long"]
+fn a_cassette_of_version_8_ends_as_it_did_also_with_other_prompts() {
+    let folder = fixtures("released-questions");
+    let replay =
+        ["--bus=inproc", "--allocator=lm", "--combiner=lm", "--lm=replay:95b9f93c/cassette.jsonl.gz"];
+    for prompts in [&[][..], &["--lm-prompts=1bc984ad/prompts"]] {
+        let said = "Put the tomato in the fridge and switch off the light";
+        let mut args = run_args(said, "robot1,robot2", &[&replay[..], prompts].concat());
+        args[0] = "solve";
+        let (code, result) = json(&output(&folder, &args));
+        let found = (code, result["model"]["requests"].as_u64(), result["plan"]["length"].as_u64());
+        assert_eq!(found, (0, Some(4), Some(7)), "{result:#}");
+        assert!(prompts.is_empty() || result["deviations"][0]["code"] == "prompt-changed", "{result:#}");
+    }
+}
+
 fn check_study(release: &str, runs: usize) {
     let folder = fixtures("released-study");
     let archive = format!("{release}/study.tar.gz");
@@ -314,7 +378,7 @@ fn a_cassette_of_version_6_ends_as_it_did() {
     assert_eq!(result["model"]["requests"], 53);
 }
 
-/// Recorded from SmolLM3-3B. The prompt files must make the very requests that the cassette has.
+/// Recorded from SmolLM3-3B. The prompt files must make the very prompts that the cassette has.
 #[test]
 #[ignore = "long"]
 fn a_cassette_and_the_prompt_files_of_version_7_end_as_they_did() {
@@ -324,6 +388,7 @@ fn a_cassette_and_the_prompt_files_of_version_7_end_as_they_did() {
     let (_, result) = json(&output(&folder, &Vec::from_iter(command.split(' '))));
     assert_eq!(result["table"]["all"]["sr"], 1.0, "{result:#}");
     assert_eq!(result["model"]["requests"], 36);
+    assert!(!result.to_string().contains("prompt-changed"), "{result:#}");
 }
 
 /// Recorded from a scripted server, in runs with the second reader.
