@@ -362,9 +362,12 @@ fn check<'a>(
         Ok::<_, String>(Checked { value: value(&task, &plan), task, plan })
     };
     let whole = checked(&steps)?;
-    let shorter = without_round_trips(market.model, &steps).filter(|_| !market.request.is_frozen);
-    let shorter = shorter.and_then(|steps| checked(&steps).ok());
-    Ok(shorter.filter(|shorter| shorter.value <= whole.value).unwrap_or(whole))
+    if market.request.is_frozen {
+        return Ok(whole);
+    }
+    let candidates = without_round_trips(market.model, &steps);
+    let mut shorter = candidates.iter().filter_map(|steps| checked(steps).ok());
+    Ok(shorter.find(|shorter| shorter.value <= whole.value).unwrap_or(whole))
 }
 
 /// Enters who has won each lot. Lots that only kept steps serve have no winners.
