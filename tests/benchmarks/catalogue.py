@@ -293,6 +293,8 @@ BENCHMARKS = {
         needs="COLLECTION --val PATH",
     ),
     "pddl3": Benchmark("random constraints, beside Kairos", "tests/language/pddl3.py {lamma}", needs="KAIROS"),
+    "site-files": Benchmark("random site files, generated and run", "tests/benchmarks/site_files.py small", higher=("succeeded",)),
+    "site-files-large": Benchmark("the generation of large sites", "tests/benchmarks/site_files.py large", times=("CPU, s",)),
     "skills": Benchmark(
         "public instances in which each task needs a crew with certain skills",
         f"{FLEETS}/skills.py {{data}}/skills",

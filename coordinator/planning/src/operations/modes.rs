@@ -338,7 +338,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         }
     }
 
-    /// Tries the instances of the next step in turn, and adds the modes that they lead to.
+    /// Tries the instances of the trial's next step in turn, and adds the modes that they lead to.
     fn explore(
         &mut self,
         mut trial: Trial<'_>,
@@ -346,7 +346,8 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         subjob: &Subjob,
         found: &mut Vec<Vec<Operation>>,
     ) {
-        let Some((next, rest)) = work.split_first() else {
+        let (done, rest) = work.split_at(trial.operations.len());
+        let Some(next) = rest.first() else {
             for hold in holds(self.analysis, &Vec::from_iter(&trial.steps)) {
                 trial.operations[hold.taken].demands.takes.push(hold.resource.clone());
                 trial.operations[hold.given].demands.gives.push(hold.resource);
@@ -363,11 +364,18 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         let robot = trial.meter.robot;
         let start = self.sandbox.log.len();
         let mut tried: Vec<Demands> = Vec::new();
-        for work in self.alternatives(&trial, next) {
-            let Some(step) = replay(self.analysis, self.sandbox, robot, &work) else { continue };
+        // Choosing anew for each round of a loop, such as forty scoops from one heap, would take exponential time.
+        let rounds =
+            Vec::from_iter(done.iter().zip(&trial.operations).filter(|(earlier, _)| *earlier == next));
+        let choices = match rounds[..] {
+            [_, .., (_, last)] => Vec::from_iter(last.work.clone()),
+            _ => self.alternatives(&trial, next),
+        };
+        for choice in choices {
+            let Some(step) = replay(self.analysis, self.sandbox, robot, &choice) else { continue };
             self.sandbox.roll_back(start);
             let mut longer = trial.clone();
-            let Some(mut demands) = self.demands(&longer.meter, &work, &step) else { continue };
+            let Some(mut demands) = self.demands(&longer.meter, &choice, &step) else { continue };
             if let Some(action) = &step.action {
                 longer.meter.after(&mut demands, action, &step.deltas, |meter, predicate| {
                     let key = (self.groups[robot], action.act.action.clone(), predicate.clone());
@@ -376,7 +384,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
             }
             // One free slot is as good as another.
             let is_own = |arg: &Name| self.analysis.owner(arg).is_some();
-            let is_new = matches!(&work, Work::Act(act) if !act.args[1..].iter().any(is_own))
+            let is_new = matches!(&choice, Work::Act(act) if !act.args[1..].iter().any(is_own))
                 || !tried.contains(&demands);
             if is_new && found.len() < MOST_MODES {
                 tried.push(demands.clone());
@@ -384,8 +392,8 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
                     self.sandbox.redo(delta);
                 }
                 longer.steps.push(step);
-                longer.operations.push(Operation { work: Some(work), demands });
-                self.explore(longer, rest, subjob, found);
+                longer.operations.push(Operation { work: Some(choice), demands });
+                self.explore(longer, work, subjob, found);
                 self.sandbox.roll_back(start);
             }
         }
