@@ -98,14 +98,14 @@ class Roles(Experimenting):
             "r1 - robot x - item a b c - place",
             f"{lanes('a b c')} (at r1 a) (at x r1)",
         )
-        team = self.up("w", "--bus=inproc")
+        team = self.up("w")
         team.observe("(at x b)")
         self.assertEqual(team.submit(goal="(at x c)").wait(HANG).state, "done")
 
 
 class Standing(Experimenting):
     def serve_all(self, goals):
-        team = self.up("w", "--run-dir=team", "--bus=inproc")
+        team = self.up("w", "--run-dir=team")
         team.pause()
         ids = [team.submit(goal=goal).id for goal in goals]
         team.resume()
@@ -114,15 +114,18 @@ class Standing(Experimenting):
     def test_work_that_another_mission_has_done_is_not_repeated(self):
         places = [f"p{n}" for n in range(6)]
         write_world(
-            FARM.replace("INSPECTOR", "robot"),
-            f"d1 d2 - drone w1 w2 - washer {' '.join(places)} - place",
-            f"{lanes(' '.join(places))} (at d1 p0) (at d2 p5) (at w1 p0) (at w2 p5)",
+            # Every wash needs the pump's inspection.
+            FARM.replace("INSPECTOR", "robot")
+            .replace("(inspected ?p)) :effect", "(inspected pump)) :effect")
+            .replace("(:predicates", "(:constants pump - place) (:predicates"),
+            f"w1 w2 - washer {' '.join(places)} - place",
+            f"{lanes(' '.join(places), 'p2 pump')} (at w1 p0) (at w2 p5)",
         )
-        team, ids = self.serve_all(f"({result} {place})" for result in ("washed", "inspected") for place in places)
+        team, ids = self.serve_all([*(f"(washed {place})" for place in places), "(inspected pump)"])
         self.assertEqual({team.wait(id, HANG).state for id in ids}, {"done"})
         team.down()
         work = Counter((step["action"], *step["args"]) for step in steps("team") if step["action"] != "go")
-        self.assertEqual((len(work), set(work.values())), (12, {1}), work)
+        self.assertEqual((len(work), set(work.values())), (7, {1}), work)
 
     def finish(self, name, robots):
         world = (ROWS | UNSEEN)[name](robots, 1)
@@ -143,7 +146,7 @@ class Standing(Experimenting):
             "d1 - drone w1 - washer a b - place",
             f"{lanes('a b')} (at d1 a) (at w1 a)",
         )
-        team = self.up("w", "--bus=inproc")
+        team = self.up("w")
         self.assertEqual(team.submit(goal="(out d1)").wait(HANG).state, "done")
         team.submit(goal="(washed b)", id="late")
         late = eventually(lambda: next((it for it in team.status().missions if it.state == "blocked"), None))
