@@ -34,6 +34,10 @@ fn undone(model: &Model, steps: &[PlannedStep], with_moves: bool) -> BTreeSet<us
     let mut needless = BTreeSet::new();
     for (at, step) in steps.iter().enumerate() {
         let act = GroundAct { action: step.action.clone(), args: step.args.clone() };
+        // A partner has come for this step, so its way there and back is no pair.
+        for partner in step.args.iter().skip(1) {
+            by_robot.remove(&Some(partner));
+        }
         let earlier = by_robot.entry(step.args.first()).or_default();
         let own = changes(model, &act).filter(|_| with_moves || !model.is_move(&act)).unwrap_or_default();
         let opposite = Changes::from_iter(own.iter().map(|(fact, holds)| (fact.clone(), !holds)));
