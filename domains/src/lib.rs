@@ -26,6 +26,7 @@ pub mod kinds;
 pub mod matthor;
 mod motion;
 pub mod nearest;
+mod ordinary;
 pub mod place;
 pub mod property;
 pub mod records;
@@ -46,6 +47,7 @@ pub mod world;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::hidden::hidden;
+    pub use crate::ordinary::{allow_placements, is_allowed_beyond_table, is_unlisted_place};
 
     /// The household's `world.toml`, with its tables `[on_request]` and `[restore]`.
     pub const SETTINGS: &str = include_str!("../household/world.toml");

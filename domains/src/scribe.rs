@@ -10,6 +10,7 @@ use crate::goal_error::{GoalProblem, GoalProblemKind};
 use crate::goal_fact::{GoalFact, GoalGroup};
 use crate::kinds::Kinds;
 use crate::motion;
+use crate::ordinary::is_allowed_beyond_table;
 use crate::property::Property;
 use crate::resolve::{Candidates, is_a, resolve};
 use crate::world::{Thing, WorldSetup};
@@ -299,7 +300,11 @@ impl<'a> Scribe<'a> {
         let any = |asked: &str, kind: &str| is_a(kind, asked);
         let containers = self.setup.things.iter().filter(|t| any(&container.kind, &t.kind));
         let mut containers = containers.filter(|t| t.can("receptacle"));
-        containers.any(|t| kinds.accepts(&t.kind, &meant.kind) || kinds.accepts_cut(&t.kind, &meant.kind))
+        containers.any(|t| {
+            kinds.accepts(&t.kind, &meant.kind)
+                || kinds.accepts_cut(&t.kind, &meant.kind)
+                || is_allowed_beyond_table(self.setup, &t.kind, &meant.kind)
+        })
     }
 
     /// The group, each variable bound where it is used.

@@ -66,6 +66,8 @@ pub mod internal {
     pub use crate::household::built_in::nouns::named_types;
     pub use crate::household::built_in::parsed::{Constraints, Prohibition};
     pub use crate::household::built_in::robots::named_robots;
+    pub use crate::household::common_sense::{doubts, with_common_sense};
+    pub use crate::household::placements::named_placements;
     pub use crate::household::{HouseholdAnswer, HouseholdRequest, Needs, SubtaskPlanner, Supplement};
     pub use crate::models::spec::{has_earlier_baseline, must_answer_fully};
     pub use crate::prompting::checks::switch_off_checks;

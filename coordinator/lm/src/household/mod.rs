@@ -4,7 +4,11 @@
 
 pub mod built_in;
 pub mod chat;
+pub(crate) mod common_sense;
 pub mod decode;
+pub(crate) mod descriptions;
+mod goals;
+pub(crate) mod placements;
 pub mod script;
 pub mod single_prompt;
 pub(crate) mod smart_llm;
@@ -55,6 +59,12 @@ pub struct Supplement {
     pub instruments: Vec<Instrument>,
     /// The instruction names none of the goals, and the built-in model has inferred them.
     pub is_inferred: bool,
+    /// The goals are those of a situation in the user's lexicon.
+    pub is_defined: bool,
+    /// A chat model is scored alone, so its doubtful goals are carried out and counted.
+    pub is_scored: bool,
+    /// The instruction without its restrictions, as the built-in model has corrected and reworded it.
+    pub wording: Option<String>,
     /// States that objects must not get into, each a predicate and an object.
     pub avoided: Vec<(&'static str, String)>,
     /// The bans on taking those objects only stand in for that.

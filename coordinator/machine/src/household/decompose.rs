@@ -9,8 +9,10 @@ use std::sync::atomic::AtomicBool;
 use lamma_domains::condition::condition as goal;
 use lamma_domains::view::views;
 use lamma_domains::world::WorldSetup;
-use lamma_lm::internal::Assumption;
-use lamma_lm::internal::{Constraints, HouseholdRequest, Supplement, completions, named_robots, split};
+use lamma_lm::internal::{
+    Assumption, Constraints, HouseholdRequest, Supplement, completions, doubts, named_robots, split,
+    with_common_sense,
+};
 use lamma_lm::{
     Answer, Clarification, Decomposition, LanguageModel, LmError, Request, RobotView, Script, ScriptRequest,
 };
@@ -19,7 +21,9 @@ use lamma_planner::Interpreter;
 
 use super::fixtures::fixtures;
 pub use super::grounding::{given, ground, score_goal};
+use super::implied_order::add_implied_order;
 use super::needs::TeamPlanner;
+use super::placements;
 use super::read_back::read_back;
 use super::restrictions::{further_bans, keep_states};
 use super::rinsing::with_rinsing;
@@ -27,7 +31,7 @@ use super::switches::with_paired_switches;
 use super::unseen::Knowledge;
 use super::worktops::with_worktops;
 use crate::baselines::written::{NotWritten, WriteInput};
-use crate::language::interpreted::{Candidate, Interpreted};
+use crate::language::interpreted::{CONFIRMATION, Candidate, Interpreted};
 use lamma_planning::mission::instruction::Instruction;
 use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::understand::MissionSpec;
@@ -57,7 +61,12 @@ pub fn interpret_in_household(
 ) -> Interpreted {
     let knowledge = Knowledge::of(facts);
     let alternatives = knowledge.alternatives(world, &instruction.text);
-    let scene = |facts| Scene { world, facts, adds_stages: is_tidy && knowledge.is_complete() };
+    let scene = |facts| Scene {
+        world,
+        facts,
+        is_known: knowledge.is_complete(),
+        adds_stages: is_tidy && knowledge.is_complete(),
+    };
     if model.name() != "offline" {
         let mut request = request(world, &knowledge.known(), instruction);
         knowledge.label(&mut request.objects);
@@ -100,6 +109,8 @@ fn means_the_same(one: &Interpreted, other: &Interpreted) -> bool {
 struct Scene<'a> {
     world: &'a WorldSetup,
     facts: &'a BTreeSet<GroundAtom>,
+    /// Whether every item has been seen, so that no place among the facts is only assumed.
+    is_known: bool,
     /// Whether sub-tasks are added that a careful person would take for granted.
     adds_stages: bool,
 }
@@ -164,12 +175,21 @@ fn read(
     // Who hints wants something changed, so a guess whose goals hold already is wrong.
     let is_hint = |note: &String| Assumption::of(note) == Some(Assumption::Hint);
     let is_guess = supplement.is_inferred || decomposition.assumptions.iter().any(is_hint);
+    let doubts = doubts(&asked, &supplement, &decomposition, scene.is_known);
+    if instruction.assume {
+        decomposition.assumptions.extend(doubts.iter().map(|doubt| Assumption::Guessed.encode(doubt)));
+    }
     match candidate(&decomposition, &supplement) {
         Ok(candidate) if candidate.mission.subgoals.is_empty() => {
             Interpreted::asking(nothing_to_do(instruction, &decomposition), Vec::new())
         }
         Ok(candidate) if is_guess && !instruction.assume && holds(world, facts, &candidate.mission) => {
             Interpreted::asking(already_so(instruction, &candidate.mission), Vec::new())
+        }
+        Ok(candidate) if !doubts.is_empty() && !instruction.assume => {
+            let question = format!("I am not sure about this: {}. {CONFIRMATION}", doubts.join("; "));
+            let question = Clarification { question, not_understood: doubts, ..Clarification::default() };
+            Interpreted::asking(question, vec![candidate])
         }
         Ok(candidate) => Interpreted::sure(candidate),
         Err(why) => {
@@ -226,12 +246,15 @@ fn distinct_missions(scene: Scene<'_>, readings: &[(Request, Decomposition)]) ->
 }
 
 fn candidate(
-    Scene { world, facts, adds_stages }: Scene<'_>,
+    Scene { world, facts, adds_stages, .. }: Scene<'_>,
     request: &Request,
     supplement: &Supplement,
     decomposition: &Decomposition,
 ) -> Result<Candidate, String> {
-    let mut decomposition = with_paired_switches(world, facts, &request.instruction, decomposition);
+    let (decomposition, instruments) = with_common_sense(request, supplement, decomposition);
+    let mut decomposition = with_paired_switches(world, facts, &request.instruction, &decomposition);
+    add_implied_order(world, facts, &mut decomposition);
+    decomposition.assumptions.extend(placements::notes(world, &decomposition));
     // Further steps could break these.
     let is_restricted =
         supplement.has_deadline() || !supplement.prohibitions.is_empty() || !supplement.avoided.is_empty();
@@ -248,7 +271,7 @@ fn candidate(
     }
     mission.bans.extend(further_bans(world, supplement, &mission.subgoals));
     keep_states(&mut mission, supplement, facts);
-    let (read_back, implied_bans) = read_back(world, decomposition, &mission, &supplement.instruments);
+    let (read_back, implied_bans) = read_back(world, decomposition, &mission, &instruments);
     Ok(Candidate { implied_bans, ..Candidate::new(read_back, mission, &supplement.unused) })
 }
 
@@ -345,9 +368,11 @@ fn request(world: &WorldSetup, facts: &BTreeSet<GroundAtom>, instruction: &Instr
         skills: m.skills.clone(),
         capacity_kg: m.capacity_kg,
     });
+    let mut objects = views(world, facts);
+    placements::offer_named(world, &instruction.text, &mut objects);
     Request {
         instruction: instruction.text.clone(),
-        objects: views(world, facts),
+        objects,
         robots: robots.collect(),
         assume: instruction.assume,
         deadline: instruction.deadline,

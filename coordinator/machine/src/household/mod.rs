@@ -3,7 +3,9 @@
 pub mod decompose;
 mod fixtures;
 mod grounding;
+mod implied_order;
 mod needs;
+mod placements;
 mod read_back;
 mod restrictions;
 mod rinsing;

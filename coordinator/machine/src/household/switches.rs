@@ -30,7 +30,7 @@ pub(super) fn with_paired_switches(
 }
 
 /// The names of what a switch acts on.
-fn targets(switch: &Thing) -> impl Iterator<Item = &String> {
+pub(super) fn targets(switch: &Thing) -> impl Iterator<Item = &String> {
     switch.controls.iter().chain(&switch.fills)
 }
 
@@ -38,7 +38,7 @@ fn entries(reading: &Decomposition) -> impl Iterator<Item = &GoalEntry> {
     reading.subtasks.iter().flat_map(|subtask| &subtask.goal)
 }
 
-fn name_of(content: &Content) -> &str {
+pub(super) fn name_of(content: &Content) -> &str {
     match content {
         Content::Named(name) => name,
         Content::With(entry) => &entry.object,
@@ -177,7 +177,7 @@ fn wait_for_loads(reading: &mut Decomposition, used: &[&Thing], lights: impl Fn(
 }
 
 /// Whether a name is a thing's own or that of its type. A basin also goes by the name of its sink or tub.
-fn is_meant(thing: &Thing, name: &str) -> bool {
+pub(super) fn is_meant(thing: &Thing, name: &str) -> bool {
     thing.name == name || thing.kind == name || thing.kind.strip_suffix("Basin") == Some(name)
 }
 

@@ -1,7 +1,8 @@
 //! The plan for an instruction in the household, for tests that judge its steps.
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use crate::endpoint::model;
 use crate::tools::{Folder, json, output};
 
 pub struct Solved {
@@ -13,8 +14,26 @@ pub struct Solved {
 
 impl Solved {
     pub fn new(scene: &str, team: &str, instruction: &str) -> Self {
+        Self::with_options(scene, team, instruction, &[])
+    }
+
+    /// For robot1, with a chat model that keeps the instruction as one part and always gives it these goals.
+    pub fn by_chat_model(scene: &str, instruction: &'static str, goals: Value, more: &[&str]) -> Self {
+        let url = model(move |asked, _| match asked {
+            "parts" => json!({"parts": [{"text": instruction, "then": false, "after": []}]}).to_string(),
+            _ => json!({"1": goals, "unused": []}).to_string(),
+        });
+        Self::with_options(
+            scene,
+            "robot1",
+            instruction,
+            &[&["--lm-url", &url, "--lm-model=tiny"], more].concat(),
+        )
+    }
+
+    pub fn with_options(scene: &str, team: &str, instruction: &str, more: &[&str]) -> Self {
         let args = ["solve", instruction, "--scene", scene, "--team", team, "--bus=inproc", "--format=json"];
-        let (code, result) = json(&output(&Folder::new("household-plan"), &args));
+        let (code, result) = json(&output(&Folder::new("household-plan"), &[&args[..], more].concat()));
         let mut actions = result["plan"]["actions"].as_array().cloned().unwrap_or_default();
         actions.sort_by_key(|step| step["start"].as_f64().unwrap() as u64);
         let shown = |step: &Value| {
@@ -37,6 +56,12 @@ impl Solved {
         let missing = wanted.iter().find(|start| !steps.any(|step| step.starts_with(**start)));
         assert_eq!(missing, None, "{} {:#?}", self.read_back(), self.steps);
         self
+    }
+
+    /// Requires a question with these words.
+    #[track_caller]
+    pub fn asks(&self, words: &str) {
+        assert!(self.code == 12 && self.reason().contains(words), "{} {}", self.reason(), self.read_back());
     }
 
     /// The last argument of each step with this beginning.

@@ -1,5 +1,8 @@
 //! Instructions with constraints, from the sentence to the plan.
 
+mod common_sense;
+mod descriptions;
+
 use serde_json::{Value, json};
 
 use crate::endpoint::{last_said, model};

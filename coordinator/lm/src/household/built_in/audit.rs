@@ -113,7 +113,7 @@ pub fn is_inferred(reading: &Reading, text: &str, room: &Room<'_>) -> bool {
         states.iter().any(|(property, value)| wish.states.get(property) == Some(value))
             || wish.place.as_ref().is_some_and(|place| kinds.contains(&room.kind_of(place)))
     };
-    !reading.plain && !reading.wishes.iter().any(is_stated)
+    !reading.plain && !reading.defined && !reading.wishes.iter().any(is_stated)
 }
 
 /// Asks if a goal only repeats what a report says was done. A hint goes beyond its report.

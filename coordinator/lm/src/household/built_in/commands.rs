@@ -46,7 +46,7 @@ fn is_placing(pattern: &str, has_pronoun: bool) -> bool {
             && is_one_of("set|lay|stick|pop|stash|store|transfer|toss|i want|i need|i d like", verb)
         || !has_pronoun && listed("take carry get fetch", verb) && listed("to into onto", to);
     let is_wish = verb.is_empty() && is_one_of("|go|goes|belong|belongs|needs to go|need to go", particle);
-    (is_command && is_one_of("|over|down", particle) || is_wish)
+    (is_command && is_one_of("|over|down|away|back", particle) || is_wish)
         && listed("in into inside on onto to", to)
         && is_one_of("|too|as well", end)
 }

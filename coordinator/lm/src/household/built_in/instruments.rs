@@ -8,7 +8,7 @@ use super::reading::{Reading, Wish};
 use super::room::{Room, spaced};
 use super::states::States;
 use super::text::follows;
-use crate::Ban;
+use crate::{Ban, Decomposition};
 
 pub const STOVE: &str = "StoveBurner";
 pub const HEATERS: &[&str] = &["Microwave", STOVE, "Toaster", "CoffeeMachine"];
@@ -124,6 +124,11 @@ impl Instrument {
         }
     }
 
+    /// Its type, if it heats objects of this type.
+    pub(crate) fn heater_for(&self, kind: &str) -> Option<&str> {
+        (self.object == kind && HEATERS.contains(&heater_of(&self.tool))).then_some(&self.tool)
+    }
+
     /// Whether a goal asks for its work.
     pub fn serves(&self, entry: &GoalEntry) -> bool {
         let is_object = entry.object.split('_').next() == Some(&self.object);
@@ -140,6 +145,39 @@ pub fn enforce(reading: &mut Reading, room: &Room<'_>) {
         reading.bans.extend(bans);
         reading.notes.extend(notes);
     }
+}
+
+/// Adds to `answer` the prohibitions that leave the wishes of `reading` their implied appliances only. These take the place
+/// of the `named` instruments that they are more exact than, as the pan does for the stove.
+pub fn enforce_implied(
+    reading: &Reading,
+    answer: &mut Decomposition,
+    named: &mut Vec<Instrument>,
+    room: &Room<'_>,
+) {
+    for wish in &reading.wishes {
+        let Some(appliance) = wish.appliance else { continue };
+        let mut instrument = restricted(wish, appliance, HEATERS, &reading.wishes, room);
+        instrument.bans.retain(|ban| !reading.bans.contains(ban));
+        answer.bans.extend(instrument.bans.iter().cloned());
+        for note in &instrument.notes {
+            if !answer.assumptions.contains(note) {
+                answer.assumptions.push(note.clone());
+            }
+        }
+        if instrument.notes.is_empty() {
+            let is_replaced = |other: &mut Instrument| {
+                other
+                    .heater_for(&instrument.object)
+                    .is_some_and(|tool| [appliance, heater_of(appliance)].contains(&tool))
+            };
+            let replaced = Vec::from_iter(named.extract_if(.., is_replaced).flat_map(|other| other.bans));
+            instrument.bans.extend(replaced);
+            named.push(instrument);
+        }
+    }
+    answer.bans.sort();
+    answer.bans.dedup();
 }
 
 /// The instruments that a read-back can name in the place of their prohibitions, for a reading and its alternatives.
@@ -203,7 +241,7 @@ fn restricted(wish: &Wish, tool: &str, class: &[&str], wishes: &[Wish], room: &R
     }
     let other_cookware = COOKWARE.iter().filter(|other| COOKWARE.contains(&tool) && **other != tool);
     for &other in other_cookware.filter(|other| room.accepts(other, &wish.kind)) {
-        if is_goal(other) || same().any(|it| it.appliance == Some(other)) {
+        if is_goal(other) || same().any(|it| tools(it, room).any(|tool| tool == other)) {
             notes.push(format!(
                 "{} may also be heated in the {other}, since \
                      the task requires both",

@@ -1,17 +1,17 @@
 //! The embedded default: a small network reads what was said before the things of the room, with no server behind it.
 //!
-//! `spelling` corrects names. `caveats` finds the usual words for work that is postponed, withdrawn or only mentioned, and
+//! `spelling` corrects names, `idioms` rewords set phrases, and `descriptions` names objects that are described by place.
+//! `caveats` finds the usual words for work that is postponed, withdrawn or only mentioned, and
 //! the tagger of `unrequested` finds most others.
 //! `parsed` has the grammar read the text, or else its prohibitions, exceptions, descriptions, deadlines and reports.
 //! `robots` and `lexicon` rewrite what the network cannot know. `pipeline` evaluates `conditions`, reads plain
 //! `commands` directly and gives the rest to the `network`, as a whole or in `clauses` that `sequence` joins. `coverage`
 //! compares the result with what the `tagger` says was requested, and `audit` and `amounts` with the words.
-//! `appliances` and `stages` add what the words take for granted. `subtasks` makes goals of it all, and `answer` acts or asks.
+//! `drinks` and `stages` add what the network passes over. `subtasks` makes goals of it all, and `answer` acts or asks.
 //! The programs in `training/` make the weights. Everything is deterministic.
 
 pub(crate) mod amounts;
 pub(crate) mod answer;
-mod appliances;
 mod audit;
 pub(crate) mod caveats;
 pub(crate) mod clauses;
@@ -19,7 +19,9 @@ pub(crate) mod commands;
 mod conditions;
 mod counts;
 mod coverage;
+pub(crate) mod drinks;
 mod gloss;
+pub(crate) mod idioms;
 mod instances;
 pub(crate) mod instruments;
 mod lexicon;
@@ -30,6 +32,7 @@ mod pipeline;
 pub(crate) mod reading;
 pub(crate) mod robots;
 pub(crate) mod room;
+pub(crate) mod sentence;
 pub(crate) mod sequence;
 mod situation;
 mod spelling;
@@ -41,11 +44,13 @@ pub(crate) mod text;
 mod unrequested;
 mod windows;
 
+use std::cell::LazyCell;
 use std::path::Path;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement};
+use crate::household::common_sense::with_common_sense;
+use crate::household::{HouseholdAnswer, HouseholdRequest, Supplement, descriptions};
 use crate::text::language;
 use crate::world::WorldRequest;
 use crate::world::dialogue::{Ranked, reader};
@@ -73,9 +78,9 @@ enum Implications {
     Omitted,
 }
 
-/// Adds the implied appliances and orders to a reading and its alternatives.
+/// Adds the implied goals and orders to a reading and its alternatives.
 fn add_implications(reading: &mut Reading, text: &str, room: &Room<'_>) {
-    appliances::imply(reading, text, room);
+    drinks::complete(reading, text, room);
     stages::divide(reading, text, room);
     for other in reading.others.iter_mut().chain(reading.doubted.as_deref_mut()) {
         add_implications(other, text, room);
@@ -156,7 +161,15 @@ impl Offline {
 
     /// What it makes of an instruction.
     pub fn read(&self, request: &Request) -> Answer {
-        self.answer(request, Implications::Added).0
+        let (mut answer, supplement) = self.answer(request, Implications::Added);
+        let readings = match &mut answer {
+            Answer::Understood(reading) => std::slice::from_mut(reading),
+            Answer::Clarify(question) => &mut question.readings[..],
+        };
+        for reading in readings {
+            *reading = with_common_sense(request, &supplement, reading).0;
+        }
+        answer
     }
 
     /// The same with only what the words state, which is all that a chat model's reading is held to.
@@ -164,11 +177,14 @@ impl Offline {
         self.answer(request, Implications::Omitted).0
     }
 
-    /// The same as `read`, with what the coordinator needs besides.
+    /// The answer for the coordinator, which applies common sense itself.
     pub(crate) fn read_with_supplement(&self, asked: &HouseholdRequest<'_>) -> HouseholdAnswer {
-        let (answer, Supplement { instruments, is_inferred, .. }) =
+        let (answer, Supplement { instruments, is_inferred, is_defined, wording, .. }) =
             self.answer(asked.request, Implications::Added);
-        (answer, Supplement { instruments, is_inferred, ..Supplement::of(asked.constraints) })
+        (
+            answer,
+            Supplement { instruments, is_inferred, is_defined, wording, ..Supplement::of(asked.constraints) },
+        )
     }
 
     fn answer(&self, request: &Request, implications: Implications) -> HouseholdAnswer {
@@ -187,7 +203,7 @@ impl Offline {
             );
         }
         let room = Room::of(request);
-        let (mut instruction, slips) = spelling::corrected(said, &room);
+        let (mut instruction, slips) = self.reworded(request, &room);
         let request = &Request { instruction: instruction.clone(), ..request.clone() };
         let caveats = caveats::Caveats::extract(&mut instruction);
         let without_caveats = Request { instruction, ..request.clone() };
@@ -200,17 +216,35 @@ impl Offline {
         let (asked, _) = self.lexicon.reworded(&constraints.rest.text, &room);
         let places = answer::chosen_places(&reading, &asked.text, &room);
         reading.notes.extend(places);
+        let requests = constraints.without_restrictions(&without_caveats);
         if implications == Implications::Added {
-            add_implications(&mut reading, &constraints.without_restrictions(&without_caveats), &room);
+            add_implications(&mut reading, &requests, &room);
         }
         let supplement = Supplement {
             instruments: instruments::enforced(&reading, &room),
             is_inferred: audit::is_inferred(&reading, &asked.text, &room),
+            is_defined: reading.defined,
+            wording: Some(self.lexicon.reworded(&requests, &room).0.text),
             ..Supplement::default()
         };
         let notes =
             [slips, std::mem::take(&mut reading.notes), constraints.notes, constraints.guesses].concat();
         (answer::answer(reading, notes, request, &names, &room), supplement)
+    }
+
+    /// The instruction with its names corrected, its set phrases put plainly and its descriptions resolved, and a note for each change.
+    fn reworded(&self, request: &Request, room: &Room<'_>) -> (String, Vec<String>) {
+        let (text, slips) = spelling::corrected(&request.instruction, room);
+        // The user's own words go before ours.
+        if !self.lexicon.reworded(&text, room).1.is_empty() || self.situations(&text, room).is_some() {
+            return (text, slips);
+        }
+        let (text, idioms) = idioms::reworded(&text, room);
+        let grammar =
+            LazyCell::new(|| Constraints::of(&Request { instruction: text.clone(), ..request.clone() }));
+        let is_known = |words: &str| grammar.is_complete() || !grammar.rest.text.contains(words);
+        let (named, described) = descriptions::resolved(&text, room, &is_known);
+        (named, [slips, idioms, described].concat())
     }
 
     /// The grammar's reading or the network's, and the robots that it counts.
@@ -301,7 +335,7 @@ impl Offline {
             self.lexicon.situations.iter().map(|situation| (situation, situation.wishes(text, room)));
         let (situation, wishes) = fitting.find(|(_, wishes)| !wishes.is_empty())?;
         let notes = vec![format!("took it as \"{}\"", situation.name)];
-        Some(Reading { wishes, notes, ..Reading::default() })
+        Some(Reading { wishes, notes, defined: true, ..Reading::default() })
     }
 
     fn read_text(&self, text: &str, room: &Room<'_>) -> Reading {

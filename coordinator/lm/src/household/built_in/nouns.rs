@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 use lamma_domains::kinds::Kinds;
 
 use super::room::{Room, last_word};
-use super::text::{listed, number, squash, words};
+use super::text::{listed, number, squash, stems, words};
 
 /// The longest name, in words.
 const LONGEST: usize = 4;
@@ -113,6 +113,16 @@ pub fn is_part_of_name(word: &str, kind: &str) -> bool {
 /// The types that the names in a text may mean.
 pub fn named_types(text: &str) -> Vec<&str> {
     nouns(text).iter().flat_map(|noun| noun.kinds).copied().collect()
+}
+
+/// Whether a clause has one of the words, other than in a longer name such as "frying pan" or "coffee table".
+pub fn says(clause: &str, list: &str) -> bool {
+    let nouns = nouns(clause);
+    words(clause).into_iter().any(|(from, to)| {
+        let word = clause[from..to].to_lowercase();
+        let is_in_name = nouns.iter().any(|noun| noun.span.contains(&from) && noun.span.end > to);
+        !is_in_name && (listed(list, &word) || stems(&word).any(|stem| listed(list, &stem)))
+    })
 }
 
 pub fn nouns(text: &str) -> Vec<Noun> {

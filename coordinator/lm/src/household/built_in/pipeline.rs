@@ -121,7 +121,7 @@ impl Pipeline<'_> {
         }
         let mut clauses = clauses(text);
         let mut misread = vec![false; clauses.len()];
-        if !has_several_of_a_type(&clauses) {
+        if !has_several_of_a_type(&clauses) && !is_handed_over(&clauses) {
             let references: Vec<_> =
                 clauses.iter().flat_map(Clause::references).filter(|r| !r.implied && !r.other).collect();
             let whole = self.by_network(text, &(0..text.len()), "", &references);
@@ -209,6 +209,16 @@ fn take_landmarks(text: &mut String) -> Vec<String> {
         }
     }
     notes
+}
+
+/// Whether different robots are to work on one object. The network gives each type its robots only once.
+fn is_handed_over(clauses: &[Clause]) -> bool {
+    let subject = |clause: &Clause| Some(clause.lists().next()?.first()?.noun.kinds[0]);
+    clauses.windows(2).any(|pair| {
+        let are_different =
+            pair.iter().all(|clause| !clause.robots.is_empty()) && pair[0].robots != pair[1].robots;
+        are_different && subject(&pair[0]).is_some() && subject(&pair[0]) == subject(&pair[1])
+    })
 }
 
 /// Whether different clauses speak of different objects of one type. The network gives one answer for each type.

@@ -125,6 +125,8 @@ pub struct Reading {
     pub hint: bool,
     /// It is made of plain commands, which account for every word.
     pub plain: bool,
+    /// It is a situation of the user's lexicon.
+    pub defined: bool,
     /// What was taken for granted.
     pub notes: Vec<String>,
     /// Parts of the text that led to nothing, each with the reason.

@@ -7,7 +7,7 @@ use lamma_domains::goal::PropertyValue;
 
 use super::reading::{Count, Reading, Wish};
 use super::room::{Room, spaced};
-use super::states::{REACHED, States, holds};
+use super::states::{REACHED, States, holds, states_of};
 use crate::reading::assumption::Assumption;
 
 /// A clause's reading and its place in the order.
@@ -177,13 +177,24 @@ fn undone(wish: &Wish, later: &Wish, room: &Room<'_>) -> (States, bool) {
     (states, same && wish.place.is_some() && moves)
 }
 
+/// Whether a wish switches an appliance on, and a later one takes out what an earlier one has put into it.
+fn unloads(wish: &Wish, earlier: &[Wish], later: &Wish) -> bool {
+    let is_inside = |load: &Wish| load.place.as_ref() == Some(&wish.kind);
+    let moves = later.place.is_some() && !is_inside(later) || later.states.contains_key("isPickedUp");
+    let load = earlier.iter().rfind(|load| load.kind == later.kind && load.place.is_some());
+    wish.states == states_of("on") && moves && load.is_some_and(is_inside)
+}
+
 /// Orders the wishes about one object, and splits off what does not last.
 fn mark_intermediate(reading: &mut Reading, room: &Room<'_>) {
     let (wishes, mut origins) = (std::mem::take(&mut reading.wishes), Vec::new());
     for (at, wish) in wishes.iter().enumerate() {
         let (mut lasting, mut passes) = (wish.clone(), false);
         for (next, later) in wishes.iter().enumerate().skip(at + 1) {
-            let (states, moves) = undone(&lasting, later, room);
+            let (mut states, moves) = undone(&lasting, later, room);
+            if unloads(wish, &wishes[..at], later) {
+                states.extend(states_of("on"));
+            }
             if !states.is_empty() || wish.kind == later.kind && !wish.states.contains_key(REACHED) {
                 reading.order.push((at, next));
             }

@@ -13,6 +13,7 @@ use crate::household::built_in::parsed::Prohibition;
 use crate::household::built_in::robots::named_robots;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{FORBIDDEN, in_words};
+use crate::household::descriptions::contradictions;
 use crate::household::{HouseholdRequest, Supplement};
 use crate::prompting::checks::Check;
 use crate::prompting::profile::Profile;
@@ -64,7 +65,7 @@ impl<'a> SecondReader<'a> {
         self.reading.get_or_init(read).as_ref()
     }
 
-    /// The same, unless other readings are as good: those of a hint, or of "put it away".
+    /// The same, unless it contradicts the room, or other readings are as good: those of a hint, or of "put it away".
     pub fn sure(&self) -> Option<&Decomposition> {
         let is_open = |note: &String| match Assumption::decode(note) {
             Some((Assumption::Hint | Assumption::Unused, _)) => true,
@@ -73,7 +74,9 @@ impl<'a> SecondReader<'a> {
             }
             _ => false,
         };
-        self.reading().filter(|reading| !reading.assumptions.iter().any(is_open))
+        let text = &self.asked.request.instruction;
+        let fits_room = |reading: &&Decomposition| contradictions(reading, text, &self.room).is_empty();
+        self.reading().filter(|reading| !reading.assumptions.iter().any(is_open)).filter(fits_room)
     }
 
     /// The built-in model's remarks, if it reads the same mission. Then nothing is objected.

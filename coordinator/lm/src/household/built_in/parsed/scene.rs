@@ -12,6 +12,7 @@ use crate::household::built_in::nouns::nouns;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{holds, states_of};
 use crate::household::built_in::text::{follows, has_word, listed, words};
+use crate::household::descriptions::{CLASSES, FOOD};
 use crate::world::Vocabulary;
 
 static DOMAIN: LazyLock<Domain> = LazyLock::new(|| {
@@ -62,16 +63,6 @@ const NEGATIONS: &str = "not t dont cannot no never nobody noone none neither no
 /// A negation does not reach beyond these: "don't forget to bring a knife".
 const SCOPE_ENDS: &str = "but then so forget hesitate";
 const PROHIBITED: &str = "forbidden prohibited banned allowed permitted limits";
-
-pub const FOOD: &str = "Apple Bread Egg Lettuce Potato Tomato";
-/// Nouns for several types.
-const CLASSES: [(&str, &str); 5] = [
-    ("vegetable vegetables veg veggie veggies", "Lettuce Potato Tomato"),
-    ("fruit fruits", "Apple"),
-    ("food foods groceries", FOOD),
-    ("cutlery silverware", "ButterKnife Fork Knife Spoon"),
-    ("utensil utensils", "ButterKnife Fork Knife Ladle Spatula Spoon"),
-];
 
 pub fn world(text: &str, room: &Room<'_>, robots: &[String]) -> (Vocabulary, BTreeSet<GroundAtom>) {
     let robots = Vec::from_iter(robots.iter().map(Name::from));

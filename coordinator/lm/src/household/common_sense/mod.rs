@@ -1,0 +1,59 @@
+//! What a careful person takes for granted, and what they would ask about first.
+//!
+//! The coordinator applies this to the answer of every reader. So it works on a [`Decomposition`] and on the words of the
+//! instruction, and knows nothing of how the answer was made.
+
+mod appliances;
+mod harm;
+
+use crate::household::built_in::instruments::Instrument;
+use crate::household::built_in::parsed::Constraints;
+use crate::household::built_in::room::Room;
+use crate::household::goals::goals;
+use crate::household::{HouseholdRequest, Supplement, descriptions};
+use crate::text::language::foreign;
+use crate::world::dialogue::answers::split;
+use crate::{Decomposition, Request};
+
+/// A reading with the objects that its words describe and the appliances, cookware and water that they imply, and all of
+/// its instruments.
+pub fn with_common_sense(
+    request: &Request,
+    supplement: &Supplement,
+    reading: &Decomposition,
+) -> (Decomposition, Vec<Instrument>) {
+    let (mut reading, mut instruments) = (reading.clone(), supplement.instruments.clone());
+    let room = Room::of(request);
+    descriptions::select(&mut reading, &request.instruction, &room);
+    if goals(&reading).iter().any(appliances::is_heated) {
+        appliances::imply(&mut reading, &mut instruments, &wording(request, supplement), &room);
+    }
+    (reading, instruments)
+}
+
+/// The reasons to have a reading confirmed before it is carried out, each as a sentence without its full stop. Unless
+/// `are_places_known`, the request has the places that are only assumed.
+pub fn doubts(
+    &HouseholdRequest { request, constraints, .. }: &HouseholdRequest<'_>,
+    supplement: &Supplement,
+    reading: &Decomposition,
+    are_places_known: bool,
+) -> Vec<String> {
+    // Only English words can be checked, and the user's own definition needs none.
+    if supplement.is_defined || supplement.is_scored || foreign(&request.instruction).is_some() {
+        return Vec::new();
+    }
+    let room = Room::of(request);
+    let mut found = Vec::from_iter(harm::unsupported(&goals(reading), &wording(request, supplement), &room));
+    // The user's answers may correct a description. The built-in model's wording has names in the place of them.
+    if are_places_known && split(&request.instruction).1.is_empty() {
+        let text = constraints.without_restrictions(request);
+        found.extend(descriptions::contradictions(reading, &text, &room));
+    }
+    found
+}
+
+/// The words that ask for something. A prohibition has the same words as the request for what it forbids.
+fn wording(request: &Request, supplement: &Supplement) -> String {
+    supplement.wording.clone().unwrap_or_else(|| Constraints::of(request).without_restrictions(request))
+}
