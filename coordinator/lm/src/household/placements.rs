@@ -13,7 +13,7 @@ use crate::household::built_in::text::{follows, has_word};
 use crate::household::descriptions::{descriptions, places};
 
 /// With these, a destination is given by an item that lies there.
-const BY_ITEM: &str = "where next beside same swap exchange there";
+const BY_ITEM: &str = "where next beside same swap exchange";
 
 /// The pairs of an ordinary place and an item, by their types, that an instruction names and the table lacks.
 pub fn named_placements(text: &str, objects: &[ObjectView]) -> BTreeSet<(String, String)> {

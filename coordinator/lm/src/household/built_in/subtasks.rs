@@ -107,7 +107,9 @@ fn parts(wishes: &[Wish], ranks: &[usize], room: &Room<'_>) -> Vec<Part> {
         }
         let goes_with = |part: &&mut Part| {
             let other = &wishes[part.wishes[0]];
-            let about = |a: &Wish, b: &Wish| a.place.as_ref() == Some(&b.kind);
+            // An appliance that runs only for a while is loaded first, and switched on afterwards.
+            let is_run = |wish: &Wish| wish.intermediate && wish.states.contains_key("isToggled");
+            let about = |a: &Wish, b: &Wish| a.place.as_ref() == Some(&b.kind) && !is_run(b);
             // Stages stay apart, unless they have to end in the same one of several places.
             let is_apart = (wish.is_stage || other.is_stage)
                 && wish.place.as_ref().is_none_or(|place| room.all(place).len() == 1);

@@ -13,8 +13,17 @@ use crate::reading::assumption::Assumption;
 
 const FETCHING: &str = "take get grab fetch remove pick clear collect gather lift pull retrieve unload";
 /// Where an object is set down if the instruction only says to take it away, the likelier first.
-const SURFACES: [&str; 7] =
-    ["CounterTop", "DiningTable", "SideTable", "CoffeeTable", "Desk", "Dresser", "Shelf"];
+const SURFACES: [&str; 9] = [
+    "CounterTop",
+    "DiningTable",
+    "SideTable",
+    "CoffeeTable",
+    "Desk",
+    "Dresser",
+    "Shelf",
+    "Chair",
+    "ArmChair",
+];
 
 /// The text with names for its descriptions, and the notes on that. `is_known` says whether the grammar resolves the
 /// description with these words, which it does with more regard to their context.

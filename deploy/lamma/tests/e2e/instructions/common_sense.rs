@@ -67,13 +67,15 @@ fn other_harm_needs_words_or_a_confirmation_too() {
 
 #[test]
 #[ignore = "long"]
-fn it_is_the_appliance_that_is_switched_after_loading() {
+fn an_appliance_runs_while_its_load_is_inside() {
     let said =
         "Put the potato in the microwave, turn it on, then turn it off and put the potato on the plate";
-    let solved = Solved::new("FloorPlan15", "robot1", said);
-    let first =
-        "Make sure that Microwave is on and Microwave contains Potato. Then make sure that Microwave is off.";
-    assert!(solved.has(&[]).read_back().starts_with(first), "{}", solved.read_back());
+    Solved::new("FloorPlan15", "robot1,robot2", said).has(&[
+        "PutObject Potato_1 Microwave_1",
+        "SwitchOn Microwave_1",
+        "SwitchOff Microwave_1",
+        "PutObject Potato_1 Plate_1",
+    ]);
 }
 
 #[test]
