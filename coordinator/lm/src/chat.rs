@@ -299,7 +299,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             Answer::Clarify(question) => question.not_understood.extend(self.client.take_notes()),
         }
         self.stand_in = supplement.is_completed_by_grammar.then_some(StandIn::Restriction);
-        Ok((answer, supplement))
+        Ok((answer, Supplement { is_scored: self.is_scored(), ..supplement }))
     }
 
     fn interpret(

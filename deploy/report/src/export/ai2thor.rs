@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
+use lamma_domains::internal::is_unlisted_place;
 use lamma_domains::scene;
 use lamma_team::text::plain;
 
@@ -54,6 +55,22 @@ fn call(step: &Deed) -> Option<(&str, &[String])> {
         action => (action, step.args.as_slice()),
     };
     Some((action, if action == "PickupObject" { args.get(..1).unwrap_or(args) } else { args }))
+}
+
+/// Refuses a household's plan that puts an item where only its instruction, and not AI2-THOR, allows it.
+pub fn check(course: &Course) -> Result<(), String> {
+    let kind = |name: &String| name.rsplit_once('_').map_or(name.clone(), |(kind, _)| kind.to_owned());
+    for step in &course.steps {
+        if let Some(("PutObject", [item, place])) = call(step)
+            && is_unlisted_place(&kind(place), &kind(item))
+        {
+            return Err(format!(
+                "this run puts {item} in or on {place}, which AI2-THOR's placement table does not allow: \
+                 run the instruction with another place, or export to another format"
+            ));
+        }
+    }
+    Ok(())
 }
 
 fn write(out: &mut String, course: &Course) -> std::fmt::Result {

@@ -95,7 +95,11 @@ pub fn export(folder: &Path, to: ExportTo) -> Result<Vec<Export>, Failure> {
             one("run.mcap", recording)
         }
         ExportTo::Dot => one("plan.dot", dot::graph(&course(lines)?)),
-        ExportTo::Ai2thor => one("plan.py", ai2thor::module(&course(lines)?)),
+        ExportTo::Ai2thor => {
+            let course = course(lines)?;
+            ai2thor::check(&course).map_err(Failure::bad_input)?;
+            one("plan.py", ai2thor::module(&course))
+        }
         ExportTo::Bt => {
             let course = course(lines)?;
             behaviour_tree::check(&course).map_err(Failure::bad_input)?;

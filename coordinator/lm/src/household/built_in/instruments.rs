@@ -23,6 +23,12 @@ pub fn choices(wish: &Wish) -> impl Iterator<Item = &'static [&'static str]> {
     heats.then_some(HEATERS).into_iter().chain(wish.states.contains_key("isSliced").then_some(KNIVES))
 }
 
+/// Whether a type is among those instruments, or is cookware that takes the wish's object.
+pub fn can_serve(tool: &str, wish: &Wish, room: &Room<'_>) -> bool {
+    choices(wish).any(|class| class.contains(&heater_of(tool)))
+        && (!COOKWARE.contains(&tool) || room.accepts(tool, &wish.kind))
+}
+
 /// Gives each instrument that the text names to the wishes that it is named for.
 pub fn find(reading: &mut Reading, text: &str, room: &Room<'_>) {
     for noun in nouns(text).iter().filter(|_| !reading.hint) {

@@ -241,8 +241,7 @@ impl Fact {
                 let mut wish = wish(thing, states_of(&state), None)?;
                 let tool = self.using.as_ref().map(known).transpose()?;
                 facts.instruments.extend(tool.clone());
-                wish.tool = tool
-                    .filter(|tool| instruments::choices(&wish).any(|all| all.contains(&room.kind_of(tool))));
+                wish.tool = tool.filter(|tool| instruments::can_serve(room.kind_of(tool), &wish, room));
                 reading.wishes.push(wish);
             }
             [None, None, None, None, Some(verb), Some(thing)] => {

@@ -20,6 +20,17 @@ fn a_situation_of_the_users_lexicon_succeeds_if_it_holds_already() {
 
 #[test]
 #[ignore = "long"]
+fn the_cookware_that_a_chat_model_names_is_used() {
+    for (instruction, cookware) in [("Fry the potato", "Pan"), ("Cook the potato", "Pot")] {
+        let goals = json!([{"goal": "Potato cooked", "using": cookware}]);
+        let solved = Solved::by_chat_model("FloorPlan27", instruction, goals, QUICK);
+        solved.has(&[&format!("PutObject Potato_1 {cookware}_1")]);
+        assert!(!solved.objects("SwitchOn").contains(&"Microwave_1"), "{:#?}", solved.steps);
+    }
+}
+
+#[test]
+#[ignore = "long"]
 fn a_chat_models_answer_gets_its_appliance_and_its_water() {
     for (instruction, goals, vessel) in [
         ("Boil the potato", json!(["Potato cooked"]), "Pot_1"),

@@ -80,6 +80,11 @@ fn a_named_place_is_allowed_with_a_note() {
     let (code, result) = json(&output(&folder, &run));
     assert_eq!(code, 0, "{result}");
     assert!(result["understood"]["assumptions"].to_string().contains("placement table"), "{result}");
+    let export = output(&folder, &["export", "--to=ai2thor"]);
+    assert!(
+        !export.status.success() && String::from_utf8_lossy(&export.stderr).contains("placement table"),
+        "{export:?}"
+    );
 }
 
 #[test]
