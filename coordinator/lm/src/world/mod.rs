@@ -11,6 +11,7 @@ pub(crate) mod extent;
 pub(crate) mod forbidden;
 mod lexicon;
 pub(crate) mod meaning;
+pub(crate) mod same_robot;
 mod sequence;
 mod stem;
 mod vocabulary;

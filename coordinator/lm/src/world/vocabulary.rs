@@ -210,6 +210,11 @@ impl Vocabulary {
         self.roles.is_position(predicate)
     }
 
+    /// Whether robots travel by an action.
+    pub(super) fn is_move(&self, action: &Name) -> bool {
+        self.roles.moves().contains(action)
+    }
+
     /// Whether a robot's next fact of a predicate replaces its last, as with its place or its heading.
     pub(super) fn is_robots_value(&self, predicate: &Name) -> bool {
         self.roles.entries_of(predicate).any(|it| matches!(it.role, Role::Position | Role::RobotState))

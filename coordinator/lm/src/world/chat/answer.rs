@@ -35,6 +35,8 @@ use crate::world::dialogue::Ranked;
 use crate::world::effects::{Literal, is_feasible, is_static, literals};
 use crate::world::forbidden::{Forbidden, against_effects, against_robots, for_robots};
 use crate::world::meaning::{Draft, MOST_GOALS, Meaning, Wanted};
+use crate::world::same_robot::Robots;
+use crate::world::words::words;
 
 /// The most leaves that a condition may have once its quantifiers are written out.
 const MOST_LEAVES: usize = 64 * MOST_GOALS;
@@ -372,10 +374,22 @@ impl Prompt<'_> {
             return Err(errors);
         }
         let mut checked = self.conclude(draft, &answer, probabilities, trust);
+        match &mut checked.answer {
+            Ranked::Understood(meaning) => self.assign_robots(meaning),
+            Ranked::Clarify(_, readings) => readings.iter_mut().for_each(|it| self.assign_robots(it)),
+        }
         if matches!(checked.answer, Ranked::Understood(_)) {
             checked.doubts.extend(self.full_list(text));
         }
         Ok(checked)
+    }
+
+    /// Says which robots the clauses are about that only tell where to go, whatever the model has guessed.
+    fn assign_robots(&self, meaning: &mut Meaning) {
+        let said = words(self.request.instruction);
+        let is_parallel = said.iter().any(|word| word.is("meanwhile meantime while simultaneously parallel"));
+        let robots = Robots { vocabulary: self.request.vocabulary, facts: self.request.facts };
+        robots.assign(&mut meaning.steps, &|robot| self.named.objects.contains(robot), &|_| !is_parallel);
     }
 
     fn conclude(

@@ -17,6 +17,7 @@ use crate::world::dialogue::reader::understood;
 use crate::world::effects::literals;
 use crate::world::extent::Extent;
 use crate::world::forbidden::against_effects;
+use crate::world::same_robot::{Follows, Robots};
 use crate::world::sequence::{order_by_object, waits_for};
 use crate::world::{Forbidden, Meaning, Step, Vocabulary, WorldRequest};
 
@@ -192,7 +193,11 @@ impl<'a> SecondReader<'a> {
 
     /// The ways to meet a goal that leaves a choice.
     fn cases(&self, goal: &Condition) -> Vec<Condition> {
-        let objects = &self.request.vocabulary.objects;
+        let (vocabulary, facts) = (self.request.vocabulary, self.request.facts);
+        let objects = &vocabulary.objects;
+        if let Some(trip) = Follows::of(goal).and_then(|_| Robots { vocabulary, facts }.trip(goal)) {
+            return trip.into_values().flatten().map(Condition::Atom).collect();
+        }
         let cases = match goal {
             Condition::Exists(variables, body) if objects.size(goal) <= MOST_CASES => {
                 objects.instances(variables, body)

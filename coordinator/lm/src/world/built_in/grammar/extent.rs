@@ -16,6 +16,7 @@ use crate::world::effects::{is_feasible, is_only_added, literals};
 use crate::world::extent::{Extent, Stay, Times};
 use crate::world::forbidden::{Forbidden, against_effects};
 use crate::world::meaning::{Meaning, Step, WorldRequest};
+use crate::world::same_robot::Robots;
 use crate::world::words::{Word, words};
 
 /// In an instruction with a patrol, these words begin a further clause.
@@ -371,8 +372,14 @@ impl Reading<'_> {
     /// Whether the goals themselves go through these steps so many times.
     fn is_written_out(&self, own: &[usize], times: usize) -> bool {
         let steps = &self.meaning.steps;
+        // The later visits of a route are for the robot that has made the first, and so are written otherwise.
+        let robots = Robots { vocabulary: self.request.vocabulary, facts: self.request.facts };
+        let trips = Vec::from_iter(steps.iter().map(|step| robots.trip(&step.goal)));
         let recurs = |at: &usize| {
-            let same = || steps.iter().filter(|step| step.goal == steps[*at].goal);
+            let is_same = |other: &usize| {
+                steps[*other].goal == steps[*at].goal || trips[*at].is_some() && trips[*other] == trips[*at]
+            };
+            let same = || (0..steps.len()).filter(is_same).map(|other| &steps[other]);
             same().count() >= times && same().filter(|step| !step.lasting).count() + 1 >= times
         };
         times == 1 || !own.is_empty() && own.iter().all(recurs)

@@ -45,6 +45,14 @@ impl World<'_> {
             if ["fragment", "again", "same"].iter().any(|mark| act.has(mark)) {
                 act = self.completed(act, &scope)?;
             }
+            // "Send the same drone to the hall" only says where to go, and so may "have the same robot …".
+            let is_same =
+                |it: &Argument| it.role == "arg" && it.group.has("identical") && self.is_robots(&it.group);
+            if act.only_moves() && act.arguments.len() > 1 && is_same(&act.arguments[0]) {
+                act.arguments.remove(0);
+            }
+            let is_same_robot =
+                act.agent.take_if(|agent| agent.has("identical") && agent.objects.len() > 1).is_some();
             if act.agent.is_none() && !act.has("state") {
                 act.agent.clone_from(&scope.agent);
             }
@@ -64,6 +72,12 @@ impl World<'_> {
             }
             let mut effects = self.effects(act.clone(), &scope)?;
             effects.cost += act.cost;
+            let is_known = act.sole_robot().is_some()
+                || act.has("moves_itself")
+                || act.arguments.iter().all(|it| it.role == "to");
+            if is_same_robot && !is_known {
+                effects.doubts.push("another robot might do it: name the robot".to_owned());
+            }
             // Among the objects of a move, `instances` has already handled "the nearest".
             let is_moved = |it: &Argument| {
                 ["arg", "to", "via"].contains(&it.role) || it.role == "in" && act.only_moves()
@@ -149,6 +163,11 @@ impl World<'_> {
     fn journey(&self, mut act: Act, scope: &Scope) -> Result<Effects, Unread> {
         let mut found = Effects::default();
         let is_return = act.has("back") && act.words.is_empty();
+        // "Bring the keg to the hall and come back" leaves the keg there.
+        let follows_work = scope.referents.first().is_some_and(|it| !self.is_robots(it));
+        if is_return && act.has("homeward") && follows_work && !self.vocabulary.is_household() {
+            return self.homeward(&act, scope);
+        }
         let mut stops = Vec::from_iter(std::iter::from_fn(|| act.take("via")));
         if act.only_moves() && act.arguments.iter().all(|it| it.role == "arg" && self.is_robots(&it.group)) {
             // "Go through the hall" visits it.
@@ -216,6 +235,36 @@ impl World<'_> {
             found.absorb(leg(Group::of(vec![object.clone()]), Group::of(vec![home.clone()]))?, stage);
         }
         found.referents = referents;
+        Ok(found)
+    }
+
+    /// The goal that the addressed robot, or else the one that has done the work, is back where it stands now.
+    fn homeward(&self, act: &Act, scope: &Scope) -> Result<Effects, Unread> {
+        let robots = act.agent.as_ref().map_or_else(|| self.robots(), |agent| agent.objects.clone());
+        let mut found = Effects::default();
+        for robot in &robots {
+            let home = self.containers(robot).into_iter().next();
+            let home = home.ok_or_else(|| format!("the location of {robot} is unknown"))?;
+            if !self.moves_of(robot, scope).is_empty() && robots.len() == 1 {
+                found.doubts.push(OUTDATED.to_owned());
+            }
+            let arguments = [("arg", robot), ("to", home)]
+                .map(|(role, it)| Argument { role, group: Group::of(vec![it.clone()]) });
+            found
+                .goals
+                .extend(self.work(&Act { arguments: arguments.into(), ..Act::default() }, scope)?.goals);
+        }
+        let is_for_each = act.agent.as_ref().is_some_and(|agent| agent.count == Count::All);
+        if found.goals.len() > 1 && !is_for_each {
+            let condition = Condition::Or(found.goals.drain(..).map(|goal| goal.condition).collect());
+            found.goals.push(Goal {
+                condition,
+                robots: Vec::new(),
+                stage: 0,
+                is_described: false,
+                choices: Vec::new(),
+            });
+        }
         Ok(found)
     }
 

@@ -200,6 +200,14 @@ impl<'a> Linker<'a> {
         };
         let best = effects().filter(covers).map(rank).min()?;
         let chosen = effects().filter(covers).filter(|literal| rank(literal) == best);
+        // That a repair uses up the fuse in the robot's hand does not make "repair the fuse" ask for an empty hand.
+        let lets_go = frame.words.first().is_some_and(|verb| verb.is_a("move") || verb.is("release"));
+        let is_used_up = |(atom, set): &(Atom, bool)| {
+            !set && !is_named(atom, false) && actor.is_some_and(|actor| uses(atom, &actor))
+        };
+        if frame.is_action && !undoes && !lets_go && chosen.clone().all(is_used_up) {
+            return None;
+        }
         Some((chosen.map(|(atom, set)| (atom, *set == fit.wanted)).collect(), best.2))
     }
 

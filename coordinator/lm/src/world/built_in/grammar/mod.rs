@@ -68,12 +68,13 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 
 use crate::reading::answer::{Clarification, too_long};
-use crate::world::meaning::{Draft, Interpretation, MOST_READINGS, Meaning, WorldRequest};
+use crate::world::meaning::{Draft, Interpretation, MOST_READINGS, Meaning, Step, WorldRequest};
+use crate::world::same_robot::{Robots, says_same};
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::unread_sign;
 use chart::Edge;
 use discourse::Walk;
-use mission::{Doubt, Mission};
+use mission::{Clause, Doubt, Mission};
 pub use read_back::read_back;
 pub use samples::samples;
 use sentence::{MOST_WORDS, Sentence, Slip};
@@ -165,9 +166,13 @@ impl<'a> Parsed<'a> {
         let forbidding = mission.clauses.iter().filter(|it| it.restricts() && !it.is_work() && !it.is_void);
         let prohibitions = forbidding.map(|it| it.text.clone()).collect();
         mission.doubts.extend(ambiguities::doubts(&mission.clauses, self.world));
+        let (clauses, is_unordered) = (mission.clauses.clone(), mission.is_unordered);
         let (mut draft, doubts) = mission.draft(self.world);
         if self.world.vocabulary.domain.types.is_empty() {
             draft.meaning.steps.iter_mut().for_each(|step| sorts::untyped(&mut step.goal));
+        }
+        if !self.world.vocabulary.is_household() {
+            self.world.assign_robots(&mut draft.meaning, &clauses, is_unordered);
         }
         let is_no_command = is_no_command || doubts.iter().any(|it| it.is_no_command);
         Reading { draft, doubts, is_no_command, is_open, parts, arbitrary, prohibitions }
@@ -233,6 +238,17 @@ impl<'a> Parsed<'a> {
 }
 
 impl World<'_> {
+    /// Says which robots the clauses are about that only tell where to go.
+    fn assign_robots(&self, meaning: &mut Meaning, clauses: &[Clause], is_unordered: bool) {
+        // A numbered goal states its own order.
+        let apart = clauses.iter().filter(|clause| clause.has("meanwhile") || clause.has("exact"));
+        let apart = BTreeSet::from_iter(apart.map(|clause| &*clause.text));
+        let may_order = |step: &Step| !is_unordered && !apart.contains(&*step.text) || says_same(&step.text);
+        let is_sample = |robot: &Name| meaning.assumptions.contains(&choices::taken_note(robot.as_str()));
+        let robots = Robots { vocabulary: self.vocabulary, facts: self.facts };
+        robots.assign(&mut meaning.steps, &|robot| !is_sample(robot), &may_order);
+    }
+
     /// The meaning of a text, if nothing in it is in doubt.
     fn sure(&self, text: &str) -> Option<Meaning> {
         let Reading { draft, doubts, .. } = Parsed::new(self, text).reading(0);

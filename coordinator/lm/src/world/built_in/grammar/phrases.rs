@@ -50,8 +50,19 @@ impl World<'_> {
             return Err(NEAREST.into());
         }
         let mut group = self.head(phrase, scope)?;
-        let marks =
-            ["none", "different", "exactly", "only", "bare", "own", "other", "thing", "every", "nearest"];
+        let marks = [
+            "none",
+            "different",
+            "exactly",
+            "only",
+            "bare",
+            "own",
+            "other",
+            "thing",
+            "every",
+            "nearest",
+            "identical",
+        ];
         group.marks.extend(marks.into_iter().filter(|mark| phrase.has(mark)));
         self.quantify(&mut group, phrase)?;
         if phrase.has("nearest") {

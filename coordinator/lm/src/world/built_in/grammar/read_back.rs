@@ -19,6 +19,7 @@ use super::{is_same, sorts};
 use crate::world::effects::literals;
 use crate::world::forbidden::{Forbidden, against_robots};
 use crate::world::meaning::{Meaning, Step};
+use crate::world::same_robot::{Follows, Robots};
 use crate::world::sequence::order_by_object;
 use crate::world::vocabulary::Vocabulary;
 use crate::world::words::{Word, words};
@@ -216,13 +217,42 @@ impl World<'_> {
         wording(&trees[at]).unwrap_or_else(|| step.goal.to_string())
     }
 
+    /// A trip of the robot that has done the work before it. On a route, it is clear that the robot stays the same.
+    fn follower_in_words(&self, step: &Step, is_route: bool) -> Option<String> {
+        Follows::of(&step.goal)?;
+        let robots = Robots { vocabulary: self.vocabulary, facts: self.facts };
+        let trip = robots.trip(&step.goal)?;
+        let place =
+            constants(&trip.values().next()?.first()?.args).into_iter().find(|it| !self.is_robot(it))?;
+        let going = |verb: &str| vec![leaf("verb", verb), self.name("to", place)];
+        let same = vec![Node::mark("identical"), self.name("to", place), leaf("implied", "go")];
+        let mut trees = if is_route { vec![going("go")] } else { vec![same] };
+        let moves = self.frames.iter().filter(|it| it.is_action && self.vocabulary.is_move(&it.name));
+        trees.extend(moves.filter_map(|frame| Some(going(&frame.words.first()?.text))));
+        let is_exact = |text: &String| {
+            self.sure(text).is_some_and(
+                |it| matches!(&it.steps[..], [only] if robots.trip(&only.goal).as_ref() == Some(&trip)),
+            )
+        };
+        let worded = trees.iter().filter_map(|tree| clause(&self.with_terms(tree, step))).find(is_exact);
+        let is_at_start = |atom: &Atom| self.holds(&Condition::Atom(atom.clone()));
+        let is_return =
+            trip.len() == self.vocabulary.robots.len() && trip.values().flatten().all(is_at_start);
+        let back = || clause(&self.with_terms(&[Node::mark("back"), Node::mark("homeward")], step));
+        worded.or_else(|| back().filter(|_| is_return))
+    }
+
     fn steps_in_words(&self, steps: &[Step]) -> Vec<String> {
         let mut chosen = BTreeMap::new();
         let is_route = steps.iter().any(|step| !step.lasting && self.is_visit(&step.goal));
         let texts = Vec::from_iter(steps.iter().map(|step| {
             // In a short mission each goal is checked.
             chosen.retain(|_, _| steps.len() > MOST_UNNUMBERED);
-            self.step_in_words(step, is_route, &mut chosen)
+            let follows_visit = step.after.last().is_some_and(|&last| self.is_visit(&steps[last].goal));
+            // After other goals, "go to" would be about the robot that has reached them.
+            let is_route = is_route && std::ptr::eq(step, &steps[0]);
+            self.follower_in_words(step, follows_visit)
+                .unwrap_or_else(|| self.step_in_words(step, is_route, &mut chosen))
         }));
         let has_order = steps.iter().any(|step| !step.after.is_empty() || !step.lasting);
         // Commands about one object would be read as a sequence.
