@@ -120,7 +120,7 @@ impl Plans {
         let Plans { team, merger, packages, goal } = self;
         let goal = model.interpreter.ground_condition(goal).map_err(|e| e.to_string())?;
         let orderings = asked_order(&model.interpreter, merger, packages)?;
-        let demands = Demands { goal: &goal, orderings: &orderings, relied_on: &[] };
+        let demands = Demands { goal: &goal, orderings: &orderings, milestones: &[] };
         let order = order(model, &merger.initial, &merger.steps, &demands).map_err(|e| e.to_string())?;
         let ends = merger.packages.iter().map(|merged| {
             let spec = &packages[merged.package];

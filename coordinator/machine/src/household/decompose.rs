@@ -246,6 +246,7 @@ fn candidate(
     for subgoal in &mut mission.subgoals {
         subgoal.meant_for = subgoal.advice.iter().filter(|robot| named.contains(robot)).cloned().collect();
     }
+    super::same_robot::link_trips(&mut mission.subgoals, &request.instruction);
     mission.bans.extend(further_bans(world, supplement, &mission.subgoals));
     keep_states(&mut mission, supplement, facts);
     let (read_back, implied_bans) = read_back(world, decomposition, &mission, &supplement.instruments);

@@ -7,6 +7,7 @@ mod needs;
 mod read_back;
 mod restrictions;
 mod rinsing;
+mod same_robot;
 mod switches;
 pub mod team;
 mod unseen;

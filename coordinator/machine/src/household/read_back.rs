@@ -7,6 +7,7 @@ use lamma_domains::world::WorldSetup;
 use lamma_lm::internal::Instrument;
 use lamma_lm::{Decomposition, Subtask};
 use lamma_planning::mission::bans::{Ban, in_words};
+use lamma_planning::mission::same_robot::is_open;
 use lamma_planning::mission::understand::MissionSpec;
 
 use super::grounding::bans;
@@ -39,6 +40,7 @@ pub(super) fn read_back(
             }
         };
         let who = match &subgoal.meant_for[..] {
+            [] if is_open(subgoal) => "have the same robot ".to_owned(),
             [] => String::new(),
             robots => format!("have {} ", robots.join(" and ")),
         };

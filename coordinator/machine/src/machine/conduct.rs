@@ -4,10 +4,10 @@
 use std::sync::Arc;
 
 use lamma_planning::auction::Request;
-use lamma_planning::conduct::Conduct;
 use lamma_planning::conduct::ledger::{Ledger, Surroundings};
 use lamma_planning::conduct::on_request::unrequested;
 use lamma_planning::conduct::restore::{Asked, Restore};
+use lamma_planning::conduct::{Conduct, Roles};
 use lamma_planning::mission::Mission;
 use lamma_planning::mission::result::{OutcomeKind, TidyResult};
 use lamma_planning::mission::understand::Subgoal;
@@ -23,6 +23,8 @@ const ENDED: &str = "the run ended before it was restored";
 #[derive(Debug, Default)]
 pub(crate) struct Care {
     pub conduct: Arc<Conduct>,
+    /// They tell which argument of a `[restore]` literal is the load. Empty if nothing is restored.
+    roles: Roles,
     /// Whether a PDDL goal is taken literally by default.
     has_literal_goals: bool,
 }
@@ -33,7 +35,9 @@ impl Coordinator {
     #[doc(hidden)]
     #[must_use]
     pub fn with_conduct(self, conduct: Conduct, has_literal_goals: bool) -> Self {
-        Coordinator { care: Care { conduct: Arc::new(conduct), has_literal_goals }, ..self }
+        let roles =
+            if conduct.restore.is_empty() { Roles::default() } else { Roles::of(&self.config.team.domain) };
+        Coordinator { care: Care { conduct: Arc::new(conduct), roles, has_literal_goals }, ..self }
     }
 
     /// Whether the team tidies up after a mission. `wish` is what the mission itself says.
@@ -65,6 +69,7 @@ impl Coordinator {
         Surroundings {
             conduct: &self.care.conduct,
             domain: &self.config.team.domain,
+            roles: &self.care.roles,
             interpreter: &self.interpreter,
             facts: self.fleet.view.last_known_facts(),
             unknown: self.fleet.view.unknown(),
@@ -88,7 +93,7 @@ impl Coordinator {
             let mut ledger = self.mission.ledger.clone();
             // The request may have only the open ones of the goals that have arrived.
             let reached = self.known_subgoals().filter(|it| self.would_reach(&request.state, &it.goal));
-            ledger.forget(&Asked::in_state(reached, &self.interpreter, &request.state));
+            ledger.forget(&self.care.roles, &Asked::in_state(reached, &self.interpreter, &request.state));
             let (conduct, owed) = (self.care.conduct.clone(), ledger.found().clone());
             request.restore = Some(Restore { conduct, owed, ..Restore::default() });
         }
@@ -112,7 +117,7 @@ impl Coordinator {
     fn tidy_result(&self) -> Option<TidyResult> {
         let state = self.is_tidy_run().then(|| self.final_state())?;
         let mut ledger = self.mission.ledger.clone();
-        ledger.forget(&Asked::in_state(self.known_subgoals(), &self.interpreter, &state));
+        ledger.forget(&self.care.roles, &Asked::in_state(self.known_subgoals(), &self.interpreter, &state));
         Some(ledger.report(self.surroundings(), &state, ENDED))
     }
 

@@ -18,6 +18,7 @@ mod drive;
 mod given;
 mod loss;
 mod memory;
+mod milestones;
 mod objects;
 mod options;
 pub mod phase;

@@ -85,7 +85,6 @@ impl Coordinator {
         for step in running.iter().filter(|step| step.epoch == epoch && step.is_open) {
             begun[step.agent.index()] = begun[step.agent.index()].max(step.step.next());
         }
-        self.note_reached_on_the_way(plan, &begun);
         let listed =
             BTreeSet::from_iter(running.iter().map(RunningStep::id).chain(setbacks.iter().map(Setback::id)));
         let (jobs, base) = (plan.jobs(), self.mission.plan_start);
@@ -115,12 +114,11 @@ impl Coordinator {
         begun
     }
 
-    /// A step that counted as done was aborted: what it was to reach is open again, and it is the first to be kept.
+    /// A step that counted as done was aborted, and is the first to be kept.
     fn take_back(&mut self, setback: &Setback, work: &mut Work) {
         work.result = None;
         work.is_cut_short = setback.refusal.cause != Cause::Failed;
         let Some(step) = work.kept.take() else { return };
-        self.mission.reached_on_the_way.retain(|subgoal| !step.subgoals.contains(subgoal));
         if matches!(self.options.recovery, Recovery::Repair | Recovery::Retry) {
             let kept = &mut self.mission.kept;
             let next = kept.iter().find(|other| other.member == step.member);

@@ -17,6 +17,7 @@ use lamma_protocol::timing::Time;
 use lamma_protocol::{Epoch, Tick};
 use serde::{Deserialize, Serialize};
 
+use super::milestones::Watch;
 use super::stopwatch::Stopwatch;
 use crate::baselines::written::Written;
 
@@ -112,6 +113,8 @@ pub(crate) struct MissionState {
     pub protected: BTreeSet<usize>,
     /// Intermediate sub-goals that have been reached.
     pub reached_on_the_way: BTreeSet<usize>,
+    #[serde(default, skip_serializing_if = "Watch::is_empty")]
+    pub watch: Watch,
     /// What is left of the last plan, until there is a new one.
     #[serde(default)]
     pub kept: Vec<KeptStep>,
@@ -190,6 +193,7 @@ impl MissionState {
             protected: BTreeSet::new(),
             carried: Carried::default(),
             reached_on_the_way: BTreeSet::new(),
+            watch: Watch::default(),
             kept: Vec::new(),
             left_out: Vec::new(),
             has_deferred: false,

@@ -8,6 +8,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Effect, GroundAtom};
 use lamma_planner::{GroundAct, GroundCondition, Interpreter, Literal, WorldState};
 use lamma_protocol::message::Act;
+use lamma_roles::Roles;
 use lamma_structure::requirements;
 use lamma_world::internal::Conduct;
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,7 @@ use crate::mission::text;
 pub struct Surroundings<'a> {
     pub conduct: &'a Conduct,
     pub domain: &'a Domain,
+    pub roles: &'a Roles,
     pub interpreter: &'a Interpreter,
     pub facts: &'a BTreeSet<GroundAtom>,
     /// The hidden facts that nobody has seen.
@@ -75,14 +77,14 @@ impl Ledger {
 
     fn insert(&mut self, world: Surroundings<'_>, literal: Literal) {
         let has_moved = |other: &Literal| self.undone.contains(other) || !holds(other, world.facts);
-        if !self.found.iter().any(|other| are_rivals(other, &literal) && has_moved(other)) {
+        if !self.found.iter().any(|other| are_rivals(world.roles, other, &literal) && has_moved(other)) {
             self.found.insert(literal);
         }
     }
 
     /// Drops the literals about which a goal has decided.
-    pub fn forget(&mut self, asked: &Asked) {
-        self.found.retain(|literal| !asked.overrides(literal));
+    pub fn forget(&mut self, roles: &Roles, asked: &Asked) {
+        self.found.retain(|literal| !asked.overrides(roles, literal));
     }
 
     /// Notes what the newest plan cannot restore.
@@ -189,7 +191,9 @@ mod tests {
         let facts = |state: &&[&str]| state.iter().map(|fact| parse_ground_atom(fact).unwrap()).collect();
         let states: Vec<BTreeSet<GroundAtom>> = states.iter().map(facts).collect();
         let unknown = &BTreeSet::new();
-        let world = |at: usize| Surroundings { conduct, domain, interpreter, facts: &states[at], unknown };
+        let roles = &Roles::of(domain);
+        let world =
+            |at: usize| Surroundings { conduct, domain, roles, interpreter, facts: &states[at], unknown };
         let mut ledger = Ledger::default();
         for (at, (action, args)) in steps.iter().enumerate() {
             ledger.expect(world(at), &Act::new(*action, *args));

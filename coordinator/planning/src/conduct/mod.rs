@@ -7,4 +7,5 @@ pub mod ledger;
 pub mod on_request;
 pub mod restore;
 
+pub use lamma_roles::Roles;
 pub use lamma_world::internal::Conduct;

@@ -7,6 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Domain, GroundAtom, Term};
 use lamma_pddl::internal::substitute;
 use lamma_planner::{Interpreter, Literal, WorldState};
+use lamma_roles::{Role, Roles};
 use lamma_structure::fillers;
 use lamma_world::internal::{Conduct, RestoreRule};
 
@@ -42,10 +43,16 @@ pub fn holds(literal: &Literal, facts: &BTreeSet<GroundAtom>) -> bool {
     facts.contains(&literal.atom) == literal.holds
 }
 
+/// The object that a fact is about, such as the load whose place it gives. Without a role, that is its first argument.
+pub(crate) fn subject<'f>(roles: &Roles, fact: &'f GroundAtom) -> Option<&'f Name> {
+    let other = || roles.entries_of(&fact.predicate).next().map(|entry| entry.subject);
+    fact.args.get(roles.subject(&fact.predicate, &Role::Lying).or_else(other).unwrap_or(0))
+}
+
 /// Whether two facts put one object into different places. Only the place where it was found is restored.
-pub(crate) fn are_rivals(one: &Literal, other: &Literal) -> bool {
+pub(crate) fn are_rivals(roles: &Roles, one: &Literal, other: &Literal) -> bool {
     let (a, b) = (&one.atom, &other.atom);
-    one.holds && other.holds && a != b && a.predicate == b.predicate && a.args.first() == b.args.first()
+    one.holds && other.holds && a != b && a.predicate == b.predicate && subject(roles, a) == subject(roles, b)
 }
 
 fn rules_for<'a>(conduct: &'a Conduct, literal: &'a Literal) -> impl Iterator<Item = &'a RestoreRule> {
@@ -143,8 +150,8 @@ impl Asked {
     }
 
     /// Whether the goal decides about a literal: it names the fact, or the object whose place the literal gives.
-    pub fn overrides(&self, literal: &Literal) -> bool {
-        let subject = literal.atom.args.first().filter(|_| literal.holds && literal.atom.args.len() > 1);
+    pub fn overrides(&self, roles: &Roles, literal: &Literal) -> bool {
+        let subject = subject(roles, &literal.atom).filter(|_| literal.holds && literal.atom.args.len() > 1);
         let decides = |asked: &Literal| {
             asked.atom == literal.atom || subject.is_some_and(|subject| asked.atom.args.contains(subject))
         };

@@ -15,6 +15,7 @@ mod preferences;
 pub mod reading;
 pub mod released;
 pub mod result;
+pub mod same_robot;
 mod stand_ins;
 pub mod text;
 pub mod understand;

@@ -10,7 +10,7 @@ use super::eliminate::without_needless_steps;
 use super::model::Model;
 use super::task::DecomposedTask;
 use super::team_plan::TimedStep;
-use crate::conduct::restore::holds;
+use crate::conduct::restore::{holds, subject};
 use crate::mission::deadlines::late_under;
 
 /// A plan may grow by one unit of time if that saves more than this many units of waiting and of work.
@@ -146,7 +146,8 @@ impl<'a> Advance<'a> {
             // A door is needed as long as work names it. An object is also named when it is only put aside.
             let uses = !literal.holds
                 && !model.is_move(&action.act)
-                && literal.atom.args.first().is_some_and(|subject| action.act.args.contains(subject));
+                && subject(&model.roles, &literal.atom)
+                    .is_some_and(|subject| action.act.args.contains(subject));
             match (held, holds(literal, &state.facts)) {
                 (false, true) => found = Some((first, at)),
                 (_, false) if held || uses => first = at + 1,
@@ -167,7 +168,7 @@ impl<'a> Advance<'a> {
 
     /// Whether a step does to the literal's object what the restoring step does, perhaps somewhere else.
     fn is_like(&self, act: &GroundAct) -> bool {
-        let subject = self.literal.atom.args.first();
+        let subject = subject(&self.task.model.roles, &self.literal.atom);
         act.action == self.act().action && subject.is_some_and(|subject| act.args.contains(subject))
     }
 

@@ -48,20 +48,18 @@ struct Support<'a> {
 }
 
 impl<'a> Explanation<'a> {
-    /// `relied_on` has steps with what must hold before them beyond their preconditions.
     pub fn new(
         model: &'a Model,
         start: &'a WorldState,
         steps: &'a [TeamStep],
         goal: &'a GroundCondition,
-        relied_on: &'a [(usize, Literal)],
     ) -> Result<Self, Violation> {
         let mut explanation = Explanation {
             model,
             start,
             steps,
             changes: BTreeMap::new(),
-            open: relied_on.iter().map(|(at, literal)| (*at, (&literal.atom, literal.holds))).collect(),
+            open: Vec::new(),
             durations: Vec::with_capacity(steps.len()),
             threats: BTreeMap::new(),
             links: BTreeMap::new(),

@@ -58,7 +58,7 @@ fn classical(
         model.interpreter.apply(&mut state, &step.action).map_err(|violation| violation.to_string())?;
     }
     let trace = task.trace(&steps, &state).ok_or("the goal does not hold at the end of the plan")?;
-    let demands = Demands { goal: &task.final_goal().ground, orderings, relied_on: &trace.relied_on };
+    let demands = Demands { goal: &task.final_goal().ground, orderings, milestones: &trace.milestones };
     let order = order(model, &model.start, &on_channels(task, &steps), &demands);
     let schedule = team_plan(&model.team, &order.map_err(|violation| violation.to_string())?, Vec::new());
     Ok(Plan { steps, schedule, trace, end: model.whole(&state), origin: Origin::Robots, bound: 0.0 })

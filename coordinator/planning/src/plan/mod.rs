@@ -24,10 +24,12 @@ pub mod given;
 pub mod goal_facts;
 pub(crate) mod keep;
 pub mod lots;
+pub mod milestone;
 pub mod model;
 pub mod order;
 pub mod own_methods;
 pub(crate) mod postpone;
+pub mod replay;
 pub mod request;
 mod resource;
 pub mod retime;
@@ -92,10 +94,11 @@ impl Plan {
         let trace = task.trace(&draft.steps, &draft.state);
         let trace = trace.ok_or_else(|| invalid("the sub-tasks undo each other's goals".into()))?;
         let mut end = model.whole(&draft.state);
-        let after_running = running::orderings(model, &request.subgoals, &task.lots, &trace);
+        let mut after_running = running::orderings(model, &request.subgoals, &task.lots, &trace);
+        after_running.extend(milestone::after_running(model, &trace.milestones));
         let schedule = if model.timing.is_empty() {
             let demands =
-                Demands { goal: &goal.ground, orderings: &trace.orderings, relied_on: &trace.relied_on };
+                Demands { goal: &goal.ground, orderings: &trace.orderings, milestones: &trace.milestones };
             let order = order(model, &model.start, &on_channels(task, &draft.steps), &demands);
             let order = order.map_err(|violation| invalid(violation.to_string()))?;
             let awaited = running::awaited(model, &draft.steps, &after_running);

@@ -1,5 +1,6 @@
 //! Orders the steps of a sequential plan only where it must (deordering: Bäckström, "Computational aspects of reordering
-//! plans", JAIR 9, 1998). Every interleaving of the result is valid and reaches the goal.
+//! plans", JAIR 9, 1998). Every interleaving of the result is valid, passes the milestones in
+//! their order and reaches the goal.
 //!
 //! Each step is ordered against its nearest neighbours only, so the time is linear in the plan.
 
@@ -7,11 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planner::interpreter::Violation;
 use lamma_planner::partial_order::{PartialOrder, TeamStep};
-use lamma_planner::{GroundCondition, Literal, WorldState};
+use lamma_planner::{GroundCondition, WorldState};
 
 use super::access::{Accesses, Mode, Resource};
 use super::causal::{Explanation, Links};
 use super::counters::counters;
+use super::milestone::{Interleaved, Milestone};
 use super::model::Model;
 
 /// Up to so many steps times robots, constraints that follow from others are removed.
@@ -22,8 +24,8 @@ pub struct Demands<'a> {
     pub goal: &'a GroundCondition,
     /// Pairs of an earlier and a later step.
     pub orderings: &'a [(usize, usize)],
-    /// Steps with a fact that must hold before them.
-    pub relied_on: &'a [(usize, Literal)],
+    /// What must hold on the way, in the order in which it is reached.
+    pub milestones: &'a [Milestone],
 }
 
 /// For each step, those that must end before it starts.
@@ -36,7 +38,28 @@ pub fn order(
     steps: &[TeamStep],
     demands: &Demands<'_>,
 ) -> Result<PartialOrder, Violation> {
-    let explanation = Explanation::new(model, start, steps, demands.goal, demands.relied_on)?;
+    let interleaved = Interleaved::new(model, steps, demands.milestones);
+    let (mut before, durations) = precedence(model, start, &interleaved.steps, demands.goal)?;
+    for &(earlier, later) in &interleaved.orderings {
+        before[later].insert(earlier);
+    }
+    let mut before = interleaved.without_milestones(before);
+    for &(earlier, later) in demands.orderings.iter().filter(|(earlier, later)| earlier < later) {
+        before[later].insert(earlier);
+    }
+    reduce(steps, &mut before);
+    let durations = interleaved.of_own_steps(durations);
+    Ok(PartialOrder { steps: steps.to_vec(), durations, before, links: Vec::new() })
+}
+
+/// For each step, those that its conditions and the goal make it wait for, and its duration.
+fn precedence(
+    model: &Model,
+    start: &WorldState,
+    steps: &[TeamStep],
+    goal: &GroundCondition,
+) -> Result<(Vec<BTreeSet<usize>>, Vec<f64>), Violation> {
+    let explanation = Explanation::new(model, start, steps, goal)?;
     let mut before = vec![BTreeSet::new(); steps.len()];
     for (fact, links) in &explanation.links {
         protect(steps, links, explanation.threats.get(fact).map_or(&[], Vec::as_slice), &mut before);
@@ -49,11 +72,7 @@ pub fn order(
         |resource| counters.contains_key(resource),
         &mut before,
     );
-    for &(earlier, later) in demands.orderings.iter().filter(|(earlier, later)| earlier < later) {
-        before[later].insert(earlier);
-    }
-    reduce(steps, &mut before);
-    Ok(PartialOrder { steps: steps.to_vec(), durations: explanation.durations, before, links: Vec::new() })
+    Ok((before, explanation.durations))
 }
 
 /// Orders the producers of one fact before their consumers. A threat stays after the consumers before it, and before the
@@ -136,7 +155,7 @@ mod tests {
     use std::sync::Arc;
 
     use lamma_pddl::{Name, Source, parse_domain, parse_problem};
-    use lamma_planner::GroundAct;
+    use lamma_planner::{GroundAct, Literal};
     use lamma_tiers::{Tier, in_both_tiers};
 
     use super::*;
@@ -192,7 +211,7 @@ mod tests {
                 let literals =
                     facts.map(|atom| GroundCondition::Literal(Literal { atom: atom.clone(), holds: true }));
                 let goal = GroundCondition::And(literals.collect());
-                let demands = Demands { goal: &goal, orderings: &[], relied_on: &[] };
+                let demands = Demands { goal: &goal, orderings: &[], milestones: &[] };
                 let order = order(&model, &model.start, &steps, &demands).unwrap();
                 (parallel, all) = (parallel + order.makespan(), all + steps.len() as f64);
                 for _ in 0..10 {

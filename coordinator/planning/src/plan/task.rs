@@ -100,6 +100,12 @@ impl<'a> DecomposedTask<'a> {
         self.request.available.iter().copied().filter(may).collect()
     }
 
+    /// Who may prepare for the robots that a sub-goal is kept to.
+    pub fn helpers(&self, subgoal: usize) -> Vec<usize> {
+        let available = self.request.available.iter().copied();
+        available.filter(|&member| !self.request.excluded.contains(&(subgoal, member))).collect()
+    }
+
     /// Where these steps, which lead to `end`, reach the wanted lots; `None` if they miss one.
     pub fn trace(&self, steps: &[TeamStep], end: &WorldState) -> Option<Trace> {
         let holds = self.lasting().all(|lot| self.lots[lot].holds(self.model, end));

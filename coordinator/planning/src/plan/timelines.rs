@@ -13,6 +13,7 @@ use lamma_timeline::{Goal, PlannedStep, Prices, Robot};
 use super::Plan;
 use super::draft::Draft;
 use super::lots::Lot;
+use super::milestone;
 use super::request::LeftOut;
 use super::running;
 use super::task::DecomposedTask;
@@ -195,7 +196,9 @@ impl DecomposedTask<'_> {
             return Vec::new();
         }
         let steps = Vec::from_iter(steps.iter().filter_map(|step| model.step(&step.act)));
-        running::orderings(model, subgoals, &self.lots, &Trace::new(model, subgoals, &self.lots, &steps))
+        let trace = Trace::new(model, subgoals, &self.lots, &steps);
+        let ordered = running::orderings(model, subgoals, &self.lots, &trace);
+        [ordered, milestone::after_running(model, &trace.milestones)].concat()
     }
 
     fn leave_out_missed(&mut self, end: &WorldState) {

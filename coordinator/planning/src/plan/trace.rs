@@ -4,15 +4,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planner::partial_order::TeamStep;
-use lamma_planner::{GroundAction, GroundCondition, Literal};
+use lamma_planner::{GroundAction, GroundCondition};
 
 use super::access::{Accesses, Resource, accesses, read, reads, written};
 use super::lots::Lot;
+use super::milestone::{Milestone, needs_milestone};
 use super::model::Model;
 use crate::mission::understand::Subgoal;
 
 pub struct Trace {
-    /// For each lot that comes to hold in its turn: the steps that made it so.
+    /// For each lot that comes to hold in its turn: the steps that made it so. If its sub-goal needs a milestone, it
+    /// has to go on holding until the sub-goal's other lots do.
     pub achievers: Vec<Option<BTreeSet<usize>>>,
     /// For each step, the lots that it serves.
     pub serves: Vec<BTreeSet<usize>>,
@@ -20,8 +22,8 @@ pub struct Trace {
     pub orderings: Vec<(usize, usize)>,
     /// Whether no lot's last step comes before that of a sub-goal which it follows.
     pub is_in_order: bool,
-    /// What must hold before a step because it ends an intermediate goal.
-    pub relied_on: Vec<(usize, Literal)>,
+    /// In the order in which they are reached.
+    pub milestones: Vec<Milestone>,
 }
 
 impl Trace {
@@ -31,7 +33,7 @@ impl Trace {
             serves: vec![BTreeSet::new(); steps.len()],
             orderings: Vec::new(),
             is_in_order: true,
-            relied_on: Vec::new(),
+            milestones: Vec::new(),
         };
         let mut watchers: BTreeMap<Resource, Vec<usize>> = BTreeMap::new();
         let mut open: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); subgoals.len()];
@@ -47,7 +49,10 @@ impl Trace {
         }
         // For each sub-goal, the steps after which it and all before it are reached.
         let mut marks: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); subgoals.len()];
-        let mut witnesses: BTreeMap<usize, Vec<Literal>> = BTreeMap::new();
+        let (lots_of, needs_milestone) = (open.clone(), needs_milestone(subgoals));
+        // By sub-goal, and by the resources that nothing has changed since: indices of milestones.
+        let mut milestone_of: BTreeMap<usize, usize> = BTreeMap::new();
+        let mut supported: BTreeMap<Resource, Vec<usize>> = BTreeMap::new();
         let (mut state, mut writer) = (model.start.clone(), BTreeMap::new());
         let mut consumer: Vec<Option<usize>> = vec![None; steps.len()];
         let achievers = |lot: &Lot, state: &_, writer: &BTreeMap<Resource, usize>| -> BTreeSet<usize> {
@@ -75,10 +80,20 @@ impl Trace {
                 }
                 marks[lot.subgoal].extend(all.iter().chain(earlier.iter().filter(|e| Some(*e) > own.last())));
                 trace.achievers[index] = Some(own);
-                if !subgoal.lasting {
-                    witnesses.insert(index, lot.ground.witness(&state).unwrap_or_default());
-                }
                 open[lot.subgoal].remove(&index);
+                if needs_milestone[lot.subgoal] && open[lot.subgoal].is_empty() {
+                    let parts = lots_of[lot.subgoal].iter().map(|&part| lots[part].ground.clone());
+                    let goal = GroundCondition::And(parts.collect());
+                    let mut used = Accesses::new();
+                    reads(model, &goal, Some(&state), &mut used);
+                    for resource in read(&used) {
+                        supported.entry(resource.clone()).or_default().push(trace.milestones.len());
+                    }
+                    let after = subgoal.after.iter().filter_map(|p| milestone_of.get(p).copied()).collect();
+                    milestone_of.insert(lot.subgoal, trace.milestones.len());
+                    let (subgoal, undoers) = (lot.subgoal, BTreeSet::new());
+                    trace.milestones.push(Milestone { subgoal, goal, position: at, after, undoers });
+                }
                 touched.extend(followers[lot.subgoal].iter().flat_map(|&s| &open[s]));
             }
             let Some(step) = steps.get(at) else { break };
@@ -89,16 +104,27 @@ impl Trace {
             for resource in written(&used) {
                 writer.insert(resource.clone(), at);
                 touched.extend(watchers.get(resource).into_iter().flatten());
-            }
-            for (index, witness) in touched.iter().filter_map(|index| witnesses.remove_entry(index)) {
-                trace.relied_on.extend(witness.into_iter().map(|literal| (at, literal)));
-                trace.orderings.extend(trace.achievers[index].iter().flatten().map(|&before| (before, at)));
+                for milestone in supported.remove(resource).into_iter().flatten() {
+                    let Milestone { subgoal, undoers, .. } = &mut trace.milestones[milestone];
+                    if undoers.insert(at) {
+                        trace.orderings.extend(marks[*subgoal].iter().map(|&before| (before, at)));
+                    }
+                }
             }
             if model.interpreter.apply(&mut state, &step.action).is_err() {
                 // A step of a timed plan may rely on another that runs meanwhile.
                 let mut forced = GroundAction::clone(&step.action);
                 forced.precondition = GroundCondition::TRUE;
                 let _ = model.interpreter.apply(&mut state, &forced);
+            }
+            // The apple has left the sink before the tap has run, so it has to be put there again.
+            for &index in &touched {
+                let lot = &lots[index];
+                let is_waiting = needs_milestone[lot.subgoal] && !open[lot.subgoal].is_empty();
+                if is_waiting && trace.achievers[index].is_some() && !lot.holds(model, &state) {
+                    trace.achievers[index] = None;
+                    open[lot.subgoal].insert(index);
+                }
             }
         }
         for (index, lot) in lots.iter().enumerate().filter(|(_, lot)| subgoals[lot.subgoal].lasting) {

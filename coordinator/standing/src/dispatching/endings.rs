@@ -12,6 +12,7 @@ use lamma_protocol::AgentId;
 use super::Dispatching;
 use crate::context::Context;
 use crate::lifecycle::endings::complete_reached;
+use crate::lifecycle::followers::settle_followers;
 use crate::lifecycle::goals::has_open_work;
 use crate::missions::escalation::{Approach, Escalation};
 use crate::missions::{Event, Key, Mission, Missions, Phase};
@@ -76,6 +77,7 @@ impl Dispatching {
                 };
             }
         });
+        settle_followers(core, missions, key);
         let goes_on = missions.get(key).is_some_and(|mission| mission.stage().next().is_some());
         if goes_on {
             if let Some(plan) = &mut self.plan {

@@ -19,6 +19,7 @@ use lamma_protocol::{AgentId, Epoch};
 use lamma_rolling::{FailingStep, Outage, RollingPlan};
 
 use super::endings::fail;
+use super::followers::bind_followers;
 use super::stays::note_worker;
 use super::tidying::book;
 use super::verdicts::obstruct;
@@ -81,6 +82,7 @@ fn follow_ended_steps(
                 count(missions, &step);
             }
             credit(core, progress, missions, &step, agent);
+            bind_followers(core, missions, &step);
             book(core, missions, (&step.act, step.owners.iter().copied()), Ledger::note_done);
             ended.push((agent, step.act));
         }

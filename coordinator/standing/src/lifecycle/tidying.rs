@@ -86,7 +86,8 @@ pub(crate) fn has_restoring_steps_left(core: &ServiceView, mission: &Mission) ->
     }
     let Some(state) = core.world_state() else { return false };
     let mut ledger = mission.ledger.clone();
-    ledger.forget(&Asked::in_state(mission.subgoals(), core.interpreter(), &state));
+    ledger
+        .forget(core.surroundings().roles, &Asked::in_state(mission.subgoals(), core.interpreter(), &state));
     ledger.expects_more(core.surroundings(), &state)
 }
 
@@ -101,9 +102,10 @@ pub(crate) fn settle(core: &ServiceView, missions: &mut Missions, key: Key, is_d
     let is_binding = is_done && !mission.is_chore();
     let asked = Asked::in_state(mission.subgoals().filter(|_| is_binding), core.interpreter(), &state);
     let mut ledger = mission.ledger.clone();
-    ledger.forget(&asked);
+    let roles = core.surroundings().roles;
+    ledger.forget(roles, &asked);
     let mut untidy = missions.untidy().to_vec();
-    untidy.iter_mut().for_each(|entry| entry.literals.retain(|literal| !asked.overrides(literal)));
+    untidy.iter_mut().for_each(|entry| entry.literals.retain(|literal| !asked.overrides(roles, literal)));
     // A chore would not keep the mission's prohibitions, such as "do not close the door".
     let is_final = is_binding && !mission.bans().is_empty();
     let literals = BTreeSet::from_iter(ledger.left(core.surroundings(), &state).cloned());
@@ -117,8 +119,8 @@ pub(crate) fn settle(core: &ServiceView, missions: &mut Missions, key: Key, is_d
         missions.note(key, |mission| mission.status.tidy = Some(report));
     }
     missions.set_untidy(untidy);
-    for other in missions.keys(|it| it.ledger.found().iter().any(|literal| asked.overrides(literal))) {
-        missions.keep(other, |mission| mission.ledger.forget(&asked));
+    for other in missions.keys(|it| it.ledger.found().iter().any(|literal| asked.overrides(roles, literal))) {
+        missions.keep(other, |mission| mission.ledger.forget(roles, &asked));
     }
 }
 

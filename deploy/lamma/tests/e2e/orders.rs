@@ -71,7 +71,7 @@ fn who_is_named_for_something_does_it() {
 fn where_others_do_it_the_run_says_why() {
     let folder = Folder::new("not-named");
     let result = run(&folder, "robot24, put the apple in the fridge", "robot1,robot24");
-    assert!(notes(&result).contains("who cannot do PickupObject"), "{}", notes(&result));
+    assert!(notes(&result).contains("who cannot do PutObject"), "{}", notes(&result));
 }
 
 #[test]

@@ -9,6 +9,7 @@ use lamma_planning::mission::bans::{Ban, in_words};
 use lamma_planning::mission::method::Steps;
 use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
+use lamma_planning::mission::same_robot::is_open;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::team_plan::world_state;
 use lamma_protocol::message::EventKind;
@@ -134,14 +135,16 @@ impl Coordinator {
         let state = world_state(&facts);
         let on_the_way = || understanding.subgoals.iter().filter(|subgoal| !subgoal.lasting);
         // "off and on again": what is undone on the way has to be done.
-        let undone: BTreeSet<GroundAtom> = on_the_way().flat_map(|s| self.atoms(&s.goal)).collect();
+        let mut undone: BTreeSet<GroundAtom> = on_the_way().flat_map(|s| self.atoms(&s.goal)).collect();
+        // "Then return": another robot that stands there now does not count.
+        undone.extend(understanding.subgoals.iter().filter(|s| is_open(s)).flat_map(|s| self.atoms(&s.goal)));
         let items = understanding.goal.groups.iter().flat_map(|group| &group.items);
         let lasting = items
             .filter(|item| item.condition != Condition::TRUE && self.reaches(&state, &item.condition))
             .filter(|item| undone.is_disjoint(&self.atoms(&item.condition)))
             .map(|item| format!("{} already", item.text));
         let on_the_way = on_the_way()
-            .filter(|subgoal| self.reaches(&state, &subgoal.goal))
+            .filter(|subgoal| !is_open(subgoal) && self.reaches(&state, &subgoal.goal))
             .map(|subgoal| format!("\"{}\" already holds", subgoal.text));
         lasting.chain(on_the_way).collect()
     }

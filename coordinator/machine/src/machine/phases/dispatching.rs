@@ -95,6 +95,7 @@ impl Coordinator {
         self.mission.plan_epoch = self.fleet.epoch;
         if self.config.solve_only {
             let everything: Vec<StepIndex> = plan.steps.iter().map(|s| StepIndex(s.len() as u32)).collect();
+            self.watch_new_plan();
             self.record(&plan, &everything);
             self.mission.planned_constraints = self.planned_outcome(&plan);
             self.mission.planned_state = Some(end);
@@ -108,6 +109,7 @@ impl Coordinator {
 
     /// Sends each robot its steps, and follows them.
     pub(crate) fn execute(&mut self, plan: TeamPlan) {
+        self.watch_new_plan();
         for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
             self.direct(agent, Order::Execute(plan.steps[agent.index()].clone()));
         }

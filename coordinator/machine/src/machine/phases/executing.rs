@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use lamma_pddl::multi_agent::own_name;
 use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::conduct::ledger::Ledger;
-use lamma_planning::mission::result::ActionResult;
+use lamma_planning::mission::result::{ActionResult, OutcomeKind};
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 use lamma_protocol::internal::{Cause, Refusal, Setback, Step};
 use lamma_protocol::message::{Act, EventKind};
@@ -27,6 +27,9 @@ impl Coordinator {
         if moved {
             following.last_progress = self.now;
             self.mission.stopwatch.step(self.now);
+        }
+        if self.fleet.view.epoch() == self.fleet.epoch {
+            self.watch_steps(&following.plan, &following.told);
         }
         let setbacks = self.continuity().filter(|_| self.fleet.view.epoch() == self.fleet.epoch);
         if let Some((first, others)) = setbacks.and_then(|it| it.setbacks.split_first()) {
@@ -118,7 +121,9 @@ impl Coordinator {
         }
         let Some(mut state) = self.expected_state() else { return false };
         self.fleet.disturbances = disturbances;
-        if self.can_search_better(following) {
+        if self.can_search_better(following)
+            || self.would_miss_milestone(&following.plan, &following.told, &state)
+        {
             return true;
         }
         if following.plan.steps.iter().flatten().any(|step| step.slot.is_some()) {
@@ -207,10 +212,15 @@ impl Coordinator {
             return;
         }
         let Some(state) = self.fleet.view.world_state(&self.config.team) else { return };
+        let missed = self.missed_milestone();
         let reached = self.reaches(&state, &self.final_goal())
+            && missed.is_none()
             && (!self.fleet.policy.has_final_state || self.constraint_outcome().unmet.is_none());
         if reached && self.mission.left_out.is_empty() || self.is_written() || self.mission.reveal.is_some() {
             return self.succeed();
+        }
+        if missed.is_some_and(|it| self.mission.left_out.is_empty() && self.is_overtaken(it, &state)) {
+            return self.finish(OutcomeKind::GoalNotReached, self.missed_subgoal(&state));
         }
         // What is left out may be within reach after what the steps have shown.
         if self.has_hidden_state() && (has_acted || self.mission.left_out.is_empty()) {
@@ -241,7 +251,7 @@ impl Coordinator {
 
     /// Steps that were applied go into the history, later than everything there.
     pub(crate) fn record(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
-        self.note_reached_on_the_way(plan, done);
+        self.watch_steps(plan, done);
         self.add_to_history(plan, done);
     }
 
@@ -291,16 +301,5 @@ impl Coordinator {
 
     pub(crate) fn progress(&self) -> Vec<StepIndex> {
         (0..self.outbox.directives.agents() as u16).map(|a| self.fleet.view.progress(AgentId(a))).collect()
-    }
-
-    /// Sub-goals that need not last and whose packages are done are not planned for again.
-    pub(crate) fn note_reached_on_the_way(&mut self, plan: &TeamPlan, done: &[StepIndex]) {
-        let Some(understanding) = &self.mission.understanding else { return };
-        for (s, subgoal) in understanding.subgoals.iter().enumerate() {
-            let mut ends = plan.ends.iter().filter(|e| e.subgoals.contains(&s)).peekable();
-            if !subgoal.lasting && ends.peek().is_some() && ends.all(|e| done[e.member] >= e.done) {
-                self.mission.reached_on_the_way.insert(s);
-            }
-        }
     }
 }

@@ -102,10 +102,14 @@ impl Coordinator {
                 let missing = goal.missing.join(", ");
                 (OutcomeKind::GoalNotReached, Some(format!("goals not met at the end: {missing}")))
             }
-            OutcomeKind::Success => match self.missed_deadline().or_else(|| self.broken_constraint()) {
-                Some(why) => (OutcomeKind::GoalNotReached, Some(why)),
-                None => (kind, reason),
-            },
+            OutcomeKind::Success => {
+                // A benchmark judges by its own goal, and not by what was understood.
+                let missed = self.missed_subgoal(&state).filter(|_| self.config.score.is_none());
+                match missed.or_else(|| self.missed_deadline()).or_else(|| self.broken_constraint()) {
+                    Some(why) => (OutcomeKind::GoalNotReached, Some(why)),
+                    None => (kind, reason),
+                }
+            }
             kind => (kind, reason),
         };
         let mut time_ms = self.mission.stopwatch.read(self.now);

@@ -79,8 +79,6 @@ impl Coordinator {
                 done[agent.index()] = done[agent.index()].next();
             }
         }
-        // A simulated step is over before the repair is planned, which then sees what it has reached.
-        self.note_reached_on_the_way(&plan, if self.has_open_envelopes() { &ended } else { &done });
         self.add_to_history(&plan, &done);
         // A refusal may have come before the world state with the other robots' last steps.
         for step in plan.timeline.iter().filter(|step| step.index < ended[step.member]) {
@@ -106,6 +104,7 @@ impl Coordinator {
         if !self.fleet.view.is_readable() {
             return;
         }
+        self.watch_closed_plan();
         let has_open_envelopes = self.has_open_envelopes();
         let continuity = self.continuity().cloned();
         let setbacks = continuity.iter().flat_map(|it| &it.closed_setbacks);

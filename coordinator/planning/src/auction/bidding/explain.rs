@@ -165,7 +165,7 @@ impl Market<'_> {
                 ends.push(PackageEnd { subgoals: self.subgoals_of(job[0]), member, done, idle: false });
             }
         }
-        // An intermediate goal counts as reached once all its packages have ended. So a goal that takes no step needs
+        // The work for an intermediate goal is over once all its packages have ended. So a goal that takes no step needs
         // an empty package, and a goal that is left out needs a package that never ends.
         for (index, subgoal) in self.request.subgoals.iter().enumerate().filter(|(_, s)| !s.lasting) {
             let never = self.task.left_out.keys().any(|&lot| self.task.lots[lot].subgoal == index);

@@ -6,6 +6,7 @@ mod on_request;
 mod recharging;
 mod repair;
 mod resume;
+mod same_robot;
 mod search;
 pub(super) mod sorted;
 mod sparing;

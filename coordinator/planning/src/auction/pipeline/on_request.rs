@@ -1,4 +1,4 @@
-//! The layer of the auction that explains a refusal which is due to `[on_request]`. It is called by `sorted`, and plans
+//! The layer of the auction that explains a refusal which is due to `[on_request]`. It is called by `same_robot`, and plans
 //! through `sparing`. The plan with the forbidden steps is only quoted, and never carried out.
 
 use std::sync::atomic::AtomicBool;

@@ -15,6 +15,7 @@ use lamma_structure::PartialState;
 
 use super::constrained;
 use crate::auction::bidding::exchange::Exchange;
+use crate::conduct::Roles;
 use crate::conduct::restore::{Asked, holds};
 use crate::mission::understand::Subgoal;
 use crate::plan::allocation::{Allocation, NoAllocation};
@@ -268,7 +269,8 @@ impl Search<'_> {
         request.bans.retain(|ban| !ban.is_preference() && !ban.is_deadline());
         if let Some(restore) = &mut request.restore {
             let asked = Asked::in_state(&self.request.subgoals, self.interpreter, &self.request.state);
-            restore.owed.retain(|it| !holds(it, &self.request.state.facts) && !asked.overrides(it));
+            let roles = Roles::of(&self.request.team.domain);
+            restore.owed.retain(|it| !holds(it, &self.request.state.facts) && !asked.overrides(&roles, it));
             restore.is_only_owed = true;
         }
         let mut planned = constrained::plan(request.clone(), self.exchange, self.cancel).await.ok()?;

@@ -1,9 +1,9 @@
-//! The outermost layer of the auction. It sorts the request, plans through `on_request`, and restores the request's
+//! The outermost layer of the auction. It sorts the request, plans through `same_robot`, and restores the request's
 //! numbering in the result. So the plan does not depend on the order in which the task is written.
 
 use std::sync::atomic::AtomicBool;
 
-use super::on_request;
+use super::same_robot;
 use crate::auction::bidding::exchange::Exchange;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::canonical;
@@ -15,10 +15,10 @@ pub async fn plan(
     cancel: &AtomicBool,
 ) -> Result<Planned, NoAllocation> {
     let Some(numbering) = canonical::sort(&mut request) else {
-        return on_request::plan(request, exchange, cancel).await;
+        return same_robot::plan(request, exchange, cancel).await;
     };
     exchange.set_addresses(numbering.members.clone());
-    let mut planned = on_request::plan(request, exchange, cancel).await?;
+    let mut planned = same_robot::plan(request, exchange, cancel).await?;
     numbering.restore(&mut planned);
     Ok(planned)
 }

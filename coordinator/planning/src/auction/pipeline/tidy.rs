@@ -14,7 +14,7 @@ use lamma_protocol::record::Awarded;
 
 use crate::auction::bidding::exchange::Exchange;
 use crate::auction::bidding::market::{BidRecord, Market, View};
-use crate::conduct::restore::{Asked, Restore, Unrestored, are_rivals, covers, holds, listed_in};
+use crate::conduct::restore::{Asked, Restore, Unrestored, are_rivals, covers, holds, listed_in, subject};
 use crate::mission::understand::{MissionSpec, Subgoal};
 use crate::operations::stranding;
 use crate::plan::Plan;
@@ -97,9 +97,10 @@ impl<'a> Tidier<'a> {
     /// Whether a literal that held before the team's steps should hold in the state after them.
     fn is_wanted(&self, literal: &Literal, asked: &Asked, end: &WorldState) -> bool {
         let (Restore { conduct, owed, .. }, model) = (self.restore, self.task.model);
-        let is_displaced = |other: &Literal| are_rivals(other, literal) && !holds(other, &model.start.facts);
+        let is_displaced =
+            |other: &Literal| are_rivals(&model.roles, other, literal) && !holds(other, &model.start.facts);
         covers(conduct, &model.interpreter, end, literal)
-            && !asked.overrides(literal)
+            && !asked.overrides(&model.roles, literal)
             && (owed.contains(literal) || !owed.iter().any(is_displaced))
     }
 
@@ -228,7 +229,7 @@ impl<'a> Tidier<'a> {
         // An improver may reach the goal in another of its alternatives.
         let asked = Asked::in_any_way(&request.subgoals, &model.interpreter);
         let mut literals = self.touched_that_hold(plan, true);
-        literals.retain(|literal| !asked.overrides(literal));
+        literals.retain(|literal| !asked.overrides(&model.roles, literal));
         let mut others = listed_in(&self.restore.conduct, &model.team.domain, &model.interpreter, &end);
         others.retain(|it| {
             holds(it, &model.start.facts) && !literals.contains(it) && self.is_wanted(it, &asked, &end)
@@ -387,7 +388,7 @@ fn bidders(market: &Market<'_>, lot: &Lot, literal: &Literal) -> Vec<usize> {
     let mut able = market.request.available.clone();
     able.retain(|&member| has_action_for(model, member, literal));
     able.sort_by(|&a, &b| draft.free(a).total_cmp(&draft.free(b)));
-    let subject = literal.atom.args.first();
+    let subject = subject(&model.roles, &literal.atom);
     let user = draft.steps.iter().rfind(|step| subject.is_some_and(|it| step.action.act.args.contains(it)));
     let mut tied = market.tied(lot, &draft.state).into_iter();
     let first = user.map(|step| step.agent).or_else(|| tied.next());

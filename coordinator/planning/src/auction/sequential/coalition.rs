@@ -11,6 +11,7 @@ use lamma_planner::{
     GroundAct, GroundCondition, GroundLimits, Limits, Literal, Outcome, SearchOptions, Task,
 };
 
+use super::named::Reservation;
 use crate::auction::bidding::classes::own_states;
 use crate::auction::bidding::market::{Market, View};
 use crate::plan::access::{Accesses, Mode, Resource, accesses, read, reads};
@@ -35,11 +36,17 @@ struct Leg {
 }
 
 impl Market<'_> {
-    /// A central plan for the lot from the end of the team's plan.
-    pub fn plan_coalition(&mut self, lot: &Lot, view: View) -> Option<Draft> {
-        let mut eligible = self.task.eligible(lot.subgoal);
+    /// A central plan for the lot from the end of the team's plan. With a reservation, robots that are not named for the
+    /// lot may do all that is not reserved.
+    pub fn plan_coalition(&mut self, lot: &Lot, view: View, reserved: Option<&Reservation>) -> Option<Draft> {
+        let mut eligible = match reserved {
+            Some(_) => self.task.helpers(lot.subgoal),
+            None => self.task.eligible(lot.subgoal),
+        };
         eligible.retain(|&member| !self.barred.excludes(member, lot.subgoal));
         eligible.sort_by(|&a, &b| self.draft.free(a).total_cmp(&self.draft.free(b)));
+        // The smallest circle has the first robots of each class, and must have a named one.
+        eligible.sort_by_key(|member| reserved.is_some_and(|it| !it.members.contains(member)));
         let tied = self.tied(lot, &self.draft.state);
         let mut tried = 0;
         for size in CIRCLES {
@@ -52,7 +59,7 @@ impl Market<'_> {
             if std::mem::replace(&mut tried, circle.len()) == circle.len() {
                 continue;
             }
-            while let Some(acts) = self.plan_among(lot, &circle, view) {
+            while let Some(acts) = self.plan_among(lot, &circle, view, reserved) {
                 if let Some(trial) = self.trial(lot, &acts) {
                     return Some(trial);
                 }
@@ -65,8 +72,14 @@ impl Market<'_> {
     }
 
     /// A relaxed plan that prefers idle robots says who is concerned. Only if they fail does the whole circle plan.
-    fn plan_among(&self, lot: &Lot, circle: &[usize], view: View) -> Option<Vec<GroundAct>> {
-        let task = self.ground(lot, circle, view)?;
+    fn plan_among(
+        &self,
+        lot: &Lot,
+        circle: &[usize],
+        view: View,
+        reserved: Option<&Reservation>,
+    ) -> Option<Vec<GroundAct>> {
+        let task = self.ground(lot, circle, view, reserved)?;
         let mut first_free: BTreeMap<usize, f64> = BTreeMap::new();
         let delay = |&member: &usize| {
             let free = self.draft.free(member);
@@ -94,13 +107,23 @@ impl Market<'_> {
                 Outcome::Unsolvable(_) | Outcome::GaveUp(_) => None,
             }
         };
-        let smaller = (concerned.len() < circle.len()).then(|| search(&self.ground(lot, &concerned, view)?));
+        let smaller =
+            (concerned.len() < circle.len()).then(|| search(&self.ground(lot, &concerned, view, reserved)?));
         smaller.flatten().or_else(|| search(&task))
     }
 
-    fn ground(&self, lot: &Lot, members: &[usize], view: View) -> Option<Task> {
+    fn ground(
+        &self,
+        lot: &Lot,
+        members: &[usize],
+        view: View,
+        reserved: Option<&Reservation>,
+    ) -> Option<Task> {
         let mut problem = self.problem(lot, &self.draft.state, members, view);
         let (mut domain, skills) = self.model.joint_in(members, &problem);
+        if let Some(reserved) = reserved {
+            reserved.restrict(self.model, &mut domain, members);
+        }
         problem.init.extend(skills.into_iter().map(Init::Fact));
         problem.metric = minimise_time(&mut domain);
         let limits =
@@ -160,7 +183,7 @@ impl Market<'_> {
     fn legs(&self, lot: &Lot, central: &Draft) -> Option<Vec<Leg>> {
         let (model, steps) = (self.model, &central.steps);
         let mut level: Vec<usize> = Vec::new();
-        let demands = Demands { goal: &lot.ground, orderings: &[], relied_on: &[] };
+        let demands = Demands { goal: &lot.ground, orderings: &[], milestones: &[] };
         for (step, before) in steps.iter().zip(order(model, &self.draft.state, steps, &demands).ok()?.before)
         {
             level.push(

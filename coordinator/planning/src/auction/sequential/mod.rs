@@ -5,5 +5,6 @@ mod award;
 mod bundle;
 mod coalition;
 mod dead_end;
+mod named;
 pub(super) mod sale;
 mod survey;

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
-use lamma_planner::Countdown;
+use lamma_planner::{Countdown, GroundAct};
 
+use super::named::{Reservation, step_of_other};
 use crate::auction::bidding::exchange::Stage;
 use crate::auction::bidding::market::{BidRecord, Market, View};
 use crate::auction::tender;
@@ -12,6 +13,7 @@ use crate::operations::Unfit;
 use crate::plan::allocation::AllocationRule;
 use crate::plan::draft::Draft;
 use crate::plan::lots::{Lot, depths};
+use crate::plan::milestone::needs_milestone;
 use crate::plan::request::{LeftOut, Scope};
 use crate::plan::stages::PlanningStage;
 use crate::plan::trace::Trace;
@@ -60,9 +62,12 @@ impl Market<'_> {
         let is_done = self.task.wanted().all(|lot| self.task.lots[lot].holds(self.model, &self.draft.state));
         let steps = if is_done { &[] } else { &self.draft.steps[..] };
         let kept = Trace::new(self.model, subgoals, &self.task.lots, steps).achievers;
-        let depths = depths(subgoals);
+        let (depths, needs_milestone) = (depths(subgoals), needs_milestone(subgoals));
         let deepest = depths.iter().copied().max().unwrap_or(0);
         for depth in 0..=deepest {
+            for subgoal in (0..subgoals.len()).filter(|&it| depths[it] + 1 == depth && needs_milestone[it]) {
+                self.sell_together(subgoal, reached).await?;
+            }
             let due = |&lot: &usize| {
                 depths[self.task.lots[lot].subgoal] == depth && kept.get(lot).is_none_or(Option::is_none)
             };
@@ -108,6 +113,23 @@ impl Market<'_> {
             self.sell(undone, Reached::Protected).await?;
         }
         Ok(())
+    }
+
+    /// Sells the lots of a sub-goal as one, if the work for some has undone others before all have held together.
+    async fn sell_together(&mut self, subgoal: usize, reached: Reached) -> Result<(), Unsold> {
+        let lots = &self.task.lots;
+        let own = Vec::from_iter((0..lots.len()).filter(|&lot| lots[lot].subgoal == subgoal));
+        if own.iter().any(|lot| self.task.left_out.contains_key(lot))
+            || own.iter().all(|&lot| lots[lot].holds(self.model, &self.draft.state))
+        {
+            return Ok(());
+        }
+        let trace = Trace::new(self.model, &self.request.subgoals, lots, &self.draft.steps);
+        let Some(&missed) = own.iter().find(|&&lot| trace.achievers[lot].is_none()) else { return Ok(()) };
+        if !self.may_start(missed) {
+            return Ok(());
+        }
+        self.sell_as(missed, Lot::all(own.iter().map(|&lot| &self.task.lots[lot])), reached).await
     }
 
     fn undone(&self) -> Option<usize> {
@@ -164,7 +186,11 @@ impl Market<'_> {
 
     /// Awards one lot, or leaves it out.
     async fn sell(&mut self, index: usize, reached: Reached) -> Result<(), Unsold> {
-        let mut lot = self.task.lots[index].clone();
+        self.sell_as(index, self.task.lots[index].clone(), reached).await
+    }
+
+    /// The same, where the winner has to reach the wider `lot`.
+    async fn sell_as(&mut self, index: usize, mut lot: Lot, reached: Reached) -> Result<(), Unsold> {
         let left_out = loop {
             let trial = match self.offer_to_named(index, &lot).await {
                 Ok(trial) => trial,
@@ -211,16 +237,32 @@ impl Market<'_> {
         !self.bid_records[lot].winners.is_empty()
     }
 
-    /// Where those whom the instruction names cannot do it, others do, and a note says so.
+    /// Where those whom the instruction names cannot do it alone, others prepare for them. What they cannot do even
+    /// then, others do, and a note says so.
     async fn offer_to_named(&mut self, index: usize, lot: &Lot) -> Result<Draft, LeftOut> {
         let offer = self.offer(index, lot).await;
         let unproved = offer.as_ref().is_err_and(|left_out| !left_out.proved);
-        let Some(named) = unproved.then(|| self.task.named.remove(&lot.subgoal)).flatten() else {
+        let Some(named) = self.task.named.get(&lot.subgoal).filter(|_| unproved).cloned() else {
             return offer;
         };
-        let trial = self.offer(index, lot).await?;
-        let lacking =
-            trial.acts().find(|act| !named.iter().any(|&m| self.model.team.members[m].can(&act.action)));
+        let own = self.task.lots[index].clone();
+        let trial = match self.offer_with_helpers(lot, &own, &named).await {
+            Some(trial) if step_of_other(self.model, &own, (&self.draft.state, &trial), &named).is_none() => {
+                return Ok(trial);
+            }
+            Some(trial) => {
+                self.task.named.remove(&lot.subgoal);
+                trial
+            }
+            None => {
+                self.task.named.remove(&lot.subgoal);
+                self.offer(index, lot).await?
+            }
+        };
+        let taken_over = step_of_other(self.model, &own, (&self.draft.state, &trial), &named);
+        let is_lacking =
+            |act: &&GroundAct| !named.iter().any(|&m| self.model.team.members[m].can(&act.action));
+        let lacking = taken_over.into_iter().chain(trial.acts()).find(is_lacking);
         let why = lacking.map_or("it alone", |act| act.action.as_str());
         let names: Vec<&str> = named.iter().map(|&member| self.model.name(member).as_str()).collect();
         let text = &self.request.subgoals[lot.subgoal].text;
@@ -229,6 +271,27 @@ impl Market<'_> {
             names.join(" and ")
         ));
         Ok(trial)
+    }
+
+    /// A plan for `lot` in which only the named robots bring about the facts of its `own` part that they have actions for.
+    async fn offer_with_helpers(&mut self, lot: &Lot, own: &Lot, named: &BTreeSet<usize>) -> Option<Draft> {
+        if self.request.scope == Scope::KeptOnly || self.exchange.failure().is_some() {
+            return None;
+        }
+        let reserved = Reservation::new(self.model, own, &self.draft.state, named)?;
+        for view in [View::Focused, View::Whole] {
+            let Some(central) = self.plan_coalition(lot, view, Some(&reserved)) else { continue };
+            let legs = self.auction_legs(lot, &central, view).await;
+            let is_theirs =
+                |trial: &Draft| step_of_other(self.model, own, (&self.draft.state, trial), named).is_none();
+            let legs = legs.filter(|legs| is_theirs(legs) || !is_theirs(&central));
+            if legs.is_none() && self.request.has_own_planner {
+                return None;
+            }
+            self.joint |= legs.is_none();
+            return Some(legs.unwrap_or(central));
+        }
+        None
     }
 
     /// One robot if possible, else several; with few objects if possible, else with all.
@@ -309,7 +372,7 @@ impl Market<'_> {
         if self.assignee(index).is_some() {
             return None;
         }
-        let central = self.plan_coalition(lot, view)?;
+        let central = self.plan_coalition(lot, view, None)?;
         let legs = self.auction_legs(lot, &central, view).await;
         if legs.is_none() && self.request.has_own_planner {
             return None;
