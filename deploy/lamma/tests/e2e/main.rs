@@ -55,6 +55,8 @@ mod runs;
 mod scale;
 mod sequences;
 mod storm;
+mod subgoals;
+mod subgoals_property;
 mod team;
 mod team_limits;
 mod team_tasks;
