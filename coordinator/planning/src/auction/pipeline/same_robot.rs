@@ -5,6 +5,7 @@
 //! robots, and has the followers' goals for them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::pin::Pin;
 use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::Name;
@@ -25,31 +26,40 @@ const MOST_TRIED_ALONE: usize = 2;
 /// For each leader, the robots that work on it.
 type Workers = BTreeMap<usize, BTreeSet<Name>>;
 
+/// One auction of the inner layers. Its future is large, and this layer has several, which would overflow the stack.
+fn auction<'a>(
+    request: Request,
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Pin<Box<dyn Future<Output = Result<Planned, NoAllocation>> + Send + 'a>> {
+    Box::pin(on_request::plan(request, exchange, cancel))
+}
+
 pub async fn plan(
     mut request: Request,
     exchange: &Exchange,
     cancel: &AtomicBool,
 ) -> Result<Planned, NoAllocation> {
     if !request.subgoals.iter().any(is_open) {
-        return on_request::plan(request, exchange, cancel).await;
+        return auction(request, exchange, cancel).await;
     }
     let countdown = Countdown::from(request.time);
     let interpreter = request.team.interpreter().map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
     let past = bind_to_past_work(&mut request, &interpreter);
     if !request.subgoals.iter().any(is_open) {
-        return on_request::plan(request, exchange, cancel).await;
+        return auction(request, exchange, cancel).await;
     }
 
     let mut relaxed = Request { improvement: None, restore: None, time: request.time / 2, ..request.clone() };
     for subgoal in relaxed.subgoals.iter_mut().filter(|subgoal| is_open(subgoal)) {
         subgoal.goal = Condition::TRUE;
     }
-    let first = on_request::plan(relaxed, exchange, cancel).await?;
+    let first = auction(relaxed, exchange, cancel).await?;
     let followers = Followers::of(&request.subgoals, &request.team, &interpreter);
     let workers = workers(&request, &interpreter, &followers, &first, &past);
     let attempt = async |workers: &Workers| {
         let time = countdown.left().unwrap_or(request.time);
-        on_request::plan(Request { time, ..kept_to(&request, &followers, workers) }, exchange, cancel).await
+        auction(Request { time, ..kept_to(&request, &followers, workers) }, exchange, cancel).await
     };
     let is_whole = |planned: &Planned| planned.left_out.len() <= first.left_out.len();
     let mut planned = attempt(&workers).await;
