@@ -93,8 +93,10 @@ fn run(
         args.push(format!("--fault=kill {robot} at time {}", 1 + seed.below(8)));
     }
     let (code, result) = json(&output(folder, &Vec::from_iter(args.iter().map(String::as_str))));
+    if code != 0 {
+        return Err(format!("{args:?}: {} ({})", result["outcome"], result["reason"]));
+    }
     match missed(folder) {
-        _ if code != 0 => Err(format!("{args:?}: {} ({})", result["outcome"], result["reason"])),
         Some(subgoal) => Err(format!("{args:?}: success without {}", subgoal["goal"])),
         None => Ok(()),
     }
@@ -148,7 +150,7 @@ fn every_subgoal_on_a_farm_holds_in_its_turn(tier: Tier) {
             ),
             1 => format!("Bring crate 2 to {a}, then to {b}, then photograph {b}, then bring crate 2 to {c}"),
             2 => format!("Mow {a}, then go to {b}, then return to {c}"),
-            _ => format!("Have {washer} wash panel 3, then send spot to {a}, then to {b}"),
+            _ => format!("Wash panel 3 with {washer}, then send spot to {a}, then to {b}"),
         };
         let robots = ["scout", "hawk", "husky", "jackal", "spot"];
         run(seed, &folder, &[&instruction, "--world=w"], &robots, Some("hawk"))?;

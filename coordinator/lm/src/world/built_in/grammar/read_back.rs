@@ -192,7 +192,7 @@ impl World<'_> {
     /// `is_route`: the mission has places that any robot only passes. "Go to" says that, and "send any robot to" does not.
     fn step_in_words(&self, step: &Step, is_route: bool, chosen: &mut BTreeMap<String, usize>) -> String {
         let mut trees = self.goal_trees(&step.goal);
-        let rank = if is_route { trees.len() - 1 } else { 0 };
+        let rank = usize::from(is_route).min(trees.len() - 1);
         trees.splice(rank..rank, self.choice_trees(&step.goal).into_iter().flatten());
         let wording = |tree: &Tree| clause(&self.with_terms(tree, step));
         let alone = Meaning {
