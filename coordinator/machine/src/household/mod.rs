@@ -9,6 +9,7 @@ mod placements;
 mod read_back;
 mod restrictions;
 mod rinsing;
+mod same_robot;
 mod switches;
 pub mod team;
 mod unseen;

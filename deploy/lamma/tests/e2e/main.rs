@@ -56,6 +56,8 @@ mod scale;
 mod sequences;
 mod sites;
 mod storm;
+mod subgoals;
+mod subgoals_property;
 mod team;
 mod team_limits;
 mod team_tasks;

@@ -8,6 +8,7 @@ mod on_request;
 mod recharging;
 mod replanning;
 mod resume;
+mod same_robot;
 mod search;
 pub(super) mod sorted;
 mod sparing;
