@@ -28,8 +28,9 @@ pub struct RawLine {
     pub t: u64,
     /// As in [`Line`].
     pub by: Box<str>,
-    kind: Box<str>,
-    text: Box<str>,
+    /// The kind and then the text, in one allocation: a report holds all lines of a log at once.
+    kind_and_text: Box<str>,
+    kind_length: usize,
 }
 
 impl RawLine {
@@ -38,13 +39,18 @@ impl RawLine {
         let mut head = Head::default();
         // This fails as a rule, since the visitor stops before the end of the object.
         let _ = serde_json::Deserializer::from_str(text).deserialize_map(&mut head);
-        Some(RawLine { t: head.t?, by: head.by.unwrap_or_default(), kind: head.kind?, text: text.into() })
+        let (t, by, kind) = (head.t?, head.by.unwrap_or_default(), head.kind?);
+        Some(RawLine { t, by, kind_and_text: [&*kind, text].concat().into(), kind_length: kind.len() })
+    }
+
+    fn kind(&self) -> &str {
+        &self.kind_and_text[..self.kind_length]
     }
 
     /// `None` if the line is torn, or lacks a key that its kind needs.
     pub fn entry(&self) -> Option<Entry> {
-        let mut json = serde_json::Deserializer::from_str(&self.text);
-        let entry = Entry::of_kind(&self.kind, &mut json).ok()?;
+        let mut json = serde_json::Deserializer::from_str(self.text());
+        let entry = Entry::of_kind(self.kind(), &mut json).ok()?;
         json.end().is_ok().then_some(entry)
     }
 
@@ -55,22 +61,22 @@ impl RawLine {
 
     /// The line with the keys that this version does not know. `None` if it is torn.
     pub fn json(&self) -> Option<Value> {
-        serde_json::from_str(&self.text).ok()
+        serde_json::from_str(self.text()).ok()
     }
 
     /// The line as it was written, without its line break.
     pub fn text(&self) -> &str {
-        &self.text
+        &self.kind_and_text[self.kind_length..]
     }
 
     /// Whether it is one of the first lines of a log, which say what the run is about.
     pub fn is_preamble(&self) -> bool {
-        matches!(&*self.kind, "begin" | "task" | "room" | "map")
+        matches!(self.kind(), "begin" | "task" | "room" | "map")
     }
 
     /// Whether it is the world state, with which the summary at the start of a rotated log ends.
     pub fn is_world(&self) -> bool {
-        &*self.kind == "world"
+        self.kind() == "world"
     }
 }
 
