@@ -138,7 +138,7 @@ BENCHMARKS = {
         lower=("service time", "makespan"),
     ),
     "modes": Benchmark(
-        "bursts of arrivals and a failed step in 40 worlds, beside the plan with all goals known",
+        "bursts of arrivals and a failed step in 45 worlds, beside the plan with all goals known",
         f"{CHANGING}/modes.py",
         lower=("burst", "service", "failure"),
     ),

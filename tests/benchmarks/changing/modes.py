@@ -37,7 +37,13 @@ TWISTS = (
 )
 EXAMPLES = ("warehouse", "hospital", "assembly", "traffic")
 DOMAINS = (*UNSEEN, "cantilever", "flooring", "harvest", "hull", "outage", "masonry", "machining", "banquet")
-SETS = {"deliveries": (*TWISTS, *EXAMPLES), "other domains": DOMAINS}
+# A model wrote these without seeing lamma's code.
+WRITTEN = Path(__file__).with_name("worlds")
+SETS = {
+    "deliveries": (*TWISTS, *EXAMPLES),
+    "other domains": DOMAINS,
+    "unseen": tuple(sorted(folder.name for folder in WRITTEN.iterdir())),
+}
 MAKESPAN, BURST = "--objective=makespan", "--arrivals=poisson 1000"
 # A ratio, or None if the run has failed. A mode that does not apply to a world is absent.
 Ratios = dict[str, float | None]
@@ -112,7 +118,7 @@ def write(lamma: program.Lamma, name: str, folder: Path) -> Path:
     elif name in ROWS | UNSEEN:
         (ROWS | UNSEEN)[name](8, 1).write(world)
     else:
-        return Path(name).resolve()
+        return WRITTEN / name if name in SETS["unseen"] else Path(name).resolve()
     return world
 
 
@@ -131,7 +137,7 @@ def summary(rows: list[Ratios], mode: str) -> list[str]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("worlds", nargs="*", metavar="WORLD", help="a row's name or a folder [default: both sets]")
+    parser.add_argument("worlds", nargs="*", metavar="WORLD", help="a row's name or a folder [default: all sets]")
     parser.add_argument("--modes", nargs="+", choices=MODES, default=list(MODES[:3]), help="[default: not standing]")
     parser.add_argument("--time-limit", type=int, default=120, metavar="S")
     parser.add_argument("--jobs", type=int, default=1, metavar="N", help="worlds at once")

@@ -28,6 +28,7 @@ pub fn reworded(text: &str, room: &Room<'_>) -> (String, Vec<String>) {
             SYNONYMS.iter().find_map(|(phrase, plain)| Some((sentence.phrase_at(at, phrase)?, *plain)));
         edits.extend(synonym.map(|(span, plain)| (span, plain.to_owned())));
         edits.extend(kettle_on(&sentence, at));
+        edits.extend(trip(&sentence, at));
     }
     for noun in &sentence.nouns {
         edits.extend(contents(&sentence, noun, room));
@@ -48,6 +49,16 @@ fn kettle_on(sentence: &Sentence<'_>, at: usize) -> Option<Edit> {
     let is_end = !sentence.is_joined(at + 4) || listed("for and then so please now", &sentence.words[at + 4]);
     let is_command = listed("put pop stick get turn switch", &sentence.words[at]);
     (is_command && is_end).then(|| (sentence.spans[at].0..rest.end, "heat the kettle".to_owned()))
+}
+
+/// "Then return to the table" is a trip, and says nothing about where an item goes.
+fn trip(sentence: &Sentence<'_>, at: usize) -> Option<Edit> {
+    let is_command = !sentence.is_joined(at) || sentence.is_after(at, "and then afterwards finally please");
+    let word = |offset: usize| sentence.words.get(at + offset).map_or("", String::as_str);
+    let has_particle = listed("come go head walk drive return", word(0)) && listed("back over", word(1));
+    let to = if has_particle { 2 } else { 1 };
+    (is_command && (has_particle || word(0) == "return") && word(to) == "to")
+        .then(|| (sentence.spans[at].0..sentence.spans[at + to].1, "go to".to_owned()))
 }
 
 fn is_furniture(noun: &Noun, room: &Room<'_>) -> bool {
@@ -172,6 +183,8 @@ mod tests {
             ),
             ("Take out the egg and put it in the bowl", "pick up the egg and put it in the bowl"),
             ("Take out the newspaper", "Take out the newspaper"),
+            ("Slice the egg and come back to the sink", "Slice the egg and go to the sink"),
+            ("Return the mug to the sink", "Return the mug to the sink"),
             (
                 "Put the mug in the microwave, start it, then put it in the sink",
                 "Put the mug in the microwave, turn on the microwave, then put the mug in the sink",

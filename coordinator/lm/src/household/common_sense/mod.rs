@@ -9,6 +9,8 @@ mod harm;
 use crate::household::built_in::instruments::Instrument;
 use crate::household::built_in::parsed::Constraints;
 use crate::household::built_in::room::Room;
+use crate::household::built_in::sentence::Sentence;
+use crate::household::built_in::text::listed;
 use crate::household::goals::goals;
 use crate::household::{HouseholdRequest, Supplement, descriptions};
 use crate::text::language::foreign;
@@ -45,12 +47,21 @@ pub fn doubts(
     }
     let room = Room::of(request);
     let mut found = Vec::from_iter(harm::unsupported(&goals(reading), &wording(request, supplement), &room));
+    if is_about_unknown_object(&request.instruction) {
+        found.push("the instruction does not say which object it is about".to_owned());
+    }
     // The user's answers may correct a description. The built-in model's wording has names in the place of them.
     if are_places_known && split(&request.instruction).1.is_empty() {
         let text = constraints.without_restrictions(request);
         found.extend(descriptions::contradictions(reading, &text, &room));
     }
     found
+}
+
+/// Whether a text is only a verb and a pronoun. Any object in a reading of it is made up.
+fn is_about_unknown_object(text: &str) -> bool {
+    let Sentence { words, nouns, .. } = Sentence::new(text);
+    nouns.is_empty() && matches!(&words[..], [_, pronoun] if listed("it them this that", pronoun))
 }
 
 /// The words that ask for something. A prohibition has the same words as the request for what it forbids.

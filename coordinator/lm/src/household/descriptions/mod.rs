@@ -133,6 +133,7 @@ impl Sentence<'_> {
         let is_worked_on =
             self.is_after_verb(start, IN_PLACE) || self.phrase_before(start, &IN_PLACE_PHRASES).is_some();
         let is_certain = source.is_some()
+            || self.says_where_it_goes(next)
             || is_relative
             || has_destination && self.words[next] != "in" && self.words[next] != "on";
         let is_likely = (is_worked_on || has_destination) && !what.objects.is_empty();
@@ -140,6 +141,15 @@ impl Sentence<'_> {
         let is_description =
             (is_certain || is_likely) && !is_statement && !self.is_after_verb(start, "fill refill");
         is_description.then_some(Description { what, place, is_source: source.is_some(), is_certain })
+    }
+
+    /// Whether the words from `at` on make a description the subject of a wish: "… belongs in a drawer".
+    fn says_where_it_goes(&self, at: usize) -> bool {
+        let is_auxiliary = |word: &&String| listed("should must can need needs has have to", word);
+        let verb = at + self.words[at..].iter().take_while(is_auxiliary).count();
+        self.is_joined(at)
+            && self.is_after(verb + 1, "go goes belong belongs")
+            && self.is_destination(verb + 1)
     }
 
     /// The floor of "the things in the bathtub and on the floor", if a destination or another clause follows it.

@@ -209,6 +209,7 @@ mod tests {
                 "put the apple and the lettuce in the fridge",
             ),
             ("Put the knife that's in the sink into a drawer", "Put the butter knife into a drawer"),
+            ("The knife in the sink belongs in a drawer", "the butter knife belongs in a drawer"),
             ("Throw away everything in the fridge", "Throw away the bread and the egg"),
         ] {
             assert_eq!(resolved(text), plain);

@@ -97,3 +97,9 @@ fn a_door_is_closed_only_after_its_use() {
     solved.has(&["OpenObject Drawer_3", "PutObject KeyChain_1 Drawer_3", "CloseObject Drawer_3"]);
     assert_eq!(solved.result["understood"]["subtasks"][2]["after"], json!(["s1", "s2"]));
 }
+
+#[test]
+#[ignore = "long"]
+fn a_verb_with_only_a_pronoun_is_not_acted_on() {
+    Solved::with_options("FloorPlan6", "robot1", "Frobnicate it", QUICK).asks("which object");
+}

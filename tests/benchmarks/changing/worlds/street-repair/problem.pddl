@@ -1,0 +1,56 @@
+; Potholes are cut, filled and rolled by three kinds of robot; pavers fetch asphalt from one plant, and a line is painted only after the patch under it is rolled.
+(define (problem street-repair-1)
+  (:domain street-repair)
+  (:objects
+    cutter1 cutter2 cutter3 - cutter
+    paver1 paver2 paver3 - paver
+    roller1 roller2 - roller
+    yard high-street asphalt-plant mill-lane square school bridge church market park crescent quay - place
+    hole1 hole2 hole3 hole4 hole5 hole6 hole7 hole8 hole9 - pothole
+    zebra stop-line bus-box cycle-lane - marking
+    empty half full - level)
+  (:init
+    (at cutter1 yard) (idle cutter1) (= (speed cutter1) 50)
+    (at cutter2 yard) (idle cutter2) (= (speed cutter2) 50)
+    (at cutter3 park) (idle cutter3) (= (speed cutter3) 50)
+    (at paver1 asphalt-plant) (idle paver1) (= (speed paver1) 25)
+    (at paver2 yard) (idle paver2) (= (speed paver2) 25)
+    (at paver3 square) (idle paver3) (= (speed paver3) 25)
+    (at roller1 yard) (idle roller1) (= (speed roller1) 20)
+    (at roller2 bridge) (idle roller2) (= (speed roller2) 20)
+    (one-less empty half) (one-less half full) (full-level full) (plant asphalt-plant) (chute-free asphalt-plant)
+    (hopper paver1 empty) (hopper paver2 full) (hopper paver3 half)
+    (lane-free high-street) (lane-free square) (lane-free school) (lane-free church) (lane-free market) (lane-free crescent) (lane-free quay)
+    (hole-at hole1 high-street) (broken hole1) (= (depth hole1) 2)
+    (hole-at hole2 high-street) (broken hole2) (= (depth hole2) 4)
+    (hole-at hole3 square) (broken hole3) (= (depth hole3) 3)
+    (hole-at hole4 school) (broken hole4) (= (depth hole4) 2)
+    (hole-at hole5 church) (broken hole5) (= (depth hole5) 5)
+    (hole-at hole6 market) (broken hole6) (= (depth hole6) 3)
+    (hole-at hole7 market) (broken hole7) (= (depth hole7) 2)
+    (hole-at hole8 crescent) (broken hole8) (= (depth hole8) 4)
+    (hole-at hole9 quay) (broken hole9) (= (depth hole9) 3)
+    (marking-at zebra school) (worn zebra) (crosses zebra hole4)
+    (marking-at stop-line high-street) (worn stop-line) (crosses stop-line hole2)
+    (marking-at bus-box market) (worn bus-box) (crosses bus-box hole6)
+    (marking-at cycle-lane quay) (worn cycle-lane) (crosses cycle-lane hole9)
+    (link yard high-street) (link high-street yard) (= (distance yard high-street) 100) (= (distance high-street yard) 100)
+    (link yard asphalt-plant) (link asphalt-plant yard) (= (distance yard asphalt-plant) 150) (= (distance asphalt-plant yard) 150)
+    (link asphalt-plant mill-lane) (link mill-lane asphalt-plant) (= (distance asphalt-plant mill-lane) 100) (= (distance mill-lane asphalt-plant) 100)
+    (link high-street square) (link square high-street) (= (distance high-street square) 100) (= (distance square high-street) 100)
+    (link high-street school) (link school high-street) (= (distance high-street school) 150) (= (distance school high-street) 150)
+    (link mill-lane square) (link square mill-lane) (= (distance mill-lane square) 150) (= (distance square mill-lane) 150)
+    (link mill-lane bridge) (link bridge mill-lane) (= (distance mill-lane bridge) 200) (= (distance bridge mill-lane) 200)
+    (link square church) (link church square) (= (distance square church) 100) (= (distance church square) 100)
+    (link square market) (link market square) (= (distance square market) 50) (= (distance market square) 50)
+    (link school church) (link church school) (= (distance school church) 100) (= (distance church school) 100)
+    (link church park) (link park church) (= (distance church park) 150) (= (distance park church) 150)
+    (link market bridge) (link bridge market) (= (distance market bridge) 100) (= (distance bridge market) 100)
+    (link market crescent) (link crescent market) (= (distance market crescent) 150) (= (distance crescent market) 150)
+    (link park crescent) (link crescent park) (= (distance park crescent) 100) (= (distance crescent park) 100)
+    (link bridge quay) (link quay bridge) (= (distance bridge quay) 100) (= (distance quay bridge) 100)
+    (link crescent quay) (link quay crescent) (= (distance crescent quay) 200) (= (distance quay crescent) 200))
+  (:goal (and
+    (rolled hole1) (rolled hole2) (rolled hole3) (rolled hole4) (rolled hole5)
+    (rolled hole6) (rolled hole7) (rolled hole8) (rolled hole9)
+    (painted zebra) (painted stop-line) (painted bus-box) (painted cycle-lane))))

@@ -1,0 +1,50 @@
+; A stage is set: riggers share a few tools, a lifter must hold each flat while a rigger bolts it, and lamps are focused only on finished scenery.
+(define (problem theatre-fit-up-1)
+  (:domain theatre-fit-up)
+  (:objects
+    rigger1 rigger2 rigger3 rigger4 - rigger
+    lifter1 lifter2 - lifter
+    dock workshop upstage left-wing stage-left centre stage-right right-wing forestage stalls balcony - place
+    wrench1 wrench2 clamp1 clamp2 meter1 meter2 - tool
+    back-wall backdrop arch left-wall right-wall left-door right-door - flat
+    lamp1 lamp2 lamp3 lamp4 lamp5 lamp6 - lamp)
+  (:init
+    (at rigger1 dock) (idle rigger1) (= (speed rigger1) 4)
+    (at rigger2 workshop) (idle rigger2) (= (speed rigger2) 4)
+    (at rigger3 right-wing) (idle rigger3) (= (speed rigger3) 4)
+    (at rigger4 stalls) (idle rigger4) (= (speed rigger4) 4)
+    (at lifter1 dock) (idle lifter1) (= (speed lifter1) 2)
+    (at lifter2 right-wing) (idle lifter2) (= (speed lifter2) 2)
+    (bare rigger1) (bare rigger2) (bare rigger3) (bare rigger4) (rack workshop) (rack right-wing)
+    (is-wrench wrench1) (is-wrench wrench2) (is-clamp clamp1) (is-clamp clamp2) (is-meter meter1) (is-meter meter2)
+    (tool-at wrench1 workshop) (tool-at clamp1 workshop) (tool-at meter1 workshop)
+    (tool-at wrench2 right-wing) (tool-at clamp2 right-wing) (tool-at meter2 right-wing)
+    (bolted back-wall)
+    (flat-at backdrop upstage) (loose backdrop) (leans-on backdrop back-wall)
+    (flat-at arch centre) (loose arch) (leans-on arch backdrop)
+    (flat-at left-wall stage-left) (loose left-wall) (leans-on left-wall backdrop)
+    (flat-at right-wall stage-right) (loose right-wall) (leans-on right-wall backdrop)
+    (flat-at left-door left-wing) (loose left-door) (leans-on left-door left-wall)
+    (flat-at right-door right-wing) (loose right-door) (leans-on right-door right-wall)
+    (lamp-at lamp1 upstage) (crated lamp1) (lights lamp1 backdrop)
+    (lamp-at lamp2 stage-left) (crated lamp2) (lights lamp2 right-wall)
+    (lamp-at lamp3 stage-right) (crated lamp3) (lights lamp3 left-wall)
+    (lamp-at lamp4 forestage) (crated lamp4) (lights lamp4 left-door)
+    (lamp-at lamp5 stalls) (crated lamp5) (lights lamp5 right-door)
+    (lamp-at lamp6 balcony) (crated lamp6) (lights lamp6 arch)
+    (link dock workshop) (link workshop dock) (= (distance dock workshop) 8) (= (distance workshop dock) 8)
+    (link dock upstage) (link upstage dock) (= (distance dock upstage) 12) (= (distance upstage dock) 12)
+    (link workshop left-wing) (link left-wing workshop) (= (distance workshop left-wing) 8) (= (distance left-wing workshop) 8)
+    (link left-wing stage-left) (link stage-left left-wing) (= (distance left-wing stage-left) 4) (= (distance stage-left left-wing) 4)
+    (link stage-left centre) (link centre stage-left) (= (distance stage-left centre) 8) (= (distance centre stage-left) 8)
+    (link centre stage-right) (link stage-right centre) (= (distance centre stage-right) 8) (= (distance stage-right centre) 8)
+    (link stage-right right-wing) (link right-wing stage-right) (= (distance stage-right right-wing) 4) (= (distance right-wing stage-right) 4)
+    (link upstage centre) (link centre upstage) (= (distance upstage centre) 8) (= (distance centre upstage) 8)
+    (link upstage stage-left) (link stage-left upstage) (= (distance upstage stage-left) 12) (= (distance stage-left upstage) 12)
+    (link upstage stage-right) (link stage-right upstage) (= (distance upstage stage-right) 12) (= (distance stage-right upstage) 12)
+    (link centre forestage) (link forestage centre) (= (distance centre forestage) 4) (= (distance forestage centre) 4)
+    (link forestage stalls) (link stalls forestage) (= (distance forestage stalls) 12) (= (distance stalls forestage) 12)
+    (link stalls balcony) (link balcony stalls) (= (distance stalls balcony) 16) (= (distance balcony stalls) 16))
+  (:goal (and
+    (bolted backdrop) (bolted arch) (bolted left-wall) (bolted right-wall) (bolted left-door) (bolted right-door)
+    (focused lamp1) (focused lamp2) (focused lamp3) (focused lamp4) (focused lamp5) (focused lamp6))))
