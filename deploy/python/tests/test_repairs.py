@@ -49,7 +49,7 @@ for line in sys.stdin:
 
 
 class Run(QuickRun):
-    SETTINGS = ["--bus=inproc", "--stall-limit=60", "--join-limit=100"]
+    SETTINGS = ("--bus=inproc", "--stall-limit=60", "--join-limit=100")
 
     def end_of(self, job):
         return max(step["end"] for step in self.of("applied") if f"(done {job})" in step.get("added", []))

@@ -34,7 +34,8 @@ pub(crate) fn pending(model: &Model) -> &Pending {
         let is_temporal = !model.timing.is_empty() && !model.running.is_empty();
         let timed = is_temporal
             .then(|| TimedInterpreter::new(&model.team.domain, &model.team.objects, &model.timing));
-        let state = is_temporal.then(|| model.whole(&model.start)).unwrap_or_default();
+        let state =
+            if is_temporal { model.whole(&model.start) } else { lamma_planner::WorldState::default() };
         for (step, occupation) in model.running.iter().zip(occupations(model)).filter(|(_, it)| it.left > 0.0)
         {
             let uses = match &timed {
