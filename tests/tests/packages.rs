@@ -141,6 +141,7 @@ fn the_tests_turn_on_no_feature_that_the_command_lacks() {
     let command = compiled_libraries(&["build", "--no-default-features", "--bin", "lamma"]);
     let tests = compiled_libraries(&["test", "--workspace"]);
     assert!(command.len() > 100, "{command:?}");
-    let twice = Vec::from_iter(command.difference(&tests));
+    // Zenoh turns on its `env-filter`, whose regular expressions take longer to compile than this one library again.
+    let twice = Vec::from_iter(command.difference(&tests).filter(|it| !it.contains("#tracing-subscriber@")));
     assert!(twice.is_empty(), "add the tests' features to tests/workspace-hack/Cargo.toml: {twice:#?}");
 }

@@ -21,6 +21,7 @@ use flate2::write::GzEncoder;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+pub use crate::key::key;
 use crate::probability::{Distortion, Probabilities};
 use crate::question::{Question, Subject};
 use crate::transport::{Reply, Transport, TransportError};
@@ -70,18 +71,6 @@ pub struct Line {
 
 /// The format that is written. Cassettes name theirs from 5 on.
 pub const FORMAT: u32 = 8;
-
-/// The keys of all cassettes were made with this number.
-const SALT: u32 = 2;
-
-/// FNV-1a with 128 bits over the salt and the canonical body (serde_json orders keys).
-pub fn key(body: &Value) -> String {
-    let text = format!("{SALT}\n{body}");
-    let hash = text.bytes().fold(0x6c62_272e_07bb_0142_62b8_2175_6295_c58d_u128, |hash, byte| {
-        (hash ^ u128::from(byte)).wrapping_mul(0x0000_0000_0100_0000_0000_0000_0000_013b)
-    });
-    format!("{hash:032x}")
-}
 
 /// How often each question of a run was answered.
 #[derive(Default)]

@@ -13,6 +13,7 @@ pub mod exchange;
 pub mod http;
 mod http_proxy;
 pub mod json;
+mod key;
 pub mod models;
 pub mod order;
 pub mod probability;

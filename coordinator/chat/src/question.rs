@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::cassette::key;
+use crate::key::key;
 
 /// The world that a question is about.
 #[derive(Clone, Debug, Default)]

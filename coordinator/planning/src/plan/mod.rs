@@ -10,6 +10,7 @@ pub(crate) mod access;
 pub(crate) mod advance;
 pub mod allocation;
 pub(crate) mod approach;
+mod availability;
 pub mod award;
 pub(crate) mod canonical;
 mod causal;

@@ -16,8 +16,8 @@ use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
 use lamma_roles::Roles;
 use lamma_structure::{Objective, Statics, fillers};
 
+use super::availability::Pending;
 use super::derived::inline_in_moves;
-use super::pending::Pending;
 use super::request::{Request, RunningStep};
 use super::resource::Occupation;
 use super::time_limit::TimeLimit;
@@ -58,7 +58,7 @@ pub struct Model {
     pub running: Vec<RunningStep>,
     /// Computed on demand; see [`occupations`](super::running::occupations).
     pub(super) occupations: OnceLock<Vec<Occupation>>,
-    /// Computed on demand; see [`pending`](super::pending::pending).
+    /// Computed on demand; see `pending.rs`.
     pub(super) pending: OnceLock<Pending>,
     /// By slow member: the multiple of their durations that its steps take.
     pub paces: BTreeMap<usize, f64>,

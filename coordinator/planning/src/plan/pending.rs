@@ -3,29 +3,15 @@
 //! The plan's initial state has the running steps' effects already. Without these times, a planner would take a station
 //! for idle that another robot has just begun to use.
 
-use std::collections::BTreeMap;
-
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAction;
 use lamma_planner::timed::{TimedInterpreter, Use};
 
 use super::access::{Accesses, Mode, Resource, reads, writes};
+use super::availability::Pending;
 use super::model::Model;
 use super::request::RunningStep;
 use super::running::occupations;
-
-/// Times count from the plan's start.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Availability {
-    /// From when on it has its value.
-    pub readable: f64,
-    /// From when on another step may change it.
-    pub writable: f64,
-    /// For a counter, such as a station's free slots: when each running step gives its unit back.
-    pub returns: Vec<f64>,
-}
-
-pub(crate) type Pending = BTreeMap<GroundAtom, Availability>;
 
 /// What running steps use, apart from the state of their own robots, which are busy in any case.
 pub(crate) fn pending(model: &Model) -> &Pending {

@@ -11,7 +11,7 @@ use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Term};
 use lamma_roles::Role;
 use lamma_structure::fillers;
 
-use super::culprits::minimal_subset;
+use super::minimal_subset::minimal_subset;
 use super::relaxation::has_relaxed_plan;
 use crate::plan::focus::Focus;
 use crate::plan::model::Model;

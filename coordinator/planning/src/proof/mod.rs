@@ -3,6 +3,7 @@
 mod absence;
 pub mod bound;
 pub mod culprits;
+mod minimal_subset;
 pub(crate) mod mutex;
 pub(crate) mod optimism;
 pub(crate) mod reason;
