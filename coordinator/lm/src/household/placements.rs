@@ -31,7 +31,13 @@ pub fn named_placements(text: &str, objects: &[ObjectView]) -> BTreeSet<(String,
     let (nouns, descriptions) = (nouns(text), descriptions(text, &room));
     // The items since the last destination. They stay for the next one if no others come: "then put it on the bed".
     let (mut items, mut are_placed, mut all) = (Vec::new(), false, Vec::new());
+    let mut last_end = 0;
     for noun in &nouns {
+        // In "the watch too, but the card goes on the sofa", the sofa is not for the watch.
+        if has_word(text.get(last_end..noun.span.start).unwrap_or_default(), "but not except") {
+            items.clear();
+        }
+        last_end = noun.span.end;
         let description = descriptions.iter().find(|it| it.place.contains(&noun.span.start));
         let is_destination =
             description.is_none() && follows(text, noun.span.start, &format!("{DESTINATIONS} of"));
@@ -74,6 +80,7 @@ mod tests {
         let pairs = |text: &str| Vec::from_iter(named_placements(text, &objects));
         assert_eq!(pairs("Put the watch on the sofa"), [("Sofa".to_owned(), "Watch".to_owned())]);
         assert_eq!(pairs("Put the watch in a drawer and the book on the sofa"), []);
+        assert_eq!(pairs("Keys go in the box, the watch too, but the book goes on the sofa"), []);
         assert_eq!(pairs("Put the boots in the bowl"), []);
     }
 }
