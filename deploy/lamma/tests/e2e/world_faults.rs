@@ -72,11 +72,11 @@ fn a_step_whose_invariant_is_broken_from_outside_is_aborted() {
 
 #[test]
 #[ignore = "long"]
-fn only_the_work_of_a_lost_robot_is_auctioned_again() {
+fn the_quick_repair_auctions_only_the_work_of_a_lost_robot_again() {
     let folder = shipped("local", "warehouse", 30, 60);
     let replanned = |policy: &str| {
-        let (code, result) =
-            in_world(&folder, "fault", &["--fault", "kill r7 at time 3", "--recovery", policy, QUICK]);
+        let args = ["--fault", "kill r7 at time 3", "--recovery", policy, "--no-improve"];
+        let (code, result) = in_world(&folder, "fault", &args);
         assert!(code == 0 && result["cases"][0]["recovery"] == policy, "{result}");
         result["cases"][0]["replanned_robots"].as_u64().unwrap()
     };
@@ -177,7 +177,8 @@ fn a_slow_robot_delays_its_own_steps_and_no_others() {
         (true, "slow r2 at time 0 by 2.5 for 1", [6.0, 9.0]),
     ] {
         let folder = rounds("slow-robot", durative);
-        let (code, result) = in_world(&folder, "run", &["--fault", fault]);
+        // Under `repair`, the others might take over the slow robot's jobs.
+        let (code, result) = in_world(&folder, "run", &["--fault", fault, "--recovery=retry"]);
         assert_eq!((code, &result["injected"][0]["landed"]), (0, &json!(true)), "{result}");
         let applied = entries(&folder, &result, "applied");
         let end =
