@@ -33,6 +33,9 @@ impl Results {
         let tested = BTreeSet::from_iter(tested.map(|atom| &atom.predicate));
         let result = |action: &Action| {
             let literals = lasting_literals(action, roles, &tested)?;
+            if literals.iter().any(|(atom, holds)| !holds && may_provide(domain, action, atom)) {
+                return None;
+            }
             let is_permanent =
                 literals.iter().all(|(atom, holds)| !changes.contains(&(&atom.predicate, !holds)));
             let params = action.params.iter().map(|param| Term::Variable(param.name.clone())).collect();
@@ -111,6 +114,15 @@ fn lasting_literals(action: &Action, roles: &Roles, tested: &BTreeSet<&Name>) ->
         && lasting.iter().all(|(atom, _)| !atom.args.contains(&actor) && !is_temporary(atom))
         && effects.iter().all(is_side_effect);
     is_result.then_some(lasting)
+}
+
+/// Whether a fact that the action deletes may hold while it runs, for another action's sake. A flat step shows only its end.
+fn may_provide(domain: &Domain, action: &Action, deleted: &Atom) -> bool {
+    let needs = |action: &Action| {
+        let conditions = action.precondition.conjuncts();
+        conditions.iter().any(|it| matches!(it, Condition::Atom(atom) if atom.predicate == deleted.predicate))
+    };
+    !needs(action) && domain.actions.iter().any(needs)
 }
 
 /// A flat step keeps only the end of a lock such as `(busy ?r)`, which it sets at its start.
