@@ -59,7 +59,7 @@ class Experiments(Experimenting):
             "kill coordinator before 2": "process exit",
             "pause r2 before 1": "process state",
             "fail r1 at 1": "refused step",
-            "slow r1 at time 0 by 2": "none",
+            "slow r1 at time 0 by 2": "plan monitor",
         }
         faults = [f"--fault={fault}" for fault in detectors]
         printed = self.ok("fault", "--world=w", *faults, *QUICK[:2], "--step-ms=20", "--stall-limit=60", "--out=out")

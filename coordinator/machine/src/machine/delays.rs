@@ -91,11 +91,18 @@ impl Coordinator {
         let outlasting: Vec<AgentId> = self.fleet.tempo.outlasting(self.now).map(|late| late.agent).collect();
         let mut overdue = self.fleet.tempo.allow_for_overdue(self.now);
         let paces = self.paces();
+        let now = self.fleet.view.time();
+        let steps_continue = self.continuity().is_some();
+        let newly_slow = &mut self.mission.allowance.newly_slow;
+        newly_slow.retain(|&(_, time)| steps_continue && time == now);
         for agent in self.fleet.roster.alive() {
             let Some(&own) = paces.get(agent.index()) else { continue };
             let (pace, overdue) = (own.expected, overdue.remove(&agent));
             if pace > 1.0 || overdue.is_some() {
-                let is_new = own.has_slowed() || outlasting.contains(&agent);
+                if own.has_slowed() {
+                    newly_slow.push((agent.index(), now));
+                }
+                let is_new = newly_slow.contains(&(agent.index(), now)) || outlasting.contains(&agent);
                 delays.insert(agent.index(), Delay { pace, overdue, is_new });
             }
         }

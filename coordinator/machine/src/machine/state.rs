@@ -41,6 +41,10 @@ pub(crate) struct Allowance {
     pub has_traffic: bool,
     /// The slow members of the last plan, each with its pace.
     pub paces: Vec<(usize, f64)>,
+    /// The members that have just become slow, each with the logical time of the plan that first allows for it. A
+    /// restarted coordinator makes that plan again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub newly_slow: Vec<(usize, f64)>,
 }
 
 /// What the coordinator still has to account for of a step that has begun.
