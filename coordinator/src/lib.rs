@@ -175,7 +175,7 @@ pub mod timed {
 
 /// Sub-goals, and the goal that an outcome is judged by.
 pub mod understand {
-    pub use lamma_planning::mission::released::{Understanding, Understood};
+    pub use lamma_planning::mission::released::{Understanding, Understood, ignored};
     pub use lamma_planning::mission::understand::*;
 }
 

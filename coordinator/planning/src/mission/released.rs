@@ -12,7 +12,7 @@ use lamma_structure::Subjects;
 use serde::{Deserialize, Serialize};
 
 use super::action_ban::Ban;
-use super::understand::{Extent, MissionSpec, ScoreGoal, Subgoal, ignored};
+use super::understand::{Extent, MissionSpec, ScoreGoal, Subgoal};
 use super::{bans, carrier};
 
 /// An understood instruction.
@@ -49,6 +49,11 @@ impl From<MissionSpec> for Understanding {
     }
 }
 
+/// The parts of an instruction that led to nothing, each with the reason. They are stored among the assumptions.
+pub fn ignored(assumptions: &[String]) -> Vec<String> {
+    MissionSpec::ignored_among(&Note::decode_all(assumptions))
+}
+
 impl Understanding {
     /// A goal as one task of the whole team; each of its conjuncts counts as a fact of the goal.
     pub fn of_goal(goal: &Condition) -> Self {
@@ -68,7 +73,7 @@ impl Understanding {
 
     /// The parts of the instruction that led to nothing.
     pub fn ignored(&self) -> Vec<String> {
-        ignored(&Note::decode_all(&self.assumptions))
+        ignored(&self.assumptions)
     }
 
     /// The mission as a single sub-task. Intermediate goals and their order are lost.

@@ -108,12 +108,6 @@ pub struct MissionSpec {
     pub extent: Extent,
 }
 
-/// The parts of an instruction that led to nothing, each with the reason. They are stored among the assumptions.
-pub fn ignored(assumptions: &[Note]) -> Vec<String> {
-    let left_out = assumptions.iter().filter(|note| note.kind == Some(Assumption::LeftOut));
-    left_out.map(|note| note.text.clone()).collect()
-}
-
 impl Reading {
     #[doc(hidden)]
     pub fn new(text: &str, mission: Option<&MissionSpec>) -> Self {
@@ -125,7 +119,12 @@ impl Reading {
 impl MissionSpec {
     /// The parts of the instruction that led to nothing.
     pub fn ignored(&self) -> Vec<String> {
-        ignored(&self.assumptions)
+        Self::ignored_among(&self.assumptions)
+    }
+
+    pub(super) fn ignored_among(assumptions: &[Note]) -> Vec<String> {
+        let left_out = assumptions.iter().filter(|note| note.kind == Some(Assumption::LeftOut));
+        left_out.map(|note| note.text.clone()).collect()
     }
 
     /// The reason to give up, if `proof` shows the mission impossible but not its instruction: the mission is narrower

@@ -17,5 +17,7 @@ pub use equipment::EquipmentChannel;
 pub use group::Group;
 #[doc(hidden)]
 pub use ledger::reserve_ledgers;
-pub use port::{drive_robots, drive_robots_typed};
+pub use port::drive_robots;
+#[doc(hidden)]
+pub use port::drive_robots_typed;
 pub(crate) use vehicles::Site;

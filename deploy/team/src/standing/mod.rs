@@ -29,7 +29,9 @@ mod supervisor;
 mod wire;
 
 pub use client::{Client, ClientError};
-pub use coordinator::{coordinate, coordinate_typed};
+pub use coordinator::coordinate;
+#[doc(hidden)]
+pub use coordinator::coordinate_typed;
 pub use folder::TeamDir;
 pub use lamma_coordinator::standing::{
     Answer, Event, EventKind, HoldState, Metrics, MissionStatus, Objective, Pause, Rejection, Request,
