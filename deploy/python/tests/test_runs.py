@@ -121,12 +121,12 @@ def test_an_allocators_exception_ends_the_run_and_keeps_its_traceback(tmp_path):
 
 def test_ctrl_c_ends_all_processes(tmp_path):
     def interrupt(event):
-        if event["kind"] == "begun":
+        if event["kind"] == "requested":
             assert len(processes_under(tmp_path)) >= 5
             signal.raise_signal(signal.SIGINT)
 
     with pytest.raises(KeyboardInterrupt):
-        lamma.run(YARD, progress=interrupt, options=["--step-ms=2000"])
+        lamma.run(YARD, progress=interrupt, options=["--step-ms=20000"])
     assert not processes_under(tmp_path)
 
 
