@@ -62,11 +62,11 @@ pub use reading::request::{ObjectView, Request, RobotView};
 /// For the other crates of the workspace; no part of the API.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::household::built_in::common_sense::{doubts, with_common_sense};
     pub use crate::household::built_in::instruments::Instrument;
     pub use crate::household::built_in::nouns::named_types;
     pub use crate::household::built_in::parsed::{Constraints, Prohibition};
     pub use crate::household::built_in::robots::named_robots;
-    pub use crate::household::common_sense::{doubts, with_common_sense};
     pub use crate::household::placements::named_placements;
     pub use crate::household::{HouseholdAnswer, HouseholdRequest, Needs, SubtaskPlanner, Supplement};
     pub use crate::models::spec::{has_earlier_baseline, must_answer_fully};

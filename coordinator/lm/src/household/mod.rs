@@ -4,9 +4,7 @@
 
 pub mod built_in;
 pub mod chat;
-pub(crate) mod common_sense;
 pub mod decode;
-pub(crate) mod descriptions;
 mod goals;
 pub(crate) mod placements;
 pub mod script;

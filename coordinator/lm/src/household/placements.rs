@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use lamma_domains::internal::is_unlisted_place;
 
 use crate::ObjectView;
+use crate::household::built_in::descriptions::{descriptions, places};
 use crate::household::built_in::idioms;
 use crate::household::built_in::nouns::nouns;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::sentence::DESTINATIONS;
 use crate::household::built_in::text::{follows, has_word};
-use crate::household::descriptions::{descriptions, places};
 
 /// With these, a destination is given by an item that lies there.
 const BY_ITEM: &str = "where next beside same swap exchange";

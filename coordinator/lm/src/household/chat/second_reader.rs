@@ -8,12 +8,12 @@ use lamma_domains::goal::{Content, GoalEntry};
 
 use super::goals::{kind, named_types};
 use crate::household::built_in::caveats;
+use crate::household::built_in::descriptions::contradictions;
 use crate::household::built_in::nouns::nouns;
 use crate::household::built_in::parsed::Prohibition;
 use crate::household::built_in::robots::named_robots;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{FORBIDDEN, in_words};
-use crate::household::descriptions::contradictions;
 use crate::household::{HouseholdRequest, Supplement};
 use crate::prompting::checks::Check;
 use crate::prompting::profile::Profile;

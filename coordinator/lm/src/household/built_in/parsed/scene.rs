@@ -8,11 +8,11 @@ use lamma_pddl::ast::{Domain, GroundAtom, TypedName};
 use lamma_pddl::{Name, Source, parse_domain};
 
 use crate::ObjectView;
+use crate::household::built_in::descriptions::{CLASSES, FOOD};
 use crate::household::built_in::nouns::nouns;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::states::{holds, states_of};
 use crate::household::built_in::text::{follows, has_word, listed, words};
-use crate::household::descriptions::{CLASSES, FOOD};
 use crate::world::Vocabulary;
 
 static DOMAIN: LazyLock<Domain> = LazyLock::new(|| {

@@ -7,13 +7,13 @@ use lamma_pddl::ast::{Condition, Term};
 
 use super::scene::STATES;
 use crate::household::built_in::commands::plain_command;
+use crate::household::built_in::descriptions::FOOD;
 use crate::household::built_in::nouns::nouns;
 use crate::household::built_in::reading::{Count, Reading, Wish};
 use crate::household::built_in::room::{Room, spaced};
 use crate::household::built_in::sequence::{Stage, join};
 use crate::household::built_in::states::states_of;
 use crate::household::built_in::text::listed;
-use crate::household::descriptions::FOOD;
 use crate::world::Step;
 
 /// What a step asks of one object.

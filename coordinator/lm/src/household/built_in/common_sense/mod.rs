@@ -6,13 +6,14 @@
 mod appliances;
 mod harm;
 
+use crate::household::built_in::descriptions;
 use crate::household::built_in::instruments::Instrument;
 use crate::household::built_in::parsed::Constraints;
 use crate::household::built_in::room::Room;
 use crate::household::built_in::sentence::Sentence;
 use crate::household::built_in::text::listed;
 use crate::household::goals::goals;
-use crate::household::{HouseholdRequest, Supplement, descriptions};
+use crate::household::{HouseholdRequest, Supplement};
 use crate::text::language::foreign;
 use crate::world::dialogue::answers::split;
 use crate::{Decomposition, Request};

@@ -327,7 +327,7 @@ fn is_numbered(object: &ObjectView, noun: &Noun) -> bool {
 }
 
 /// The names of the receptacles that a noun may mean. What is in a sink is in its basin.
-pub(super) fn places<'r>(noun: &Noun, room: &Room<'r>) -> Vec<&'r str> {
+pub(crate) fn places<'r>(noun: &Noun, room: &Room<'r>) -> Vec<&'r str> {
     let kinds = noun.kind(room).map_or_else(|| noun.candidates(room), |kind| vec![kind]);
     let is_meant =
         |kind: &&str| kinds.iter().any(|it| it.trim_end_matches("Basin") == kind.trim_end_matches("Basin"));
