@@ -49,6 +49,7 @@ def parts(lamma: str) -> dict[str, list[Command]]:
         "fresh-unseen": [benchmark("fresh-unseen", "--seeds=1", f"--robots={robots}") for robots in (8, 30)],
         "processes": [benchmark("processes", "1000")],
         "arrivals": [benchmark("couriers"), benchmark("dense-arrivals"), benchmark("repair-cost")],
+        "mixed-teams": [benchmark("mixed-teams"), benchmark("mixed-teams-large")],
         "service": [benchmark("service")],
         "suite-1": [[lamma, "fault", "suite", "1", "--out=suite-1"]],
         "suite-3": [[lamma, "fault", "suite", "3", "--out=suite-3"]],
