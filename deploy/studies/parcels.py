@@ -1,6 +1,8 @@
 """Writes a world in which couriers carry parcels, one at a time, between 15 places. A direct road takes from 1 to 43.
 
-python3 parcels.py FOLDER ROBOTS PARCELS SEED
+python3 parcels.py FOLDER ROBOTS PARCELS SEED [--let-go]
+
+With --let-go, a courier that is lost puts its parcel down, so that another can take it.
 """
 
 import math
@@ -23,6 +25,9 @@ DOMAIN = """(define (domain courier) (:requirements :typing :durative-actions :n
  (:durative-action give :parameters (?r - robot ?x - parcel ?p - place) :duration (= ?duration 1)
   :condition (and (over all (at ?r ?p)) (at start (holds ?r ?x)))
   :effect (and (at start (not (holds ?r ?x))) (at end (empty ?r)) (at end (lies ?x ?p)))))"""
+LET_GO = """
+ (:action let-go :parameters (?r - robot) :effect (and (empty ?r) (forall (?x - parcel ?p - place)
+  (when (and (holds ?r ?x) (at ?r ?p)) (and (not (holds ?r ?x)) (lies ?x ?p)))))))"""
 HANDLING = 2
 
 
@@ -47,14 +52,16 @@ def random_site(robots: int, parcels: int, seed: int) -> Site:
     return Site(far, starts, {f"x{n}": (a, b) for n, (a, b) in enumerate(trips)})
 
 
-def write_world(site: Site, folder: Path) -> None:
+def write_world(site: Site, folder: Path, lets_go: bool = False) -> None:
     init = [f"(at {robot} {place}) (empty {robot})" for robot, place in site.starts.items()]
     init += [f"(lies {parcel} {origin})" for parcel, (origin, _) in site.parcels.items()]
     init += [f"(road {a} {b}) (= (far {a} {b}) {time})" for (a, b), time in site.far.items() if a != b]
     goals = " ".join(f"(lies {parcel} {destination})" for parcel, (_, destination) in site.parcels.items())
     places = " ".join(sorted({a for a, _ in site.far}))
     objects = f"{' '.join(site.starts)} - robot {' '.join(site.parcels)} - parcel {places} - place"
-    (folder / "domain.pddl").write_text(DOMAIN)
+    (folder / "domain.pddl").write_text(DOMAIN.replace(":typing", ":adl").removesuffix(")") + LET_GO if lets_go else DOMAIN)
+    if lets_go:
+        (folder / "world.toml").write_text('on_lost = "let-go"\n')
     (folder / "problem.pddl").write_text(
         f"(define (problem day) (:domain courier) (:objects {objects}) (:init {' '.join(init)}) (:goal (and {goals})))"
     )
@@ -62,4 +69,4 @@ def write_world(site: Site, folder: Path) -> None:
 
 if __name__ == "__main__":
     Path(sys.argv[1]).mkdir(exist_ok=True)
-    write_world(random_site(*map(int, sys.argv[2:])), Path(sys.argv[1]))
+    write_world(random_site(*map(int, sys.argv[2:5])), Path(sys.argv[1]), "--let-go" in sys.argv[5:])

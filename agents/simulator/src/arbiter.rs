@@ -21,6 +21,7 @@ mod look_ahead;
 mod monitors;
 mod objects;
 mod observations;
+mod outages;
 mod outside;
 mod paces;
 mod publishing;
@@ -28,6 +29,7 @@ mod requests;
 mod schedule;
 mod snapshot;
 mod steps;
+mod suspension;
 mod waits;
 mod wall_clock;
 mod withdrawal;
@@ -74,6 +76,8 @@ pub use journal::LogEntry;
 use journal::{Recording, Version};
 use monitors::Watched;
 use objects::Declared;
+pub(crate) use outages::Onset;
+use outages::OutageState;
 use paces::Paces;
 use requests::FromLink;
 
@@ -136,6 +140,9 @@ struct StepState {
     /// When a rate last made a step of each robot fail.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     failed_at: BTreeMap<AgentId, f64>,
+    /// Present in a run with outages.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    outages: Option<OutageState>,
 }
 
 /// The world cannot be set up from its configuration or its journal.
@@ -357,7 +364,7 @@ impl Arbiter {
 
     fn write_failure(&mut self, agent: AgentId) {
         let name = &self.agents[agent.index()].name;
-        self.write(record::happened("fail".into(), Some(name), &Ok(Change::default())));
+        self.write(record::happened("fail".into(), Some(name), &Ok(Change::default()), self.common_time()));
     }
 
     /// Applies an action that no robot has requested, if it is applicable. `before` is the robot whose step
@@ -371,7 +378,7 @@ impl Arbiter {
             .map_err(|e| e.to_string())
             .and_then(|a| self.interpreter.apply(&mut self.state, &a).map_err(|e| e.to_string()));
         let before = before.and_then(|a| self.agents.get(a.index())).map(|spec| &spec.name);
-        self.write(record::happened(act.to_string(), before, &done));
+        self.write(record::happened(act.to_string(), before, &done, self.common_time()));
         match done {
             Ok(change) => {
                 // The team knows what a lost robot lets go of.

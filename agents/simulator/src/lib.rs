@@ -59,5 +59,8 @@ pub mod internal {
     pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
     pub use crate::arbiter::{LogEntry, after_open_steps};
     pub use crate::config::{Site, with_constraints, with_hidden, with_site, with_time_unit};
-    pub use crate::sequencer::{FailureTimes, OneOffFault, Sequencer, Sequencing, SlowSpell, TimedFaults};
+    pub use crate::sequencer::{
+        FaultTimes, OneOffFault, Outage, Simulator, SlowSpell, StepFault, StepMoment, StepTrigger,
+        TimedFaults,
+    };
 }

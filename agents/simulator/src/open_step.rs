@@ -12,7 +12,7 @@ use lamma_planner::timed::{Target, TimedAction, Use};
 use lamma_protocol::internal::{Request, Stage};
 use lamma_protocol::status::Attempt;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{Act, AgentId, StepIndex};
+use lamma_protocol::{Act, AgentId, Epoch, StepIndex};
 use serde::{Deserialize, Serialize};
 
 use crate::observation::Observation;
@@ -56,11 +56,39 @@ pub(crate) struct Begun {
     /// An injected failure aborts it at its end.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_doomed: bool,
+    /// Present for a durative action in a run with outages.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stretch: Option<Stretch>,
+}
+
+/// What decides the end of a step that outages may lengthen.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Stretch {
+    /// How long it takes without outages.
+    pub duration: Time,
+    /// When its own work is done.
+    pub own_end: Time,
+    /// The end of its last suspension.
+    pub resumes_at: Time,
+    /// The steps that were open at its start, and must end before it.
+    pub follows: Vec<(AgentId, Epoch, StepIndex)>,
+}
+
+impl Begun {
+    /// Identifies the step in the whole run.
+    pub fn id(&self) -> (AgentId, Epoch, StepIndex) {
+        (self.agent, self.request.epoch, self.request.step)
+    }
+
+    /// The time for which it is suspended does not count.
+    pub fn duration(&self) -> Time {
+        self.stretch.as_ref().map_or(self.end - self.start, |stretch| stretch.duration)
+    }
 }
 
 impl OpenStep {
     pub fn duration(&self) -> f64 {
-        (self.begun.end - self.begun.start).units()
+        self.begun.duration().units()
     }
 
     pub fn is_in_doubt(&self) -> bool {

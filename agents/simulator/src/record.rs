@@ -11,6 +11,7 @@ use lamma_protocol::Epoch;
 use lamma_protocol::internal::{Cause, Entry, Refusal, Request};
 use lamma_protocol::message::Act;
 use lamma_protocol::record::{Applied, Change, Happened, Refused, TimedFact};
+use lamma_protocol::timing::Time;
 
 /// The most initial facts, and the most initial numbers, that the event log lists. A household scene has a
 /// few hundred facts.
@@ -104,13 +105,15 @@ pub(crate) fn happened(
     what: String,
     before: Option<&Name>,
     done: &Result<interpreter::Change, String>,
+    time: Option<Time>,
 ) -> Entry {
-    Entry::Happened(Happened {
+    let event = Happened {
         what,
         before: before.map(ToString::to_string),
         impossible: done.as_ref().err().cloned(),
         change: done.as_ref().map(change).unwrap_or_default(),
-    })
+    };
+    Entry::Happened { event, time: time.map(Time::units) }
 }
 
 /// A step, from `start` to `end` on the logical clock.

@@ -88,6 +88,7 @@ def run(
     goal: str | None = None,
     faults: str | Sequence[str] = (),
     arrivals: str | None = None,
+    detection_delay: float | None = None,
     allocator: str | Allocator | None = None,
     seed: int | None = None,
     time_limit: float | None = None,
@@ -104,7 +105,8 @@ def run(
     A task that is infeasible or not understood gives a result. Invalid input and internal errors raise `LammaError`.
     """
     flags = [f"--fault={fault}" for fault in ([faults] if isinstance(faults, str) else faults)]
-    flags += _flags({"goal": goal, "arrivals": arrivals, "seed": seed, "time-limit": time_limit}, options)
+    values = {"goal": goal, "arrivals": arrivals, "detection-delay": detection_delay, "seed": seed, "time-limit": time_limit}
+    flags += _flags(values, options)
     return _launch("run", world, instruction, flags, allocator, run_dir, progress)
 
 

@@ -62,9 +62,9 @@ class Withholding(Experimenting):
         run = Run("w", allocator("-m nearest_allocator"))
         self.assertEqual({job: round(end) for job, end in ends(run).items()}, {"long": 50, "short": 5, "third": 12})
         self.assertEqual(run.result["deviations"], [])
-        # A fault that is tied to a step leaves the run without a common clock.
-        late = Run("w", allocator("-m nearest_allocator"), "--fault=fail r1 at 1")
-        self.assertEqual([it["code"] for it in late.result["deviations"]], ["team-waited"])
+        # A fault on the wall clock leaves the run without a common clock.
+        late = Run("w", allocator("-m nearest_allocator"), "--fault=fail r1 at 1", "--fault=loss 0%")
+        self.assertEqual([it["code"] for it in late.result["deviations"]], ["team-waited", "wall-clock-fault"])
 
     def test_the_nearest_example_delivers_everything_through_arrivals_and_a_kill(self):
         for example in ("warehouse", "traffic"):

@@ -6,8 +6,10 @@ use lamma_coordinator::result::{Deviation, DeviationCode, MemberLoss};
 use lamma_protocol::internal::{EQUIPMENT, is_channel};
 
 use crate::fault::grammar::{Blow, Fault, Whom};
-use crate::inject::evidence::gather_typed;
+use crate::inject::clock::wall_clock_fault;
+use crate::inject::evidence::{gather_typed, name_of};
 use crate::inject::run_log::RunLog;
+use crate::inject::stage::restarts;
 use crate::record::ProcessRecord;
 use crate::run::spec::RunSpec;
 use crate::run::{account, storage};
@@ -28,6 +30,14 @@ pub fn complete(
             Deviation::new(DeviationCode::MemberLost, format!("{} was restarted", process.name))
         }),
     );
+    // The faults were checked before the run began.
+    let is_reported = spec.options.sequences_step_faults && spec.options.steps_continue && !spec.solve_only;
+    noted.extend(wall_clock_fault(spec).ok().flatten().filter(|_| is_reported).map(|fault| {
+        let text = format!(
+            "`{fault}` follows the wall clock: it tests the protocol, and has no cost in logical time"
+        );
+        Deviation::new(DeviationCode::WallClockFault, text)
+    }));
     noted.extend(account::deviation(folder));
     // A full disk is the likely cause of the others.
     storage::deviation(folder).into_iter().chain(noted).collect()
@@ -47,6 +57,9 @@ impl ExpectedLosses {
         let mut expected = Self { may_silence_others: spec.fault_bus.is_some(), ..Self::default() };
         // The faults were checked before the run began.
         let faults = spec.injected().unwrap_or_default();
+        for (_, node) in restarts(spec).unwrap_or_default() {
+            expected.victims.push(process_name(&name_of(spec, &node.to_string())).into());
+        }
         if faults.is_empty() {
             return expected;
         }

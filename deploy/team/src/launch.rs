@@ -18,7 +18,7 @@ use crate::Transport;
 use crate::deviations;
 use crate::error::Failure;
 use crate::inject::evidence::{Evidence, injected};
-use crate::inject::stage::comebacks;
+use crate::inject::stage::{comebacks, restarts};
 use crate::inject::wake::Waking;
 use crate::record::ProcessRecord;
 use crate::record::{Chronicle, put_aside};
@@ -86,6 +86,9 @@ pub fn launch(
     };
     for (node, after) in comebacks(&spec)? {
         host.bring_back(node, Some(after))?;
+    }
+    for (_, node) in restarts(&spec)?.into_iter().filter(|_| bus != Transport::Inproc) {
+        host.bring_back(node, Some(Duration::ZERO))?;
     }
     let waking = Waking::start(&spec, folder)?;
     let (mut result, processes) = supervise_run(host, &spec, watcher, &chronicle)?;

@@ -33,6 +33,7 @@ mod look_ahead;
 pub mod machine;
 pub mod message;
 mod monitor;
+mod outage;
 mod pace;
 mod payload;
 mod prohibition;
@@ -71,6 +72,7 @@ pub mod internal {
     pub use crate::link::{Link, LinkHeader, Note};
     pub use crate::look_ahead::{MAX_AHEAD, Readiness, Stage};
     pub use crate::monitor::{InstanceRecord, MonitorRecord};
+    pub use crate::outage::{EndedStep, Holdup, OutageCause, Outages};
     pub use crate::pace::Pace;
     pub use crate::payload::{AddedRobot, Object, ObjectChanges, ObjectEdit, OperatorInput, Packet, Payload};
     pub use crate::prohibition::{Argument, Prohibition};

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::id::{AgentId, Epoch, StepIndex};
 use crate::message::Act;
+use crate::outage::Outages;
 use crate::timing::Time;
 use crate::wire::Refusal;
 
@@ -73,6 +74,8 @@ pub struct Continuity {
     pub closed_setbacks: Vec<Setback>,
     /// How many failed steps were repeated at once, because the equipment could not wait.
     pub instant_failures: u32,
+    /// Present in a run with outages.
+    pub outages: Option<Outages>,
 }
 
 #[cfg(test)]

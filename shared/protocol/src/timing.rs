@@ -7,6 +7,10 @@ use serde::{Deserialize, Serialize};
 pub struct Time(i64);
 
 impl Time {
+    /// Later than all other times. Adding to it changes nothing.
+    #[doc(hidden)]
+    pub const NEVER: Time = Time(i64::MAX);
+
     /// The nearest time to so many units.
     pub fn from_units(units: f64) -> Time {
         Time((units * 1e6).round() as i64)

@@ -17,7 +17,7 @@ use lamma_planner::interpreter::{GroundCondition, Interpreter, WorldState};
 use lamma_planner::{GroundAct, MakespanLimits};
 use lamma_protocol::{AgentId, Tick};
 use lamma_robot::{Robot, RobotConfig};
-use lamma_simulator::internal::{Sequencer, Sequencing, TimedFaults, with_hidden};
+use lamma_simulator::internal::{Simulator, TimedFaults, with_hidden};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 use lamma_world::internal::traffic_texts;
 
@@ -341,11 +341,14 @@ impl Scenario {
     }
 
     /// The simulator, restored from these records of its journal.
-    pub(crate) fn arbiter(&self, bug: Option<Bug>, records: &[String]) -> Result<Sequencer, String> {
-        let sequencing = if self.has_hidden_state() { Sequencing::Halting } else { Sequencing::Off };
+    pub(crate) fn arbiter(&self, bug: Option<Bug>, records: &[String]) -> Result<Simulator, String> {
+        let sequenced = |arbiter| match self.has_hidden_state() {
+            true => Simulator::halting(arbiter, TimedFaults::default()),
+            false => Simulator::unsequenced(arbiter),
+        };
         Arbiter::with_options(self.world(bug), with_hidden(WorldOptions::default(), self.hidden.clone()))
             .and_then(|new| new.replay(records.iter().map(String::as_str)))
-            .map(|arbiter| Sequencer::new(arbiter, TimedFaults::default(), sequencing))
+            .map(sequenced)
             .map_err(|e| e.to_string())
     }
 

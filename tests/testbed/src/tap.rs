@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use lamma_protocol::internal::{Directive, Order, ScheduledStep, ScheduledSteps};
 use lamma_protocol::{AgentId, Epoch};
-use lamma_simulator::internal::Sequencer;
+use lamma_simulator::internal::Simulator;
 
 #[derive(Default)]
 pub(crate) struct ScheduleTap {
@@ -28,7 +28,7 @@ impl ScheduleTap {
         self.written.extend(std::mem::take(&mut self.pending).into_iter().filter(|_| is_alive));
     }
 
-    pub fn supply(&self, sequencer: &mut Sequencer) {
+    pub fn supply(&self, sequencer: &mut Simulator) {
         if let Some(schedule) = sequencer.missing_schedule().and_then(|epoch| self.written.get(&epoch)) {
             sequencer.set_schedule(schedule.clone());
         }

@@ -17,7 +17,7 @@ use lamma_protocol::liveness::Liveness;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::{Robot, RobotDone};
-use lamma_simulator::internal::{OneOffFault, Sequencer, Sequencing, SlowSpell, TimedFaults};
+use lamma_simulator::internal::{OneOffFault, Outage, Simulator, SlowSpell, StepFault, TimedFaults};
 use lamma_simulator::{AgentSpec, Arbiter, WorldConfig, WorldOptions};
 use lamma_world::World;
 
@@ -40,6 +40,10 @@ pub struct TimedRun {
     /// By part of the goal; empty without arrivals.
     pub arrivals: Vec<f64>,
     pub faults: Vec<OneOffFault>,
+    pub step_faults: Vec<StepFault>,
+    /// Each with its start. No process is restarted for one.
+    pub outages: Vec<(f64, Outage)>,
+    pub detection_delay: f64,
     pub slow_spells: Vec<SlowSpell>,
     /// The times that a rate has drawn for each robot.
     pub failures: BTreeMap<AgentId, Vec<f64>>,
@@ -67,6 +71,9 @@ impl TimedRun {
             world: world.expect("the texts are a world"),
             arrivals: Vec::new(),
             faults: Vec::new(),
+            step_faults: Vec::new(),
+            outages: Vec::new(),
+            detection_delay: 0.0,
             slow_spells: Vec::new(),
             failures: BTreeMap::new(),
             allocator: None,
@@ -129,9 +136,14 @@ impl TimedRun {
             .expect("the world can be set up")
     }
 
-    fn simulator(&self, journal: &[String]) -> Sequencer {
+    fn simulator(&self, journal: &[String]) -> Simulator {
         let mut faults = TimedFaults::default();
         self.faults.iter().for_each(|fault| faults.add(fault.clone()));
+        self.step_faults.iter().for_each(|fault| faults.add_at_step(fault.clone()));
+        for (start, outage) in &self.outages {
+            faults.add_outages(*outage, Box::new(std::iter::once(*start)));
+        }
+        faults.set_detection_delay(Time::from_units(self.detection_delay));
         self.slow_spells.iter().for_each(|spell| faults.add_slow_spell(spell.clone()));
         self.arrivals.iter().for_each(|time| faults.add_arrival(Time::from_units(*time)));
         for (agent, times) in &self.failures {
@@ -141,7 +153,7 @@ impl TimedRun {
             faults.pause_for_idle_robots();
         }
         let arbiter = self.arbiter().replay(journal.iter().map(String::as_str)).expect("the journal replays");
-        Sequencer::new(arbiter.with_batched_frames(), faults, Sequencing::Continuing)
+        Simulator::continuing(arbiter.with_batched_frames(), faults)
     }
 
     fn understanding(&self) -> Understanding {
@@ -186,7 +198,7 @@ enum Event {
 struct Bed<'a> {
     run: &'a TimedRun,
     coordinator: Process<Responsive>,
-    simulator: Process<Sequencer>,
+    simulator: Process<Simulator>,
     robots: Vec<Process<Robot>>,
     journals: BTreeMap<Node, Vec<String>>,
     /// The newest message on each topic, which a restarted process receives.
@@ -259,9 +271,11 @@ impl Bed<'_> {
             self.simulator.start(self.run.simulator(&self.journals[&node]));
             return self.rejoin(node);
         }
-        for id in self.simulator.machine.as_mut().map(Sequencer::take_kills).unwrap_or_default() {
-            let victims = self.run.faults.iter().filter(|fault| fault.id == id);
-            victims.for_each(|fault| self.kill(fault.agent));
+        for (id, victim) in self.simulator.machine.as_mut().map(Simulator::take_kills).unwrap_or_default() {
+            let is_restart = self.run.outages.iter().any(|(_, it)| it.fault == id && it.length.is_some());
+            if let (Node::Robot(agent), false) = (victim, is_restart) {
+                self.kill(agent);
+            }
         }
     }
 

@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 
 use lamma_planner::timed::{SEPARATION, Target};
-use lamma_protocol::internal::Waits;
 use lamma_protocol::internal::{Awaited, Cause, Continuity, Moment, Refusal, Request, RunningStep, Setback};
+use lamma_protocol::internal::{Holdup, Waits};
 use lamma_protocol::message::Gate;
 use lamma_protocol::timing::Time;
 use lamma_protocol::{AgentId, StepIndex};
@@ -25,11 +25,11 @@ use crate::reservation::Reservation;
 pub(super) struct Continuing {
     opened_at: Time,
     /// The steps of earlier epochs that this epoch's steps may wait for.
-    earlier: Vec<RunningStep>,
+    pub earlier: Vec<RunningStep>,
     /// The steps that are no longer open, and still hold up their successors.
-    closed: Vec<RunningStep>,
+    pub closed: Vec<RunningStep>,
     /// The plan of this epoch has started.
-    is_under_way: bool,
+    pub is_under_way: bool,
     setbacks: Vec<Setback>,
     closed_setbacks: Vec<Setback>,
     pub instant_failures: u32,
@@ -40,12 +40,17 @@ impl Arbiter {
         self.steps.continuing.is_some()
     }
 
+    /// The present time, if all robots keep to one clock.
+    pub(super) fn common_time(&self) -> Option<Time> {
+        self.steps_continue().then_some(self.steps.time)
+    }
+
     /// When the open epoch began.
     pub(crate) fn opened_at(&self) -> Time {
         self.steps.continuing.as_ref().map_or(Time::default(), |it| it.opened_at)
     }
 
-    fn earlier_steps(&self) -> &[RunningStep] {
+    pub(crate) fn earlier_steps(&self) -> &[RunningStep] {
         self.steps.continuing.as_ref().map_or(&[], |it| &it.earlier)
     }
 
@@ -93,11 +98,16 @@ impl Arbiter {
             Awaited::Earlier(position) => Some(self.earlier_steps().get(*position)?.end.units()),
             Awaited::Begin(_) | Awaited::End(_) | Awaited::Literal(_) => None,
         });
-        earlier.fold(self.clock.start(agent, gates), f64::max)
+        // An outage may have kept the step from starting then.
+        let now = self.has_outages().then(|| self.steps.time.units());
+        earlier.chain(now).fold(self.clock.start(agent, gates), f64::max)
     }
 
     /// Runs the clock on to `time`, but not past a setback or a discovery.
     pub(super) fn run_to(&mut self, time: Time) {
+        if self.steps.halted {
+            self.note_holdup(Holdup::Coordinator);
+        }
         loop {
             let next = self.next_end().map_or(time, |(end, _)| end.min(time));
             self.run_until(Some(next));
@@ -177,10 +187,14 @@ impl Arbiter {
     pub(super) fn continuity(&self) -> Option<Continuity> {
         let continuing = self.steps.continuing.as_ref()?;
         let listed = continuing.earlier.iter().filter(|_| !continuing.is_under_way);
+        // A silent coordinator hears of no setback, and must not take the plan for finished.
+        let hides_setbacks = self.steps.halted && self.coordinator_back_at().is_some();
+        let is_busy = self.busy_until().is_some() || hides_setbacks;
         Some(Continuity {
             running: listed.map(|step| step.as_known_at(continuing.opened_at)).collect(),
-            is_busy: self.busy_until().is_some(),
-            setbacks: continuing.setbacks.clone(),
+            is_busy,
+            outages: self.shown_outages(continuing.is_under_way, is_busy),
+            setbacks: if hides_setbacks { Vec::new() } else { continuing.setbacks.clone() },
             closed_setbacks: continuing.closed_setbacks.clone(),
             instant_failures: continuing.instant_failures,
         })

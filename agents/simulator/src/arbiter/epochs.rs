@@ -15,6 +15,7 @@ use lamma_protocol::{AgentId, Revision, StepIndex};
 
 use super::Arbiter;
 use super::journal::Recording;
+use super::outages::OutageState;
 use crate::observation::Observation;
 use crate::record;
 
@@ -32,8 +33,8 @@ impl Arbiter {
         self.granted = Some(revision);
         self.intervene(inputs);
         // The order in which simultaneous deaths are noticed is a race, so no epoch opens between them.
-        let has_all_deaths = self.steps.dying.iter().all(|agent| grant.lost.contains(agent));
-        if has_all_deaths && grant.epoch > self.steps.draining.as_ref().map_or(self.epoch, |it| it.epoch) {
+        let has_all_losses = self.steps.dying.iter().chain(self.absent()).all(|it| grant.lost.contains(it));
+        if has_all_losses && grant.epoch > self.steps.draining.as_ref().map_or(self.epoch, |it| it.epoch) {
             self.grant_epoch(grant, carry_over);
         }
     }
@@ -98,6 +99,7 @@ impl Arbiter {
         if self.steps_continue() {
             self.carry_steps_over();
         }
+        self.steps.outages.iter_mut().for_each(OutageState::open_epoch);
         // The coordinator finishes the work inside an envelope if steps are listed as carried over.
         let lists_carried_over = !self.steps_continue() || self.has_open_envelope();
         self.steps.refused = self.final_refusals();

@@ -1,13 +1,13 @@
 //! Fault injection at a logical time, for experiments that wrap the arbiter.
 //!
-//! The [`Sequencer`](crate::sequencer::Sequencer) asks when a request would begin, and injects an action or a failure
+//! The [sequencer](crate::sequencer) asks when a request would begin, and injects an action or a failure
 //! before it. Injections are journalled, so they survive a restart. A plan *keeps to the clock* if its steps
 //! begin in the order of their planned start times.
 
-use lamma_protocol::AgentId;
 use lamma_protocol::internal::Request;
 use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, StepIndex};
 
 use super::Arbiter;
 use super::inputs::Injection;
@@ -73,7 +73,30 @@ impl Arbiter {
 
     /// Whether logical time stands until the coordinator has decided.
     pub(crate) fn is_stopped(&self) -> bool {
-        self.steps.halted || self.paces.paused_at.is_some() || !self.steps.dying.is_empty()
+        self.steps.halted && self.coordinator_back_at().is_none()
+            || self.paces.paused_at.is_some()
+            || !self.steps.dying.is_empty()
+            || self.steps.outages.as_ref().is_some_and(|outages| outages.has_team_changed)
+    }
+
+    /// Whether a step was refused or aborted, so that none begins in this epoch.
+    pub(crate) fn is_halted(&self) -> bool {
+        self.steps.halted
+    }
+
+    pub(crate) fn is_lost(&self, agent: AgentId) -> bool {
+        self.lost.contains(&agent)
+    }
+
+    /// How many of the robot's steps have begun or were refused, in the whole run.
+    pub(crate) fn steps_judged(&self, agent: AgentId) -> u64 {
+        self.events.counts().get(agent.index()).copied().unwrap_or(0)
+    }
+
+    /// The robot's first step of this epoch that has not begun.
+    pub(crate) fn next_to_begin(&self, agent: AgentId) -> Option<StepIndex> {
+        let done = *self.progress.get(agent.index())?;
+        Some(if self.awaits_end(agent) { done.next() } else { done })
     }
 
     pub(crate) fn is_draining(&self) -> bool {
@@ -128,6 +151,7 @@ impl Arbiter {
             }
             Injection::Pause(time) => {
                 self.paces.paused_at = Some(*time);
+                self.steps.outages.iter_mut().for_each(|outages| outages.has_postponed_news = false);
                 self.changed(recording);
             }
             Injection::Arrival(time) => {
@@ -150,6 +174,7 @@ impl Arbiter {
             }
             Injection::Reveal(request) => {
                 if let Some(key) = self.doomed_in_the_way(request) {
+                    self.cancel_suspension(key);
                     self.end(key);
                 }
                 self.changed(recording);
@@ -163,6 +188,20 @@ impl Arbiter {
                 self.steps.dying.extend(victims.iter().filter(|agent| !self.lost.contains(agent)));
                 self.changed(recording);
             }
+            Injection::ExpectOutages => {
+                self.steps.outages.get_or_insert_default();
+                self.changed(recording);
+            }
+            Injection::Outage(onset) => {
+                self.begin_outage(onset);
+                self.changed(recording);
+            }
+            Injection::Absent(absent) => {
+                self.set_absent(absent);
+                self.changed(recording);
+            }
+            Injection::Postpone => self.postpone_news(),
+            Injection::HeldUp(holdup) => self.note_holdup(*holdup),
         }
     }
 }

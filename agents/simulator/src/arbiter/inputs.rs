@@ -1,12 +1,16 @@
 //! What changes the world beside steps and grants, in the form in which it is journalled.
 
+use std::collections::BTreeSet;
+
 use lamma_protocol::AgentId;
 use lamma_protocol::attempt::AttemptState;
-use lamma_protocol::internal::{OperatorInput, Readiness, Request};
+use lamma_protocol::internal::{Holdup, OperatorInput, Readiness, Request};
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Session;
 use lamma_protocol::timing::Time;
 use serde::{Deserialize, Serialize};
+
+use super::outages::Onset;
 
 /// An input from an executor, the operator or the wall clock.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -59,4 +63,14 @@ pub(crate) enum Injection {
     FailureAtRate(AgentId, f64),
     /// These robots die now.
     Kill(Vec<AgentId>),
+    /// The run has outages.
+    ExpectOutages,
+    /// An outage begins now.
+    Outage(Onset),
+    /// These robots count as lost for their silence, and no others.
+    Absent(BTreeSet<AgentId>),
+    /// The coordinator is silent, and decides on the news so far when it is back.
+    Postpone,
+    /// Robots wait for an outage that does not concern them.
+    HeldUp(Holdup),
 }

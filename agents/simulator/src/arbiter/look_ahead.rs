@@ -126,6 +126,7 @@ impl Arbiter {
         let start = if request.slot.is_some() { start } else { start.max(last.begun.end) };
         self.start_effects(trial, &action, duration, duration).ok()?;
         let begun = Begun {
+            stretch: None,
             agent,
             request: request.clone(),
             start,

@@ -170,7 +170,7 @@ impl Arbiter {
     }
 
     /// The members that a step occupies: the one that takes it, and the robots among its further arguments.
-    pub(super) fn members_in(&self, agent: AgentId, act: &Act) -> Vec<AgentId> {
+    pub(crate) fn members_in(&self, agent: AgentId, act: &Act) -> Vec<AgentId> {
         let partners = ground_act(act).args.into_iter().skip(1).filter_map(|arg| self.ids.get(&arg).copied());
         std::iter::once(agent).chain(partners).collect()
     }

@@ -128,6 +128,6 @@ impl Arbiter {
         };
         let facts = [(literal.atom.clone(), literal.holds)].into();
         let change = self.impose(&Observation { facts, ..Observation::default() });
-        self.write(record::happened(what, None, &Ok(change)));
+        self.write(record::happened(what, None, &Ok(change), self.common_time()));
     }
 }

@@ -103,6 +103,7 @@ impl Arbiter {
             is_disturbed: false,
             repetitions: Vec::new(),
             is_doomed,
+            stretch: self.stretch_of(request, (start, end)).filter(|_| action.is_durative()),
         };
         trial::apply(&mut self.state, &change);
         self.paces.note(agent, request, start, end);
@@ -120,7 +121,11 @@ impl Arbiter {
         if !begun.awaited {
             self.complete(agent, start.units());
         }
+        let follows_others = begun.stretch.as_ref().is_some_and(|stretch| !stretch.follows.is_empty());
         self.open.push(OpenStep { begun, action, reserved });
+        if follows_others {
+            self.settle_ends();
+        }
         match clocked {
             Some(slot) => self.took_turn(slot),
             // Its duration may be 0.
@@ -310,6 +315,7 @@ impl Arbiter {
         }
         self.note_closed(agent, &begun.request, (begun.start, begun.reached));
         self.note_setback(agent, &begun.request, cause, details);
+        self.settle_ends();
         if begun.request.epoch == self.epoch {
             self.steps.halted = true;
             let own = self.open.iter_mut().filter(|open| open.begun.agent == agent);
@@ -342,6 +348,7 @@ impl Arbiter {
         self.write(Entry::Applied(record::step(&self.agents[agent.index()].name, request, times, change)));
         let end = Time::from_units(times.1);
         self.note_closed(agent, request, (Time::from_units(times.0), end));
+        self.note_ended(agent, request, (Time::from_units(times.0), end));
         self.follow(end, end, change);
     }
 

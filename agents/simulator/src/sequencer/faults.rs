@@ -4,10 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Peekable;
 use std::ops::Range;
 
-use lamma_protocol::AgentId;
+use lamma_protocol::internal::OutageCause;
 use lamma_protocol::timing::Time;
+use lamma_protocol::{AgentId, Node};
 
-use crate::arbiter::Arbiter;
+use super::outages::{FaultTimes, Outage, Outages};
+use super::triggers::{StepFault, StepTrigger};
+use crate::arbiter::{Arbiter, Injection};
 use crate::events::Happening;
 
 /// A fault that happens once.
@@ -34,8 +37,19 @@ pub struct SlowSpell {
     pub factor: f64,
 }
 
-/// The ascending times at which a robot fails. A restarted process must get the same ones.
-pub type FailureTimes = Box<dyn Iterator<Item = f64> + Send + Sync>;
+/// A fault that waits for a step.
+struct Waiting {
+    id: u32,
+    trigger: StepTrigger,
+    effect: Effect,
+}
+
+enum Effect {
+    Kill,
+    Happening(Happening),
+    /// An outage of this series begins.
+    Outage(usize),
+}
 
 /// What the sequencer brings about.
 #[derive(Default)]
@@ -43,9 +57,14 @@ pub struct TimedFaults {
     /// In the order of their times.
     pub(super) once: Vec<OneOffFault>,
     pub(super) slow_spells: Vec<SlowSpell>,
-    failures: BTreeMap<AgentId, Vec<Peekable<FailureTimes>>>,
+    failures: BTreeMap<AgentId, Vec<Peekable<FaultTimes>>>,
+    at_steps: Vec<Waiting>,
+    pub(super) outages: Outages,
     pub(super) arrivals: BTreeSet<Time>,
     pub(super) pauses_for_idle_robots: bool,
+    kills_singly: bool,
+    /// The processes that have yet to be told to die, each with its fault.
+    pub(super) kills: Vec<(u32, Node)>,
 }
 
 impl TimedFaults {
@@ -54,13 +73,43 @@ impl TimedFaults {
         self.once.insert(self.once.partition_point(|other| other.time <= fault.time), fault);
     }
 
+    /// Adds a fault at a step. Like outages, it needs a run whose steps continue.
+    pub fn add_at_step(&mut self, StepFault { id, trigger, happening }: StepFault) {
+        self.at_steps.push(Waiting {
+            id,
+            trigger,
+            effect: happening.map_or(Effect::Kill, Effect::Happening),
+        });
+    }
+
+    /// Adds an outage for each of the starts.
+    pub fn add_outages(&mut self, outage: Outage, starts: FaultTimes) {
+        self.outages.add(outage, starts);
+    }
+
+    /// Adds an outage that a step triggers.
+    pub fn add_outage_at_step(&mut self, outage: Outage, trigger: StepTrigger) {
+        let series = self.outages.add(outage, Box::new(std::iter::empty()));
+        self.at_steps.push(Waiting { id: outage.fault, trigger, effect: Effect::Outage(series) });
+    }
+
+    /// Sets how long a robot may be silent before it counts as lost.
+    pub fn set_detection_delay(&mut self, delay: Time) {
+        self.outages.detection_delay = delay;
+    }
+
+    /// Gives each death a repair of its own, even if several robots die at one time. The frozen fault suites do so.
+    pub fn kill_singly(&mut self) {
+        self.kills_singly = true;
+    }
+
     /// Adds a span in which a robot is slow.
     pub fn add_slow_spell(&mut self, spell: SlowSpell) {
         self.slow_spells.push(spell);
     }
 
     /// Adds the times that a rate of failures has drawn for a robot.
-    pub fn add_failures(&mut self, agent: AgentId, times: FailureTimes) {
+    pub fn add_failures(&mut self, agent: AgentId, times: FaultTimes) {
         self.failures.entry(agent).or_default().push(times.peekable());
     }
 
@@ -79,25 +128,128 @@ impl TimedFaults {
         self.once.is_empty()
             && self.slow_spells.is_empty()
             && self.failures.is_empty()
+            && self.at_steps.is_empty()
+            && self.outages.is_empty()
             && self.arrivals.is_empty()
             && !self.pauses_for_idle_robots
     }
 
-    /// Drops what the arbiter's journal has already. Returns the kills whose victims may not have been told.
-    pub(super) fn resume(&mut self, arbiter: &Arbiter) -> Vec<u32> {
+    /// Where a death is not always noticed at once, a kill is an outage without an end.
+    pub(super) fn turn_kills_into_outages(&mut self) {
+        if self.outages.is_empty() && self.outages.detection_delay == Time::default() {
+            return;
+        }
+        let death = |fault, agent| Outage {
+            fault,
+            member: Node::Robot(agent),
+            cause: OutageCause::Kill,
+            length: None,
+        };
+        for kill in self.once.extract_if(.., |fault| fault.happening.is_none()) {
+            self.outages.add(death(kill.id, kill.agent), Box::new(std::iter::once(kill.time)));
+        }
+        for kill in self.at_steps.iter_mut().filter(|it| matches!(it.effect, Effect::Kill)) {
+            let series = self.outages.add(death(kill.id, kill.trigger.agent), Box::new(std::iter::empty()));
+            kill.effect = Effect::Outage(series);
+        }
+    }
+
+    /// Drops what the arbiter's journal has already. Changes of the world at time 0 then happen, before anybody plans.
+    pub(super) fn resume(&mut self, arbiter: &mut Arbiter) {
+        self.outages.resume(arbiter);
         for (agent, happening) in arbiter.injected() {
             let is_it =
                 |fault: &OneOffFault| fault.agent == agent && fault.happening.as_ref() == Some(&happening);
+            let is_at_step = |fault: &Waiting| {
+                fault.trigger.agent == agent
+                    && matches!(&fault.effect, Effect::Happening(it) if *it == happening)
+            };
             if let Some(at) = self.once.iter().position(is_it) {
                 self.once.remove(at);
+            } else if let Some(at) = self.at_steps.iter().position(is_at_step) {
+                self.at_steps.remove(at);
             }
         }
-        let kill_of = |agent: &AgentId| {
-            Some(self.once.iter().find(|fault| fault.agent == *agent && fault.happening.is_none())?.id)
-        };
-        let untold = arbiter.dying().iter().filter_map(kill_of).collect();
+        // The victims may not have been told.
+        for &agent in arbiter.dying() {
+            let at_times = self.once.iter().filter(|it| it.happening.is_none()).map(|it| (it.id, it.agent));
+            let at_steps = self.at_steps.iter().filter(|it| matches!(it.effect, Effect::Kill));
+            let kill = at_times.chain(at_steps.map(|it| (it.id, it.trigger.agent))).find(|it| it.1 == agent);
+            self.kills.extend(kill.map(|(id, _)| (id, Node::Robot(agent))));
+        }
         self.once.retain(|fault| fault.happening.is_some() || !arbiter.was_killed(fault.agent));
-        untold
+        let has_happened = |fault: &Waiting| match fault.effect {
+            Effect::Kill => arbiter.was_killed(fault.trigger.agent),
+            Effect::Outage(series) => arbiter.outages_begun(series) > 0,
+            Effect::Happening(_) => false,
+        };
+        while let Some(at) = self.at_steps.iter().position(has_happened) {
+            self.take_at_step(at);
+        }
+        self.inject(arbiter, |fault| fault.time == 0.0 && matches!(fault.happening, Some(Happening::Act(_))));
+    }
+
+    fn take_at_step(&mut self, position: usize) -> Waiting {
+        let fault = self.at_steps.remove(position);
+        self.at_steps.retain(|other| other.id != fault.id || other.trigger.condition.is_none());
+        fault
+    }
+
+    pub(super) fn triggers(&self) -> impl Iterator<Item = &StepTrigger> {
+        self.at_steps.iter().map(|fault| &fault.trigger)
+    }
+
+    /// The fault at this position among the [triggers](Self::triggers) now has a time, like any other.
+    pub(super) fn set_off(&mut self, position: usize, time: Time) {
+        let Waiting { id, trigger, effect } = self.take_at_step(position);
+        let happening = match effect {
+            Effect::Outage(series) => return self.outages.start_at(series, time),
+            Effect::Kill => None,
+            Effect::Happening(happening) => Some(happening),
+        };
+        self.add(OneOffFault { id, time: time.units(), agent: trigger.agent, happening });
+    }
+
+    /// Injects the faults that are due, and then kills the victims of one time.
+    pub(super) fn inject(&mut self, arbiter: &mut Arbiter, is_due: impl Fn(&OneOffFault) -> bool) {
+        let (mut victims, mut death) = (Vec::new(), None);
+        // An epoch that is granted already does not count the victims as lost.
+        let may_kill = !arbiter.is_draining();
+        while arbiter.dying().is_empty()
+            && let Some(at) = self
+                .once
+                .iter()
+                .position(|fault| is_due(fault) && death.is_none_or(|time| fault.time <= time))
+        {
+            if self.once[at].happening.is_none() && !may_kill {
+                break;
+            }
+            let OneOffFault { id, time, agent, happening } = self.once.remove(at);
+            if let Some(happening) = happening {
+                arbiter.inject(agent, happening);
+                continue;
+            }
+            self.once.retain(|other| other.agent != agent || other.happening.is_some());
+            self.kills.push((id, Node::Robot(agent)));
+            victims.push(agent);
+            death = Some(time);
+            if self.kills_singly {
+                break;
+            }
+        }
+        if !victims.is_empty() {
+            arbiter.submit_injection(Injection::Kill(victims));
+        }
+    }
+
+    /// Makes the robot's next step fail if a fault says so. Each fails one attempt, so that repeated ones hit the retries.
+    pub(super) fn inject_failure(&mut self, arbiter: &mut Arbiter, agent: AgentId, time: f64) -> bool {
+        let is_due = |fault: &&OneOffFault| {
+            fault.agent == agent && fault.time <= time && fault.happening == Some(Happening::Fail)
+        };
+        let failure = self.once.iter().find(is_due).map(|fault| fault.id);
+        self.inject(arbiter, |fault| Some(fault.id) == failure);
+        failure.is_some()
     }
 
     /// How many times as long as planned a step takes that starts at this time.
@@ -109,7 +261,7 @@ impl TimedFaults {
 
     /// Forgets the robot's failure times for which `is_past` holds, and returns the first of the others.
     pub(super) fn next_failure(&mut self, agent: AgentId, is_past: impl Fn(f64) -> bool) -> Option<f64> {
-        let next = |times: &mut Peekable<FailureTimes>| {
+        let next = |times: &mut Peekable<FaultTimes>| {
             while times.next_if(|time| is_past(*time)).is_some() {}
             times.peek().copied()
         };

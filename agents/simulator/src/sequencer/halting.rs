@@ -6,16 +6,30 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::{Packet, Payload, Request};
+use lamma_protocol::attempt::ExecutorReport;
+use lamma_protocol::internal::{Input, Packet, Payload, Readiness, Request, ScheduledSteps};
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, StepIndex};
+use lamma_protocol::{AgentId, Machine, Revision, StepIndex, Tick, Topic};
 
-use super::{Held, Sequencer};
-use crate::arbiter::Injection;
+use super::faults::TimedFaults;
+use super::schedule::Schedule;
+use crate::arbiter::{Arbiter, Injection};
 use crate::events::Happening;
 
+/// See the module.
+pub struct HaltingSequencer {
+    pub(super) arbiter: Arbiter,
+    pub(super) faults: TimedFaults,
+    pub(super) schedule: Schedule,
+    round: Round,
+    now: Tick,
+    has_executors: bool,
+}
+
+/// The state of one epoch.
 #[derive(Default)]
-pub(super) struct Round {
+struct Round {
+    held: BTreeMap<AgentId, Held>,
     /// The last step of each robot that the arbiter was given.
     released: BTreeMap<AgentId, StepIndex>,
     /// The last step that was made to fail.
@@ -24,9 +38,115 @@ pub(super) struct Round {
     stops_at_arrival: bool,
 }
 
-impl Sequencer {
-    pub(super) fn advance_between_halts(&mut self) {
-        if self.round.schedule.is_none() && !self.faults.slow_spells.is_empty() {
+/// A request that the arbiter has not been given yet.
+struct Held {
+    revision: Revision,
+    request: Request,
+    /// The rest of the message, if it came from a robot with an executor.
+    link: Option<Link>,
+}
+
+/// What a robot with an executor sends beside its request.
+#[derive(Clone)]
+struct Link {
+    report: ExecutorReport,
+    after: Option<String>,
+    readiness: Option<Readiness>,
+}
+
+impl Link {
+    fn payload(self, agent: AgentId, step: Option<Request>) -> Payload {
+        let Link { report, after, readiness } = self;
+        let after = after.filter(|_| step.is_some());
+        Payload::ExecutorReport { agent, report, step, after, readiness }
+    }
+}
+
+impl HaltingSequencer {
+    /// Wraps a new or a restored arbiter.
+    pub(super) fn new(mut arbiter: Arbiter, mut faults: TimedFaults) -> Self {
+        if !faults.is_empty() {
+            arbiter.keep_clock();
+        }
+        faults.resume(&mut arbiter);
+        let (schedule, round) = (Schedule::default(), Round::default());
+        HaltingSequencer { arbiter, faults, schedule, round, now: Tick(0), has_executors: false }
+    }
+
+    pub(super) fn holds_requests(&self) -> bool {
+        !self.round.held.is_empty()
+    }
+
+    pub(super) fn set_schedule(&mut self, steps: ScheduledSteps) {
+        self.schedule.set_steps(steps, &self.arbiter, &self.faults);
+        for (agent, held) in &mut self.round.held {
+            self.schedule.retime(*agent, &mut held.request);
+        }
+        self.advance();
+    }
+
+    pub(super) fn handle(&mut self, now: Tick, input: Input<'_, ()>) {
+        self.now = now;
+        self.arbiter.set_now(now);
+        self.follow_epoch();
+        match input {
+            Input::Message(_, Packet { revision, payload: Payload::Request(agent, request) })
+                if Some(request.epoch) == self.schedule.epoch =>
+            {
+                self.receive(agent, Held { revision, request, link: None });
+            }
+            Input::Message(
+                _,
+                Packet {
+                    revision,
+                    payload: Payload::ExecutorReport { agent, report, step: Some(request), after, readiness },
+                },
+            ) if Some(request.epoch) == self.schedule.epoch => {
+                self.receive(
+                    agent,
+                    Held { revision, request, link: Some(Link { report, after, readiness }) },
+                );
+            }
+            other => self.arbiter.handle_typed(now, other),
+        }
+        self.follow_epoch();
+        self.advance();
+    }
+
+    /// Begins a new round if the arbiter has opened an epoch, or this process is new.
+    fn follow_epoch(&mut self) {
+        if Some(self.arbiter.epoch()) != self.schedule.epoch {
+            self.schedule = Schedule::new(&self.arbiter, &self.faults, self.arbiter.reached_time());
+            self.round = Round::default();
+        }
+    }
+
+    /// Holds a new request back. A repeated one goes on to the arbiter, which answers it again.
+    fn receive(&mut self, agent: AgentId, mut held: Held) {
+        self.schedule.retime(agent, &mut held.request);
+        // The arbiter may still be holding a released step back itself.
+        let was_released = Some(&held.request.step) <= self.round.released.get(&agent);
+        if self.arbiter.has_judged(agent, &held.request) || was_released {
+            return self.forward(agent, held);
+        }
+        // The report may end the step before, which others wait for.
+        if let Some(link) = held.link.clone() {
+            self.has_executors = true;
+            self.tell_arbiter(agent, Packet { revision: held.revision, payload: link.payload(agent, None) });
+        }
+        self.round.held.insert(agent, held);
+    }
+
+    fn tell_arbiter(&mut self, agent: AgentId, packet: Packet) {
+        self.arbiter.handle_typed(self.now, Input::Message(Topic::Request(agent), packet));
+    }
+
+    fn next_of(&self, agent: AgentId) -> Option<StepIndex> {
+        self.arbiter.progress().get(agent.index()).copied()
+    }
+
+    fn advance(&mut self) {
+        if self.schedule.steps.is_none() && !self.faults.slow_spells.is_empty() {
             return;
         }
         loop {
@@ -46,8 +166,10 @@ impl Sequencer {
             }
             for agent in agents {
                 let Some(held) = self.round.held.remove(&agent) else { continue };
-                if self.inject_failure(agent, time) || self.fail_at_rate(agent, time) {
-                    self.round.halting.failed = Some((agent, held.request.step));
+                if self.faults.inject_failure(&mut self.arbiter, agent, time)
+                    || self.fail_at_rate(agent, time)
+                {
+                    self.round.failed = Some((agent, held.request.step));
                 }
                 self.arbiter.set_slowdown(agent, self.faults.factor(agent, time));
                 self.release(agent, held);
@@ -56,7 +178,9 @@ impl Sequencer {
     }
 
     fn inject_until(&mut self, time: f64) {
-        self.inject(|fault| fault.time <= time && fault.happening != Some(Happening::Fail));
+        self.faults.inject(&mut self.arbiter, |fault| {
+            fault.time <= time && fault.happening != Some(Happening::Fail)
+        });
     }
 
     /// The earliest logical time of an enabled step, and who acts then; None until all enabled steps are held.
@@ -70,7 +194,7 @@ impl Sequencer {
             return clocked.flatten().next();
         }
         let mut enabled = Vec::new();
-        for (agent, steps) in self.round.schedule.as_ref()? {
+        for (agent, steps) in self.schedule.steps.as_ref()? {
             let agent = AgentId(*agent);
             let next = self.next_of(agent)?;
             let step = steps.get(next.index());
@@ -85,10 +209,10 @@ impl Sequencer {
 
     /// The epoch's arrival, once all steps before it have begun.
     fn due_arrival(&self, next_begin: Option<f64>) -> Option<Time> {
-        let arrival = self.round.arrival?;
+        let arrival = self.schedule.arrival?;
         let is_due = next_begin.is_some_and(|time| Time::from_units(time) >= arrival)
-            || self.round.halting.stops_at_arrival && self.arbiter.reached_time() >= Some(arrival)
-            || self.round.schedule.as_ref().is_some_and(|steps| steps.values().all(Vec::is_empty));
+            || self.round.stops_at_arrival && self.arbiter.reached_time() >= Some(arrival)
+            || self.schedule.is_empty();
         is_due.then_some(arrival)
     }
 
@@ -112,7 +236,7 @@ impl Sequencer {
     fn release_steps_before_faults(&mut self) {
         // Time stands still from a failure until its step is done after all, or a new epoch begins.
         let is_undone = |(agent, step): (AgentId, StepIndex)| self.next_of(agent) <= Some(step);
-        let is_halted = !self.arbiter.dying().is_empty() || self.round.halting.failed.is_some_and(is_undone);
+        let is_halted = !self.arbiter.dying().is_empty() || self.round.failed.is_some_and(is_undone);
         if !self.has_executors || is_halted {
             return;
         }
@@ -134,22 +258,17 @@ impl Sequencer {
     }
 
     fn release(&mut self, agent: AgentId, held: Held) {
-        self.round.halting.released.insert(agent, held.request.step);
+        self.round.released.insert(agent, held.request.step);
         self.forward(agent, held);
     }
 
-    /// Whether the arbiter was given this step, which it may still be holding back itself.
-    pub(super) fn was_released(&self, agent: AgentId, step: StepIndex) -> bool {
-        Some(&step) <= self.round.halting.released.get(&agent)
-    }
-
-    pub(super) fn forward(&mut self, agent: AgentId, Held { revision, mut request, link, .. }: Held) {
+    fn forward(&mut self, agent: AgentId, Held { revision, mut request, link }: Held) {
         // The arbiter runs its clock on to the plan's next begin, which may be long after the arrival.
-        if let Some((slot, arrival)) = request.slot.as_mut().zip(self.round.arrival)
+        if let Some((slot, arrival)) = request.slot.as_mut().zip(self.schedule.arrival)
             && slot.next >= Some(arrival)
         {
             slot.next = Some(arrival);
-            self.round.halting.stops_at_arrival = true;
+            self.round.stops_at_arrival = true;
         }
         let payload = match link {
             Some(link) => link.payload(agent, Some(request)),

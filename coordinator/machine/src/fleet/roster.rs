@@ -63,6 +63,9 @@ struct Loss {
     /// It had reported that it cannot work, and is back when it no longer does.
     #[serde(default)]
     broken: bool,
+    /// It is lost in an outage in logical time, and is back only when the world state says so.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    in_outage: bool,
 }
 
 impl Roster {
@@ -198,8 +201,30 @@ impl Roster {
         let unheard = self.paused.contains(&agent).then_some(Revision { incarnation: 0, number: 0 });
         let awaited = working.map(|(revision, _)| *revision).or(unheard).filter(|_| !dead);
         let broken = self.report(agent).is_some_and(|report| report.broken.is_some());
-        self.losses.lost.insert(agent, Loss { reason: reason.into(), dead, heard, awaited, broken });
+        let loss = Loss { reason: reason.into(), dead, heard, awaited, broken, in_outage: false };
+        self.losses.lost.insert(agent, loss);
         true
+    }
+
+    /// Takes the world state's whole view of who is lost in an outage. Returns who is newly lost, and who is back.
+    pub fn follow_outages(
+        &mut self,
+        absent: &BTreeSet<AgentId>,
+        reason: &str,
+    ) -> (Vec<AgentId>, Vec<AgentId>) {
+        let mut back = Vec::from_iter(self.in_outage().filter(|agent| !absent.contains(agent)));
+        self.losses.lost.retain(|agent, _| !back.contains(agent));
+        // A process may have died meanwhile, for another reason.
+        back.retain(|agent| !(self.dead.contains(agent) && self.lose(*agent, "went offline")));
+        let lost = Vec::from_iter(absent.iter().copied().filter(|agent| self.lose(*agent, reason)));
+        for (_, loss) in self.losses.lost.iter_mut().filter(|(agent, _)| lost.contains(agent)) {
+            (loss.in_outage, loss.awaited) = (true, None);
+        }
+        (lost, back)
+    }
+
+    pub fn in_outage(&self) -> impl Iterator<Item = AgentId> + '_ {
+        self.losses.lost.iter().filter(|(_, loss)| loss.in_outage).map(|(agent, _)| *agent)
     }
 
     fn incarnation(&self, agent: AgentId) -> Option<u32> {
@@ -213,7 +238,7 @@ impl Roster {
             let works = self.report(**agent).is_some_and(|report| report.broken.is_none());
             let returns = self.losses.returns.get(*agent).copied().unwrap_or_default();
             let speaks = loss.dead || loss.broken || self.incarnation(**agent) > loss.heard;
-            works && speaks && !self.dead.contains(*agent) && returns < RETURNS
+            works && speaks && !loss.in_outage && !self.dead.contains(*agent) && returns < RETURNS
         };
         let back: Vec<AgentId> = self.losses.lost.iter().filter(is_back).map(|(agent, _)| *agent).collect();
         for agent in &back {

@@ -223,10 +223,14 @@ impl Coordinator {
 
     /// The last plan's steps with the times that those have had which are done.
     pub(crate) fn as_carried_out<'a>(&self, plan: &'a TeamPlan) -> Cow<'a, [TimedStep]> {
-        match self.fleet.view.status().paces.is_empty() {
-            true => Cow::Borrowed(&plan.timeline),
+        let mut timeline = match self.fleet.view.status().paces.is_empty() {
+            true => Cow::Borrowed(&plan.timeline[..]),
             false => Cow::Owned(self.retimed(plan, |step| self.pace_of(step))),
+        };
+        if self.outages().is_some() {
+            self.correct_times(timeline.to_mut());
         }
+        timeline
     }
 
     fn retimed(&self, plan: &TeamPlan, factor: impl Fn(StepId) -> f64) -> Vec<TimedStep> {

@@ -233,7 +233,7 @@ impl Coordinator {
     fn adopt(&mut self, mut plan: TeamPlan) -> Phase {
         // A standing team may have grown since.
         plan.steps.resize(plan.steps.len().max(self.config.team.members.len()), Vec::new());
-        for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
+        for agent in self.directed_members() {
             self.direct(agent, Order::Execute(plan.steps[agent.index()].clone()));
         }
         let told = vec![StepIndex(0); plan.steps.len()];

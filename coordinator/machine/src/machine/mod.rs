@@ -21,6 +21,7 @@ mod memory;
 mod milestones;
 mod objects;
 mod options;
+mod outages;
 pub mod phase;
 mod phases;
 mod publish;
@@ -368,6 +369,7 @@ impl Coordinator {
                     self.forget_failed_steps();
                     self.tell_doubts();
                     self.follow_availability();
+                    self.follow_outages();
                 }
                 self.fleet.roster.in_doubt = self.fleet.view.in_doubt().collect();
             }

@@ -102,6 +102,15 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub frozen_repairs: bool,
+    /// Faults that a step triggers strike at a logical time, and a run reports its faults on the wall clock. Otherwise the
+    /// team waits after the former. Stored runs without it mean the latter.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub sequences_step_faults: bool,
+    /// How long a simulated robot may be silent before it counts as lost, in logical time.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "is_zero")]
+    pub detection_delay: f64,
 }
 
 impl Options {
@@ -112,6 +121,10 @@ impl Options {
 
 fn is_normal(effort: &Effort) -> bool {
     *effort == Effort::Normal
+}
+
+fn is_zero(number: &f64) -> bool {
+    *number == 0.0
 }
 
 fn is_off(tidy: &Tidy) -> bool {
@@ -188,6 +201,8 @@ impl Default for Options {
             is_sequenced: false,
             steps_continue: true,
             frozen_repairs: false,
+            sequences_step_faults: true,
+            detection_delay: 0.0,
         }
     }
 }

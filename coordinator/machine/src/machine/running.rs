@@ -54,10 +54,10 @@ impl Coordinator {
             self.take_back(setback, unfinished.entry(setback.id()).or_default());
         }
         let open = BTreeSet::from_iter(running.iter().filter(|step| step.is_open).map(RunningStep::id));
-        for (_, work) in unfinished.iter_mut().filter(|(id, _)| !open.contains(id)) {
+        for (id, work) in unfinished.iter_mut().filter(|(id, _)| !open.contains(id)) {
             if let Some((act, result)) = work.result.take() {
                 self.note_success(&act);
-                self.record_ended(&act, result);
+                self.record_ended(&act, self.with_real_times(*id, result));
             }
         }
         for Setback { refusal, .. } in setbacks.iter().filter(|it| it.refusal.cause == Cause::Failed) {
@@ -133,7 +133,11 @@ impl Coordinator {
     pub(crate) fn open_carried_steps(&self) -> impl Iterator<Item = &RunningStep> {
         let now = Time::from_units(self.fleet.view.time());
         let steps = self.mission.carried.steps.iter().filter(|_| self.is_busy());
-        steps.filter(move |carried| carried.step.is_open && self.real_end(carried) > now).map(|it| &it.step)
+        let goes_on = move |carried: &CarriedStep| match self.outages() {
+            Some(_) => !carried.work.is_cut_short && self.ended_step(carried.step.id()).is_none(),
+            None => self.real_end(carried) > now,
+        };
+        steps.filter(move |carried| carried.step.is_open && goes_on(carried)).map(|it| &it.step)
     }
 
     /// Applies what is left of those steps.
@@ -185,8 +189,10 @@ impl Coordinator {
         lost.extend(self.continuity().iter().flat_map(|it| &it.setbacks).map(Setback::id));
         let ended =
             self.mission.carried.steps.iter_mut().filter(|carried| !lost.contains(&carried.step.id()));
-        for (act, result) in Vec::from_iter(ended.filter_map(|carried| carried.work.result.take())) {
-            self.record_ended(&act, result);
+        for (id, (act, result)) in
+            Vec::from_iter(ended.filter_map(|it| Some((it.step.id(), it.work.result.take()?))))
+        {
+            self.record_ended(&act, self.with_real_times(id, result));
         }
     }
 

@@ -14,7 +14,7 @@ use lamma_planning::plan::team_plan::TeamPlan;
 use lamma_protocol::internal::RunningStep;
 use lamma_protocol::message::Act;
 use lamma_protocol::timing::Time;
-use lamma_protocol::{Epoch, Tick};
+use lamma_protocol::{AgentId, Epoch, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::milestones::Watch;
@@ -122,6 +122,12 @@ pub(crate) struct MissionState {
     /// What is left of the last plan, until there is a new one.
     #[serde(default)]
     pub kept: Vec<KeptStep>,
+    /// The sub-goals that each robot served when it was lost in an outage, until it is back.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub taken_from: BTreeMap<AgentId, BTreeSet<usize>>,
+    /// When this epoch opened, a robot was still to return from an outage, and the recovery policy can use it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub expects_return: bool,
     /// What the current plan does not reach.
     #[serde(default)]
     pub left_out: Vec<LeftOut>,
@@ -199,6 +205,8 @@ impl MissionState {
             reached_on_the_way: BTreeSet::new(),
             watch: Watch::default(),
             kept: Vec::new(),
+            taken_from: BTreeMap::new(),
+            expects_return: false,
             left_out: Vec::new(),
             has_deferred: false,
             declined_goals: BTreeSet::new(),

@@ -94,7 +94,7 @@ impl Watch {
             Entry::Applied(step) => (Some(step.clone()), step.end, false),
             Entry::Begun { step, .. } => (Some(step.clone()), step.start, false),
             Entry::Aborted { .. } | Entry::Epoch { .. } => (None, self.time, true),
-            Entry::Happened(happened) => match literal_time(&happened.what) {
+            Entry::Happened { event: happened, .. } => match literal_time(&happened.what) {
                 Some(time) => (None, time, false),
                 None => (None, self.time, happened.before.is_none()),
             },

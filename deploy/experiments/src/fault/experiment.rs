@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use lamma_coordinator::Recovery;
-use lamma_coordinator::result::Deviation;
+use lamma_coordinator::result::{Deviation, DeviationCode};
 use lamma_domains::seed::Seed;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
@@ -94,7 +94,7 @@ pub struct Case {
     pub never: Option<String>,
 }
 
-/// A case with its slowdowns and rates of failures.
+/// A case with the faults that a [`Fault`] cannot hold.
 #[doc(hidden)]
 pub struct Scenario {
     /// The case, with all other faults.
@@ -410,7 +410,7 @@ impl Plan {
         if let Some(why) = &case.never {
             return Ok(vec![Judged::never(why, scenario.lines(), twin); self.policies.len()]);
         }
-        let run = |policy, faults: &[Fault], folder: &Path| {
+        let run = |policy, faults: &[Fault], ongoing: &[Injection], folder: &Path| {
             Trial::run(
                 &self.spec(pair.subject, pair.seed, policy),
                 self.bus,
@@ -422,24 +422,26 @@ impl Plan {
         };
         let trials = (first..)
             .zip(&self.policies)
-            .map(|(number, policy)| run(*policy, &case.faults, &folder_of(&place.runs, number)));
+            .map(|(number, policy)| run(*policy, &case.faults, ongoing, &folder_of(&place.runs, number)));
         let trials = trials.collect::<Result<Vec<_>, _>>()?;
         // An `Outlook` says whether the mission was still possible after the faults. If not, its proof is saved here.
         let proof = |number| folder_of(&place.log.folder().join("impossible"), number);
-        if case.faults.iter().any(|fault| fault.time().is_none()) {
+        if case.faults.iter().any(|fault| fault.time().is_none())
+            || ongoing.iter().any(|it| it.time().is_none())
+        {
             let alone =
                 |(number, trial)| Ok(Outlook::of(trial, &[], twin, &proof(number))?.judge(trial, twin, None));
             return (first..).zip(&trials).map(alone).collect();
         }
 
         // Logical-time faults are the same in every run, so all policies are judged by what the default one met.
-        let auxiliary = |policy, faults: &[Fault]| {
+        let auxiliary = |policy, faults: &[Fault], ongoing: &[Injection]| {
             let folder = place.runs.join(format!("reference-{first}"));
-            run(policy, faults, &folder).inspect(|_| drop(std::fs::remove_dir_all(&folder)))
+            run(policy, faults, ongoing, &folder).inspect(|_| drop(std::fs::remove_dir_all(&folder)))
         };
         let reference = match self.policies.iter().position(|policy| *policy == Recovery::default()) {
             Some(at) => &trials[at],
-            None => &auxiliary(Recovery::default(), &case.faults)?,
+            None => &auxiliary(Recovery::default(), &case.faults, ongoing)?,
         };
         let mut of_references = reference.deviations();
         let outlook = Outlook::of(reference, &trials, twin, &proof(first))?;
@@ -447,16 +449,19 @@ impl Plan {
         let makespan =
             |trial: &Trial| trial.failure(&twin.early).is_none().then_some(trial.result.plan.makespan);
         let mut clairvoyant = None;
-        // No planner here plans for slow robots or rates of failures, so with them there is no clairvoyant makespan.
-        if outlook.is_possible() && ongoing.is_empty() {
-            let known: Vec<Fault> = case.faults.iter().filter_map(from_the_start).collect();
+        // No planner here plans for slow robots, rates of failures or outages, so with them there is no clairvoyant makespan.
+        let is_foreseeable =
+            ongoing.iter().all(|it| it.fault().is_some()) && reference.spec.options.detection_delay == 0.0;
+        if outlook.is_possible() && is_foreseeable {
+            let all = case.faults.iter().chain(ongoing.iter().filter_map(Injection::fault));
+            let known: Vec<Fault> = all.filter_map(from_the_start).collect();
             let cache = || pair.foreseen.lock().unwrap_or_else(|e| e.into_inner());
             let cached = cache().get(&faults_of(&known)).copied();
             let foreseen = match cached {
                 Some(cached) => cached,
                 None if known.is_empty() => Some(twin.makespan),
                 None => {
-                    let foreseeing = auxiliary(Recovery::Replan, &known)?;
+                    let foreseeing = auxiliary(Recovery::Replan, &known, &[])?;
                     of_references.extend(foreseeing.deviations());
                     makespan(&foreseeing)
                 }
@@ -525,6 +530,11 @@ impl Experiment {
     /// The deviations of the run with that number.
     pub(super) fn deviations(&self, number: usize) -> &[Deviation] {
         self.judged(number).map_or(&[], |judged| &judged.deviations)
+    }
+
+    /// Whether the makespan of a run shows what its faults have cost.
+    pub(super) fn is_priced(&self, run: &Run<'_>) -> bool {
+        self.deviations(run.number).iter().all(|it| it.code != DeviationCode::WallClockFault)
     }
 
     fn judged(&self, number: usize) -> Option<&Judged> {

@@ -3,25 +3,22 @@
 
 use lamma_domains::seed::Seed;
 use lamma_team::fault::grammar::{Fault, Mishap};
-use lamma_team::fault::internal::{Slowdown, Target, failure_rates, slowdowns};
+use lamma_team::fault::internal::{Injection, Target, injections};
 
-/// Whether the seed has a part in a fault whose robot and moment are settled: it draws the robots of a slow share, the
-/// failures at a rate, and what an unnamed disturbance does. The messages that a bad link hits do not count: they are
+/// Whether the seed has a part in a fault whose robot and moment are settled: it draws the robots of a share, the
+/// faults at a rate, and what an unnamed disturbance does. The messages that a bad link hits do not count: they are
 /// repeated in no logical time, so all seeds would give the same plans.
 fn depends_on_seed(fault: &str) -> bool {
-    match fault.parse() {
-        Ok(Fault::World(_, _, mishap)) => mishap == Mishap::Any,
-        Ok(Fault::Link(..) | Fault::Process(..) | Fault::Model(_)) => false,
-        Err(_) => {
-            let is_partial =
-                |slow: &Slowdown| matches!(slow.target, Target::Share(share) if share > 0.0 && share < 1.0);
-            slowdowns(&[fault.into()]).unwrap_or_default().iter().any(is_partial)
-                || failure_rates(&[fault.into()])
-                    .unwrap_or_default()
-                    .iter()
-                    .any(|failures| failures.rate > 0.0)
+    injections(&[fault.into()]).unwrap_or_default().iter().any(|injection| match injection {
+        Injection::Fault(fault) | Injection::Fractional(fault, _) => {
+            matches!(fault, Fault::World(_, _, Mishap::Any))
         }
-    }
+        Injection::Slowdown(slow) => {
+            matches!(slow.target, Target::Share(share) if share > 0.0 && share < 1.0)
+        }
+        Injection::Failures(failures) => failures.rate > 0.0,
+        Injection::Outage(outage) => outage.is_drawn(),
+    })
 }
 
 /// A number that is equal for equal cases. `world` is equal for equal worlds.
@@ -42,7 +39,11 @@ mod tests {
     #[test]
     fn seeds_differ_only_where_they_draw_something() {
         let differ = |fault| case_of(1, [fault], 0) != case_of(1, [fault], 1);
-        assert!(["slow 20% at time 0 by 2", "disturb r1 at time 2"].into_iter().all(differ));
+        assert!(
+            ["slow 20% at time 0 by 2", "disturb r1 at time 2", "cut each at rate 0.1 for 2"]
+                .into_iter()
+                .all(differ)
+        );
         assert!(
             !["kill r1 at time 2", "slow r1 at time 0 by 2", "cut all at 1s for 1s"].into_iter().any(differ)
         );

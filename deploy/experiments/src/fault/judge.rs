@@ -8,11 +8,14 @@ use std::path::Path;
 
 use lamma_coordinator::result::{Deviation, OutcomeKind};
 use lamma_team::error::Failure;
-use lamma_team::fault::internal::slowdowns;
+use lamma_team::fault::internal::{outages, slowdowns};
+
 use lamma_team::inject::evidence::Evidence;
 use lamma_team::inject::story::Times;
+use lamma_team::run::world::World;
 use serde::{Deserialize, Serialize};
 
+use super::measures::absent_at_end;
 use super::proof::{Answer, Remaining, with_on_request};
 use super::response::Response;
 use super::trial::{Trial, Twin};
@@ -185,15 +188,23 @@ impl Outlook {
             true => remaining.whole(),
             false => Answer::Impossible(format!("no longer reachable: {}", unreachable.join(", "))),
         };
-        let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
+        let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty()
+            || !outages(&spec.inject).map_err(Failure::bad_input)?.is_empty()
+            || spec.options.detection_delay > 0.0;
         let has_deadlines = !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty());
         let answer = allow_for_slowness(answer, slowed, has_deadlines);
+        // A household robot has no skills from its loss until its return.
+        let is_disabled_survivor = matches!(**world, World::Household(_))
+            && absent_at_end(&reference.story.lines).iter().any(|it| !audit.after_faults.gone.contains(*it));
         let answer = match answer {
             Answer::Possible(_) if has_deadlines && spec.options.arrivals.is_some() => Answer::Open(
                 "a plan was still available, but it may start work on goals before they \
                     arrive"
                     .into(),
             ),
+            Answer::Impossible(_) if is_disabled_survivor => {
+                Answer::Open("the run ended before a lost robot had returned".into())
+            }
             answer => answer,
         };
         let impossible = matches!(answer, Answer::Impossible(_));
@@ -278,8 +289,7 @@ fn missed_fault(evidence: &[Evidence], is_completed: bool) -> Option<String> {
 fn allow_for_slowness(answer: Answer, is_slowed: bool, has_deadlines: bool) -> Answer {
     match answer {
         Answer::Possible(_) if is_slowed && has_deadlines => Answer::Open(
-            "a plan was still available, but it may miss a deadline because robots were slowed \
-                down"
+            "a plan was still available, but it may miss a deadline because robots were slow or silent"
                 .into(),
         ),
         answer => answer,

@@ -42,6 +42,8 @@ impl RunMeasures {
             Entry::Lost { robot, .. } => robots.get(robot.as_str()),
             _ => None,
         }));
+        let (absent, returned) = (absent_at_end(lines), returned(lines));
+        let lost = lost.into_iter().filter(|robot| absent.contains(**robot) || !returned.contains(**robot));
         let travel = match run.world {
             World::Household(_) => Some(travel(lines, |step| {
                 Vec::from_iter(
@@ -67,11 +69,31 @@ impl RunMeasures {
             service_time: service.map(|times| times.mean),
             service_time_max: service.map(|times| times.longest),
             replans: lines.iter().filter(|line| matches!(line.entry, Entry::Plan(_))).skip(1).count(),
-            robots_lost: lost.len(),
+            robots_lost: lost.count(),
             tokens: Account::read(folder).map_or(0, |account| account.tokens()),
             unrequested: run.result.details.understood.unrequested.as_ref().map(Vec::len),
         })
     }
+}
+
+/// The robots that an outage has left lost at the end of the run.
+pub(super) fn absent_at_end(lines: &[Line]) -> BTreeSet<&str> {
+    let mut absent = BTreeSet::new();
+    for line in lines {
+        match &line.entry {
+            Entry::Detected { robot, .. } => absent.insert(robot.as_str()),
+            Entry::Returned { robot, .. } => absent.remove(robot.as_str()),
+            _ => continue,
+        };
+    }
+    absent
+}
+
+fn returned(lines: &[Line]) -> BTreeSet<&str> {
+    BTreeSet::from_iter(lines.iter().filter_map(|line| match &line.entry {
+        Entry::Returned { robot, .. } => Some(robot.as_str()),
+        _ => None,
+    }))
 }
 
 /// The predicates that say where a robot is, with the index of its argument. None in a world without them.
@@ -89,21 +111,21 @@ fn moved(step: &Applied, positions: &BTreeMap<Name, usize>) -> Vec<Name> {
     facts.filter_map(|fact| fact.args.get(*positions.get(&fact.predicate)?).cloned()).collect()
 }
 
-/// For each robot, the durations of the ended steps that have `moved` it.
+/// For each robot, the durations of the ended steps that have `moved` it, without their suspensions.
 fn travel(lines: &[Line], moved: impl Fn(&Applied) -> Vec<Name>) -> BTreeMap<Name, Time> {
     let key = |step: &Applied| (step.robot.clone(), step.epoch, step.step);
     let (mut at_begin, mut times) = (BTreeMap::new(), BTreeMap::<Name, Time>::new());
     for line in lines {
         if let Entry::Begun { step, .. } = &line.entry {
-            at_begin.insert(key(step), (moved(step), step.change.deleted.clone()));
+            at_begin.insert(key(step), (moved(step), step.change.deleted.clone(), Some(step.end)));
         } else if let Entry::Applied(step) = &line.entry {
-            let (earlier, taken) = at_begin.remove(&key(step)).unwrap_or_default();
+            let (earlier, taken, unsuspended) = at_begin.remove(&key(step)).unwrap_or_default();
             // Work may take its robot's place away while it lasts.
             let mut end = step.clone();
             end.change.added.retain(|fact| !taken.contains(fact));
             for robot in BTreeSet::from_iter(earlier.into_iter().chain(moved(&end))) {
                 let time = times.entry(robot).or_default();
-                *time = *time + Time::from_units(step.end - step.start);
+                *time = *time + Time::from_units(unsuspended.unwrap_or(step.end).min(step.end) - step.start);
             }
         }
     }

@@ -10,7 +10,7 @@ use lamma_protocol::internal::{Entry, Line};
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap};
-use lamma_team::fault::internal::{Injection, ongoing};
+use lamma_team::fault::internal::{Injection, Onset, Outage, injections};
 use lamma_team::run::spec::RunSpec;
 use serde::{Deserialize, Serialize};
 
@@ -86,8 +86,8 @@ pub struct Progress {
 impl Observation {
     /// Makes the run, with the faults in its spec.
     pub fn of(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Observation, Failure> {
-        let (faults, ongoing) = (spec.injected()?, ongoing(&spec.inject).map_err(Failure::bad_input)?);
-        let trial = Trial::run(spec, bus, folder, &faults, &ongoing, None)?;
+        let faults = injections(&spec.inject).map_err(Failure::bad_input)?;
+        let trial = Trial::run(spec, bus, folder, &[], &faults, None)?;
         if trial.result.details.is_interrupted {
             return Err(Failure::fault("interrupted"));
         }
@@ -111,7 +111,7 @@ impl Observation {
         let is_completed = failure.is_none();
         // A fault that has not landed does not explain why the mission failed.
         let own_failure = failure.filter(|_| judged.tried.score.verdict == Verdict::NotLanded);
-        let progress = judged.response.map(|response| Progress::of(&trial, &faults, &ongoing, response));
+        let progress = judged.response.map(|response| Progress::of(&trial, &faults, response));
         Ok(Observation {
             outcome: trial.result.outcome,
             verdict: judged.tried.score.verdict,
@@ -197,9 +197,9 @@ fn stages(lines: &[Line]) -> String {
 }
 
 impl Progress {
-    fn of(trial: &Trial, faults: &[Fault], ongoing: &[Injection], response: Response) -> Progress {
+    fn of(trial: &Trial, faults: &[Injection], response: Response) -> Progress {
         let lines = &trial.story.lines;
-        let Some(spans) = logical_spans(faults, ongoing) else {
+        let Some(spans) = logical_spans(faults) else {
             let times = shares(&step_ends(lines));
             return Progress {
                 is_logical: false,
@@ -213,30 +213,27 @@ impl Progress {
             _ => None,
         }));
         ends.sort_by(f64::total_cmp);
-        let fault_start = spans.iter().map(|(start, _)| *start).min().unwrap_or(0);
-        let fault_end = spans.iter().try_fold(0, |last, (_, end)| Some(last.max((*end)?)));
-        Progress {
-            is_logical: true,
-            times: shares(&ends),
-            fault_start: fault_start as f64,
-            fault_end: fault_end.map(|end| end as f64),
-        }
+        let fault_start = spans.iter().map(|(start, _)| *start).reduce(f64::min).unwrap_or(0.0);
+        let fault_end = spans.iter().try_fold(0.0, |last: f64, (_, end)| Some(last.max((*end)?)));
+        Progress { is_logical: true, times: shares(&ends), fault_start, fault_end }
     }
 }
 
 /// When each fault begins and ends, if all are at logical times.
-fn logical_spans(faults: &[Fault], ongoing: &[Injection]) -> Option<Vec<(u64, Option<u64>)>> {
-    let of_fault = |fault: &Fault| {
-        let lasts = fault.loses_a_robot() || matches!(fault, Fault::World(_, _, Mishap::Unable(_)));
-        fault.time().map(|time| (time, (!lasts).then_some(time)))
+fn logical_spans(faults: &[Injection]) -> Option<Vec<(f64, Option<f64>)>> {
+    let span = |injection: &Injection| {
+        let length = match injection {
+            Injection::Fault(fault) | Injection::Fractional(fault, _) => {
+                let lasts = fault.loses_a_robot() || matches!(fault, Fault::World(_, _, Mishap::Unable(_)));
+                (!lasts).then_some(0.0)
+            }
+            Injection::Slowdown(slow) => slow.length,
+            Injection::Outage(Outage { onset: Onset::Time(_), length, .. }) => *length,
+            Injection::Outage(_) | Injection::Failures(_) => None,
+        };
+        injection.time().map(|start| (start, length.map(|length| start + length)))
     };
-    let of_ongoing = |fault: &Injection| match fault {
-        Injection::Slowdown(slow) => {
-            Some((slow.from, slow.length.map(|length| slow.from.saturating_add(length))))
-        }
-        other => Some((other.time()?, None)),
-    };
-    faults.iter().map(of_fault).chain(ongoing.iter().map(of_ongoing)).collect()
+    faults.iter().map(span).collect()
 }
 
 /// The times by which each further share of the steps had ended.
@@ -257,9 +254,9 @@ mod tests {
 
     #[test]
     fn one_fault_on_the_clock_makes_all_times_those_of_the_clock() {
-        let faults =
-            ["kill r1 at time 4", "fail r2 at time 2", "loss 10%"].map(|fault| fault.parse().unwrap());
-        assert_eq!(logical_spans(&faults[..2], &[]), Some(vec![(4, None), (2, Some(2))]));
-        assert_eq!(logical_spans(&faults, &[]), None);
+        let faults = ["kill r1 at time 4", "fail r2 at time 2.5", "cut r2 at time 1 for 5", "loss 10%"];
+        let faults = injections(&faults.map(String::from)).unwrap();
+        assert_eq!(logical_spans(&faults[..3]), Some(vec![(4.0, None), (2.5, Some(2.5)), (1.0, Some(6.0))]));
+        assert_eq!(logical_spans(&faults), None);
     }
 }

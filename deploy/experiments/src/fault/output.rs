@@ -81,7 +81,7 @@ impl Output<'_> {
 
     /// All tables; with paired tests if several policies ran.
     pub fn tables(&self) -> Result<Vec<Table>, Failure> {
-        let mut tables = summary::tables(self.rows);
+        let mut tables = summary::tables_where(self.rows, &|run| self.experiment.is_priced(run));
         tables.push(summary::time_on_the_clock(self.experiment, self.rows));
         tables.extend(summary::impossible(self.rows, &self.experiment.only_lost_goals_open()));
         tables.extend(paired(&Contender::all(&self.results(), "")?));

@@ -44,16 +44,18 @@ pub fn all(experiment: &Experiment, rows: &[Row<'_>]) -> Vec<(&'static str, Stri
             ));
         }
     }
-    let chart = |over, values: fn(&Row<'_>) -> Vec<f64>| Chart {
+    let chart = |over, values: &dyn Fn(&Row<'_>) -> Vec<f64>| Chart {
         title: &cumulative,
         over,
         series: series(&|row| distribution(&values(row))),
     };
-    let makespan = vec![chart("makespan relative to the clean run", |row| row.ratios())];
+    let makespan = vec![chart("makespan relative to the clean run", &|row| {
+        row.ratios_where(&|run| experiment.is_priced(run))
+    })];
     let times = vec![
-        chart("fault to detection, ms", |row| row.times(|t| t.notice)),
-        chart("detection to a new plan, ms", |row| row.times(|t| t.reassign)),
-        chart("fault to the next useful step, ms", |row| row.times(|t| t.useful)),
+        chart("fault to detection, ms", &|row| row.times(|t| t.notice)),
+        chart("detection to a new plan, ms", &|row| row.times(|t| t.reassign)),
+        chart("fault to the next useful step, ms", &|row| row.times(|t| t.useful)),
     ];
     for (file, charts) in [("makespan.svg", makespan), ("times.svg", times)] {
         if charts[0].series.iter().any(|series| !series.points.is_empty()) {

@@ -138,9 +138,12 @@ impl<'a> Replay<'a> {
                 self.steps.clear();
                 Ok(())
             }
-            Entry::Happened(happened) if happened.impossible.is_none() && happened.what != "fail" => self
-                .happened(happened)
-                .map_err(|why| format!("EFFECT-EXACT: {} cannot have happened: {why}", happened.what)),
+            Entry::Happened { event: happened, .. }
+                if happened.impossible.is_none() && happened.what != "fail" =>
+            {
+                self.happened(happened)
+                    .map_err(|why| format!("EFFECT-EXACT: {} cannot have happened: {why}", happened.what))
+            }
             Entry::WorldEnd(change) => self.ends_as(change),
             Entry::Begun { step, attempt } => {
                 let by = if attempt.is_some() { CarriedOut::ByExecutor } else { CarriedOut::Simulated };

@@ -116,12 +116,11 @@ impl Faults<'_> {
             let onset = evidence.at_ms?;
             Some((onset, length(fault).map(|length| onset + length.as_secs_f64() * 1e3)))
         };
-        let reached = |time: u64| {
-            first(lines, 0.0, |entry| matches!(entry, Entry::Applied(step) if step.start >= time as f64))
-                .map(ms)
+        let reached = |time: f64| {
+            first(lines, 0.0, |entry| matches!(entry, Entry::Applied(step) if step.start >= time)).map(ms)
         };
         let of_slowdown = |slowdown: &Slowdown| {
-            let end = slowdown.length.and_then(|length| reached(slowdown.from.saturating_add(length)));
+            let end = slowdown.length.and_then(|length| reached(slowdown.from + length));
             Some((reached(slowdown.from)?, end))
         };
         let faults = self.faults.iter().zip(self.evidence).filter_map(of_fault);

@@ -103,7 +103,7 @@ fn apply(
 ) -> Result<bool, String> {
     let change = match entry {
         Entry::Applied(step) | Entry::Begun { step, .. } | Entry::Aborted { step, .. } => &step.change,
-        Entry::Happened(happened) => &happened.change,
+        Entry::Happened { event, .. } => &event.change,
         Entry::Observed { change, .. } => change,
         // Continuous change shows only in these samples.
         Entry::Numbers { values, .. } if watched.is_none() => {

@@ -166,7 +166,12 @@ impl Row<'_> {
 
     /// The makespans of completed missions, divided by those of their clean runs.
     pub fn ratios(&self) -> Vec<f64> {
-        let runs = self.runs.iter().filter(|run| run.twin.makespan > 0.0);
+        self.ratios_where(&|_| true)
+    }
+
+    /// The same, of the runs that are `priced`.
+    pub(super) fn ratios_where(&self, is_priced: &dyn Fn(&Run<'_>) -> bool) -> Vec<f64> {
+        let runs = self.runs.iter().filter(|run| run.twin.makespan > 0.0 && is_priced(run));
         runs.filter_map(|run| Some(run.tried.score.completed_in()? / run.twin.makespan)).collect()
     }
 
@@ -239,6 +244,11 @@ pub(super) fn time_on_the_clock(experiment: &Experiment, rows: &[Row<'_>]) -> Ta
 
 /// Verdicts, scores and costs.
 pub fn tables(rows: &[Row<'_>]) -> Vec<Table> {
+    tables_where(rows, &|_| true)
+}
+
+/// The same, with slowdowns only for the runs that are `priced`.
+pub(super) fn tables_where(rows: &[Row<'_>], is_priced: &dyn Fn(&Run<'_>) -> bool) -> Vec<Table> {
     let counts = |row: &Row<'_>| {
         let counts = std::iter::once(row.runs.len()).chain(Verdict::ALL.map(|verdict| row.count(verdict)));
         std::iter::once(row.label.clone()).chain(counts.map(|n| n.to_string())).collect()
@@ -263,7 +273,7 @@ pub fn tables(rows: &[Row<'_>]) -> Vec<Table> {
         let (totals, ms) = (row.totals(), |of| spread(&row.times(of), 1));
         vec![
             row.label.clone(),
-            spread(&row.ratios(), 2),
+            spread(&row.ratios_where(is_priced), 2),
             totals.repeated.to_string(),
             totals.reassigned.to_string(),
             ms(|t| t.notice),
@@ -271,7 +281,7 @@ pub fn tables(rows: &[Row<'_>]) -> Vec<Table> {
             ms(|t| t.useful),
         ]
     };
-    let costs =
+    let mut costs =
         Table {
             title: "Cost of recovery: median / 95th percentile".into(),
             heads: vec!["fault", "slowdown", "twice", "moved", "detect ms", "replan ms", "resume ms"],
@@ -284,6 +294,9 @@ pub fn tables(rows: &[Row<'_>]) -> Vec<Table> {
         ],
             ..Table::default()
         };
+    if !rows.iter().flat_map(|row| &row.runs).all(is_priced) {
+        costs.notes.push("faults on the wall clock have no cost in logical time, and so no slowdown".into());
+    }
     vec![
         verdicts,
         Totals::table("fault", rows.iter().map(|row| (row.label.clone(), row.totals(), row.whole))),

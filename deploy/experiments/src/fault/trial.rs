@@ -187,6 +187,7 @@ impl Trial {
         }
         let story = RunLog::read(folder, &spec.source.names())
             .map_err(|e| Failure::io("read the record in", folder, &e))?;
+        let faults = &spec.injected()?;
         let evidence = gather_typed(&spec, faults, folder, &story);
         let understood = artefacts::mission(folder).or_else(|| twin.map(|twin| twin.mission.clone()));
         let mission = mission(&spec, &world, understood)?;
@@ -262,8 +263,13 @@ fn audit(
     let mut watch = Watch::new(mission, &constraints, is_temporal, first).map_err(Failure::fault)?;
     let (before, after) = story.lines.split_at(end_of_faults(story, faults, evidence));
     let violation = follow(&mut replay, &mut monitor, &mut watch, mission, before).err();
-    let gone =
-        evidence.iter().zip(faults).filter_map(|(one, fault)| one.gone(fault)).map(String::from).collect();
+    let killed = evidence.iter().zip(faults).filter_map(|(one, fault)| one.gone(fault));
+    // A robot whose outage ends is a survivor.
+    let silenced = story.lines.iter().filter_map(|line| match &line.entry {
+        Entry::Outage { member, end: None, .. } => Some(member.as_str()),
+        _ => None,
+    });
+    let gone = killed.chain(silenced).map(String::from).collect();
     let snapshot = replay.without(&gone).map_err(Failure::fault)?;
     let after_faults = Situation {
         obligations: watch.obligations(replay.interpreter(), &snapshot.state),
@@ -313,11 +319,12 @@ fn follow(
     Ok(())
 }
 
-/// The logical time at which a step changes the state.
+/// The logical time at which a step or an event changes the state.
 pub(super) fn time_of(entry: &Entry) -> Option<f64> {
     match entry {
         Entry::Applied(step) => Some(step.end),
         Entry::Begun { step, .. } => Some(step.start),
+        Entry::Happened { time, .. } => *time,
         _ => None,
     }
 }
@@ -327,8 +334,13 @@ fn end_of_faults(story: &RunLog, faults: &[Fault], evidence: &[Evidence]) -> usi
     let outside = evidence.iter().zip(faults).filter(|(_, fault)| !matches!(fault, Fault::World(..)));
     let last_us = outside.filter_map(|(one, _)| one.at_ms).fold(0.0, f64::max) * 1e3;
     let is_earlier = |line: &Line| match &line.entry {
-        Entry::Happened(happened) if happened.before.is_some() => true,
+        Entry::Happened { event, .. } if event.before.is_some() => true,
         _ => line.by == "simulator" && line.t as f64 <= last_us,
     };
-    story.lines.iter().rposition(is_earlier).map_or(0, |at| at + 1)
+    // The losses and returns of outages take effect when the next epoch opens.
+    let is_news = |line: &Line| matches!(line.entry, Entry::Detected { .. } | Entry::Returned { .. });
+    let epoch = story.lines.iter().rposition(is_news).and_then(|news| {
+        Some(news + story.lines[news..].iter().position(|line| matches!(line.entry, Entry::Epoch { .. }))?)
+    });
+    story.lines.iter().rposition(is_earlier).max(epoch).map_or(0, |at| at + 1)
 }

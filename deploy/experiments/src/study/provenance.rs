@@ -28,6 +28,9 @@ pub struct Provenance {
     /// Whether its steps continued through arrivals and faults, as they do from release 0.1.8 on.
     #[serde(default)]
     pub steps_continue: bool,
+    /// Whether the faults that steps trigger used the logical clock, as they do from release 0.1.9 on.
+    #[serde(default)]
+    pub sequences_step_faults: bool,
 }
 
 /// The hashes of programs, by their paths and the times of their last changes.
@@ -72,11 +75,12 @@ impl Provenance {
             environment: VARIABLES.into_iter().filter_map(variable).collect(),
             programs: words.filter_map(|word| Some((word.to_string(), hashes.of(word, folder)?))).collect(),
             steps_continue: true,
+            sequences_step_faults: true,
         }
     }
 
     pub fn is_of_this_version(&self) -> bool {
-        self.lamma == env!("CARGO_PKG_VERSION") && self.steps_continue
+        self.lamma == env!("CARGO_PKG_VERSION") && self.steps_continue && self.sequences_step_faults
     }
 }
 
@@ -110,6 +114,7 @@ mod tests {
             environment: BTreeMap::new(),
             programs: vec![(program.into(), hash)],
             steps_continue: true,
+            sequences_step_faults: true,
         };
         let (first, other, edited) = (run("a.py", 1), run("b.py", 2), run("a.py", 3));
         assert!(differences(&[Some(&first), Some(&other), Some(&first)]).is_empty());

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::builder::ArgPredicate;
 use clap::{Arg, Args};
 use lamma_team::Transport;
+use lamma_team::fault::internal::LONGEST_OUTAGE;
 use lamma_team::run::account::Price;
 use lamma_team::run::world::Privacy;
 
@@ -21,11 +22,16 @@ pub struct SolveArgs {
     pub run: RunArgs,
 }
 
+fn detection_delay(text: &str) -> Result<f64, String> {
+    let delay = text.parse().ok().filter(|delay| (0.0..=LONGEST_OUTAGE).contains(delay));
+    delay.ok_or_else(|| format!("expected a logical time from 0 to {LONGEST_OUTAGE}, without a unit"))
+}
+
 /// The options of execution are accepted, so that one command line serves both `run` and `solve`.
 fn for_solve(arg: Arg) -> Arg {
     match arg.get_id().as_str() {
         "executor" | "equipment" | "step_ms" | "events" | "random_events" | "recovery" | "stall_limit"
-        | "arrivals" | "execute_plan" => arg.hide(true),
+        | "arrivals" | "execute_plan" | "detection_delay" => arg.hide(true),
         _ => arg,
     }
 }
@@ -241,6 +247,11 @@ pub struct CommonArgs {
     /// marked as lost.
     #[arg(long, default_value_t = 4.0, value_parser = seconds, help_heading = "Faults and recovery")]
     pub stall_limit: f64,
+    /// How long a simulated robot may be silent before it is treated as lost, in logical time. Applies to kills and
+    /// outages in logical time, such as "pause r1 at time 5 for 20".
+    #[arg(long, value_name = "TIME", default_value_t = 0.0, value_parser = detection_delay, allow_negative_numbers = true)]
+    #[arg(help_heading = "Faults and recovery")]
+    pub detection_delay: f64,
     /// How long to wait for a paused or unreachable robot that no other robot can replace, in seconds.
     #[arg(long, default_value_t = 10.0, value_parser = seconds, help_heading = "Faults and recovery")]
     pub return_limit: f64,

@@ -83,10 +83,12 @@ pub fn resolve_frozen(campaign: &Campaign) -> Result<Tasks, Failure> {
     Ok(tasks)
 }
 
-/// As [`resolve`], for the frozen suite 1, whose figures are defined with the repairs of its release.
+/// As [`resolve`], for the frozen suite 1, whose figures are defined with the repairs and step faults of its release.
 pub fn resolve_with_frozen_repairs(campaign: &Campaign) -> Result<Tasks, Failure> {
     let mut tasks = resolve(campaign)?;
-    tasks.subjects.iter_mut().for_each(|subject| subject.spec.options.frozen_repairs = true);
+    for options in tasks.subjects.iter_mut().map(|subject| &mut subject.spec.options) {
+        (options.frozen_repairs, options.sequences_step_faults) = (true, false);
+    }
     Ok(tasks)
 }
 

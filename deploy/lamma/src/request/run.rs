@@ -131,6 +131,7 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
     options.objective = common.objective;
     options.effort = common.effort.unwrap_or_default();
     options.return_timeout_ms = (common.return_limit * 1e3) as u64;
+    options.detection_delay = common.detection_delay;
     options.own_methods = own_methods(common);
     options.lm_temperature = common.lm_temperature;
     RunSpec {

@@ -149,11 +149,13 @@ impl Score {
                 self.lanes.entry(refused.robot.clone()).or_default().asked = None;
                 self.remark(line, &refused.robot, "refusal");
             }
-            Entry::Happened(event) => self.remark(line, event.before.as_deref().unwrap_or("world"), "event"),
+            Entry::Happened { event, .. } => {
+                self.remark(line, event.before.as_deref().unwrap_or("world"), "event")
+            }
             Entry::Injected(fault) => {
                 self.remark(line, fault.target.as_deref().unwrap_or("coordinator"), "fault")
             }
-            Entry::Died { name, .. } => self.remark(line, name, "fault"),
+            Entry::Died { name, .. } | Entry::Outage { member: name, .. } => self.remark(line, name, "fault"),
             Entry::Lost { robot, .. } => self.remark(line, robot, "fault"),
             Entry::Fault { .. } | Entry::Replanned { .. } => self.remark(line, "coordinator", "fault"),
             _ => {}

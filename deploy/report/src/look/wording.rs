@@ -79,7 +79,7 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
             let level = if passes { Level::Debug } else { Level::Warn };
             (level, format!("{} refused: {}: {}", no.robot, act(&no.action, &no.args), no.reason))
         }
-        Entry::Happened(event) => {
+        Entry::Happened { event, .. } => {
             let how = event.impossible.as_ref().map(|why| format!(", which could not be applied: {why}"));
             (Level::Warn, format!("exogenous event: {}{}", event.what, how.unwrap_or_default()))
         }
@@ -132,6 +132,12 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
             (Level::Debug, format!("at {time}: {}", values.join(", ")))
         }
         Entry::Deviation { code, text } => (Level::Warn, format!("deviation: {code}: {text}")),
+        Entry::Outage { member, cause, start, end, .. } => {
+            let until = end.map_or("on".into(), |end| format!("to {end}"));
+            (Level::Warn, format!("{member} is silent from time {start} {until} ({})", cause.name()))
+        }
+        Entry::Detected { robot, time } => (Level::Warn, format!("{robot} counts as lost from time {time}")),
+        Entry::Returned { robot, time } => (Level::Info, format!("{robot} returns at time {time}")),
         Entry::Removed { name } => (Level::Info, format!("{name} is removed")),
         Entry::Mission(status) => {
             let mission: MissionStatus = status.read()?;
@@ -166,8 +172,11 @@ pub(crate) fn about(entry: &Entry) -> Vec<String> {
         Entry::Heard { robot, .. } | Entry::Lost { robot, .. } | Entry::InDoubt { robot, .. } => {
             vec![robot.clone()]
         }
+        Entry::Outage { member: robot, .. }
+        | Entry::Detected { robot, .. }
+        | Entry::Returned { robot, .. } => vec![robot.clone()],
         Entry::Injected(fault) => Vec::from_iter(fault.target.clone()),
-        Entry::Happened(event) => Vec::from_iter(event.before.clone()),
+        Entry::Happened { event, .. } => Vec::from_iter(event.before.clone()),
         Entry::Epoch { lost, .. } => lost.clone(),
         Entry::Awarded(award) => {
             let bidders = award.bids.iter().map(|bid| &bid.robot);

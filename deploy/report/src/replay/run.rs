@@ -59,6 +59,10 @@ pub(crate) struct Run {
     epoch: Option<u64>,
     has_map: bool,
     has_world: bool,
+    /// Then the simulator says when a robot is absent, and the deaths of processes do not.
+    has_outages: bool,
+    /// The last time at which an outage has changed the team.
+    team_changed_at: f64,
 }
 
 impl Run {
@@ -87,10 +91,20 @@ impl Run {
                 self.failure(Some(robot), note);
             }
             Entry::Observed { change, .. } => self.observed(&change),
-            Entry::Happened(event) => {
-                self.change(now, &event.change);
-                self.happened(&event.what, line.json()?);
+            Entry::Happened { event, time } => {
+                self.change(time.map_or(now, |time| time.max(now)), &event.change);
+                let mut note = line.json()?;
+                if let Some(time) = time {
+                    note["at"] = time.into();
+                }
+                self.happened(&event.what, note);
             }
+            Entry::Outage { .. } => {
+                self.has_outages = true;
+                self.notes.add(line.json()?);
+            }
+            Entry::Detected { robot, time } => self.absence(&robot, time, true, line.json()?),
+            Entry::Returned { robot, time } => self.absence(&robot, time, false, line.json()?),
             Entry::Numbers { time, values } => self.sample(time, values),
             Entry::Truth { facts } => self.beliefs.start(now, facts, &mut self.facts),
             Entry::Belief { time, change, unknown, known } => {
@@ -192,7 +206,9 @@ impl Run {
         self.notes.remove("end");
         if role == "robot" {
             let robot = self.robot(name);
-            self.robots[robot].absent.set(self.steps.now(), false);
+            if !self.has_outages {
+                self.robots[robot].absent.set(self.steps.now(), false);
+            }
             self.robots[robot].removed = None;
         }
     }
@@ -209,6 +225,7 @@ impl Run {
     fn open_epoch(&mut self, epoch: u64, lost: &[String]) {
         self.epoch = Some(epoch);
         self.steps.open_epoch(epoch);
+        self.steps.postpone_epoch(self.team_changed_at);
         let lost: Vec<usize> = lost.iter().filter_map(|name| self.robot_names.find(name)).collect();
         for (index, robot) in self.robots.iter_mut().enumerate() {
             let fenced = lost.contains(&index);
@@ -337,7 +354,16 @@ impl Run {
 
     /// Notes the line with its logical time as `at`.
     fn failure(&mut self, robot: Option<usize>, mut line: Value) {
-        line["at"] = robot.map_or(self.steps.now(), |robot| self.time_of(robot)).into();
+        let at = robot.map_or(self.steps.now(), |robot| self.time_of(robot));
+        line["at"] = at.max(self.team_changed_at).into();
+        self.notes.add(line);
+    }
+
+    /// A silent robot is lost, or returns.
+    fn absence(&mut self, name: &str, time: f64, is_absent: bool, line: Value) {
+        let robot = self.robot(name);
+        self.robots[robot].absent.set(time, is_absent);
+        self.team_changed_at = time;
         self.notes.add(line);
     }
 
@@ -345,8 +371,10 @@ impl Run {
     fn loss(&mut self, name: &str, mut line: Value) {
         let robot = self.robot_names.find(name);
         if let Some(robot) = robot {
-            let at = self.time_of(robot);
-            self.robots[robot].absent.set(at, true);
+            if !self.has_outages {
+                let at = self.time_of(robot);
+                self.robots[robot].absent.set(at, true);
+            }
             line["steps_done"] = self.robots[robot].steps_done.into();
         }
         self.failure(robot, line);

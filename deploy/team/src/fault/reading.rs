@@ -2,12 +2,15 @@
 //!
 //! The same text stands on the command line, in a campaign file and in the folder of a run.
 
+mod outages;
+
 use std::str::FromStr;
 use std::time::Duration;
 
 use super::grammar::{
     Blow, Fault, KINDS, Mishap, Moment, NONSENSE, PHASES, Phase, Point, Trigger, Weather, Whom,
 };
+use super::outage::Outage;
 use super::rate::FailureRate;
 use super::slowdown::{Injection, Slowdown};
 use super::target::Target;
@@ -16,30 +19,55 @@ use super::words::{Word, Wrong, unknown, words};
 /// The longest time that anything may take: a day.
 const LONGEST: f64 = 86_400.0;
 
+/// The latest logical time that may be a fraction. Later ones would lose their last digits.
+const LATEST_FRACTION: f64 = 1e9;
+
 /// The largest factor of a slowdown.
 const SLOWEST: f64 = 1000.0;
 
-/// The largest rate of failures. Every step of one unit fails long before.
+/// The largest rate of failures or outages. Every step of one unit fails long before.
 const HIGHEST_RATE: f64 = 10.0;
 
 impl FromStr for Fault {
     type Err = Wrong;
 
     fn from_str(text: &str) -> Result<Fault, Wrong> {
-        let words = words(text)?;
-        if let Some(list) = words.iter().find(|word| word.choices.len() > 1) {
-            let what =
-                "only one fault is allowed here: use `lamma fault run` to try a list of faults".to_string();
-            return Err(Wrong { text: text.into(), place: list.place.clone(), what });
-        }
-        parse(text, &words)
+        parse(text, &single(text)?)
     }
 }
 
-/// Those of a run's faults that a [`Fault`] cannot hold: slowdowns and rates of failures.
+/// The words of a text without lists.
+fn single(text: &str) -> Result<Vec<Word>, Wrong> {
+    let words = words(text)?;
+    if let Some(list) = words.iter().find(|word| word.choices.len() > 1) {
+        let what =
+            "only one fault is allowed here: use `lamma fault run` to try a list of faults".to_string();
+        return Err(Wrong { text: text.into(), place: list.place.clone(), what });
+    }
+    Ok(words)
+}
+
+/// All faults of a run.
+pub fn injections(lines: &[String]) -> Result<Vec<Injection>, Wrong> {
+    lines.iter().map(|line| parse_injection(line, &single(line)?)).collect()
+}
+
+/// Those of a run's faults that are numbered first: the ones that a [`Fault`] can hold, except for a fractional time.
+pub fn numbered(lines: &[String]) -> Result<Vec<Injection>, Wrong> {
+    Ok(injections(lines)?.into_iter().filter(|it| it.fault().is_some()).collect())
+}
+
+/// The others: slowdowns, rates of failures and outages.
 pub fn ongoing(lines: &[String]) -> Result<Vec<Injection>, Wrong> {
-    let all = lines.iter().map(|line| parse_injection(line, &words(line)?));
-    all.filter(|injection| !matches!(injection, Ok(Injection::Fault(_)))).collect()
+    Ok(injections(lines)?.into_iter().filter(|it| it.fault().is_none()).collect())
+}
+
+/// The outages among the faults of a run, each with its number.
+pub fn outages(lines: &[String]) -> Result<Vec<(u32, Outage)>, Wrong> {
+    let all = (1..).zip(numbered(lines)?.into_iter().chain(ongoing(lines)?));
+    Ok(all
+        .filter_map(|(id, it)| if let Injection::Outage(it) = it { Some((id, it)) } else { None })
+        .collect())
 }
 
 /// The slowdowns among the faults of a run.
@@ -66,29 +94,44 @@ pub(super) fn killed_share(text: &str, words: &[Word]) -> Result<Option<f64>, Wr
     is_share.then(|| reader.share()).transpose()
 }
 
-/// As [`parse`], for slowdowns and rates too.
+/// As [`parse`], for all that `--fault` takes.
 pub(super) fn parse_injection(text: &str, words: &[Word]) -> Result<Injection, Wrong> {
     let mut reader = Reader { text, words, next: 0 };
-    if words.iter().map(Word::text).skip(2).take(2).eq(["at", "rate"]) {
-        reader.failure_rate().map(Injection::Failures)
-    } else if reader.took("slow") {
-        reader.slowdown().map(Injection::Slowdown)
-    } else {
-        parse(text, words).map(Injection::Fault)
+    if let Some(cause) = outages::cause_of(words) {
+        return reader.outage(cause).map(Injection::Outage);
     }
+    if words.iter().map(Word::text).skip(2).take(2).eq(["at", "rate"]) {
+        return reader.failure_rate().map(Injection::Failures);
+    }
+    if reader.took("slow") {
+        return reader.slowdown().map(Injection::Slowdown);
+    }
+    let at_time = words.windows(3).position(|it| it[0].text() == "at" && it[1].text() == "time");
+    let Some(at) = at_time.map(|at| at + 2).filter(|at| words[*at].text().parse::<u64>().is_err()) else {
+        return parse(text, words).map(Injection::Fault);
+    };
+    reader.next = at;
+    let (time, mut rounded) = (reader.logical_time()?, words.to_vec());
+    rounded[at].choices = vec![time.floor().to_string()];
+    let fault = parse(text, &rounded)?;
+    Ok(if time.fract() == 0.0 { Injection::Fault(fault) } else { Injection::Fractional(fault, time) })
 }
 
 /// Reads the words of a fault; of a list its first word.
 pub fn parse(text: &str, words: &[Word]) -> Result<Fault, Wrong> {
     let mut reader = Reader { text, words, next: 0 };
+    if let Some(cause) = outages::cause_of(words) {
+        reader.outage(cause)?;
+        return Err(reader
+            .at(0, "`Fault` cannot represent an outage in logical time: pass it to `Team::fault` as text"));
+    }
     let fault = reader.fault()?;
     let instant = matches!(fault, Fault::World(..) | Fault::Process(Whom::Robot(_), Blow::Kill(None), _));
     if fault.time().is_some() && !instant {
         return Err(reader.at(
             0,
-            "`at time` only works with `fail`, `disturb`, `unable` and `kill ROBOT` \
-            (without `back`), because other faults \
-         depend on the wall clock",
+            "`at time` does not work with `holder of`, or with faults of single messages, which depend on the wall \
+             clock: for a bad link in logical time, write `cut each at rate 0.02 for 5`",
         ));
     }
     match reader.peek() {
@@ -105,8 +148,8 @@ pub fn parse(text: &str, words: &[Word]) -> Result<Fault, Wrong> {
 fn form(kind: &str) -> &'static str {
     match kind {
         "kill" => "write `kill WHO before 3`, and add `back 1s` to restart the process",
-        "pause" => "write `pause WHO before 3 for 2s`",
-        "cut" => "write `cut WHO for 2s`",
+        "pause" => "write `pause WHO at time 5 for 20` or `pause WHO before 3 for 2s`",
+        "cut" => "write `cut WHO at time 5 for 20` or `cut WHO for 2s`",
         "loss" => "write `loss 30%`, optionally with `in bursts of 4`, `of WHO`, `before 3` or `for 2s`",
         "delay" => "write `delay 20ms`, optionally with `of WHO`, `before 3` or `for 2s`",
         "fail" => "write `fail ROBOT at 3`",
@@ -254,7 +297,7 @@ impl<'a> Reader<'a> {
         let trigger = if self.words.get(self.next + 1).is_some_and(|word| word.text() == "time") {
             self.expect("at", "write `at time 3`")?;
             self.next += 1;
-            Trigger::Time(self.logical_time()?)
+            Trigger::Time(self.whole_time()?)
         } else {
             self.expect(word, form(kind))?;
             Trigger::Step(self.step()?)
@@ -298,16 +341,20 @@ impl<'a> Reader<'a> {
         let target = if self.took("each") { Target::Share(1.0) } else { self.target()? };
         self.expect("at", FORM)?;
         self.expect("rate", FORM)?;
-        let word = self.take("the rate")?;
-        let what = format!(
-            "`{word}` is not a valid rate: write the number of failures per time unit, from 0 to {HIGHEST_RATE}"
-        );
-        let rate = word.parse().ok().filter(|rate| (0.0..=HIGHEST_RATE).contains(rate));
-        let rate = rate.ok_or_else(|| self.at(self.next - 1, what))?;
+        let rate = self.rate()?;
         match self.peek() {
             Some(word) => Err(self.here(format!("unexpected `{word}` in this fault: {FORM}"))),
             None => Ok(FailureRate { target, rate }),
         }
+    }
+
+    fn rate(&mut self) -> Result<f64, Wrong> {
+        let word = self.take("the rate")?;
+        let what = format!(
+            "`{word}` is not a valid rate: write the number of faults per time unit, from 0 to {HIGHEST_RATE}"
+        );
+        let rate = word.parse().ok().filter(|rate| (0.0..=HIGHEST_RATE).contains(rate));
+        rate.ok_or_else(|| self.at(self.next - 1, what))
     }
 
     fn slowdown(&mut self) -> Result<Slowdown, Wrong> {
@@ -387,7 +434,7 @@ impl<'a> Reader<'a> {
             "before" => Point::Step(Moment::Before, self.step()?),
             "during" => Point::Step(Moment::During, self.step()?),
             "after" => Point::Step(Moment::After, self.step()?),
-            _ if self.took("time") => Point::Time(self.logical_time()?),
+            _ if self.took("time") => Point::Time(self.whole_time()?),
             _ => Point::At(self.time()?),
         })
     }
@@ -398,14 +445,20 @@ impl<'a> Reader<'a> {
         found.map(|phase| Phase(phase)).ok_or_else(|| self.at(self.next - 1, unknown(word, "phase", &PHASES)))
     }
 
-    fn logical_time(&mut self) -> Result<u64, Wrong> {
+    fn logical_time(&mut self) -> Result<f64, Wrong> {
         let word = self.take("the logical time")?;
-        let what = || {
-            format!(
-                "`{word}` is not a logical time: write a whole number of 0 or more, in the same unit as the makespan"
-            )
-        };
-        word.parse().map_err(|_| self.at(self.next - 1, what()))
+        let fraction = || word.parse::<f64>().ok().filter(|time| (0.0..=LATEST_FRACTION).contains(time));
+        let time = word.parse::<u64>().ok().map(|time| time as f64).or_else(fraction);
+        let what = format!(
+            "`{word}` is not a logical time: write a number of 0 or more, in the same unit as the makespan"
+        );
+        time.map(f64::abs).ok_or_else(|| self.at(self.next - 1, what))
+    }
+
+    fn whole_time(&mut self) -> Result<u64, Wrong> {
+        self.logical_time()?;
+        let what = "the time of a `Fault` is a whole number: pass the fault to `Team::fault` as text";
+        self.words[self.next - 1].text().parse().map_err(|_| self.at(self.next - 1, what))
     }
 
     fn step(&mut self) -> Result<u64, Wrong> {
@@ -507,7 +560,7 @@ mod tests {
             ("slow r1 at time 3 by 0.5", "from 1 to 1000"),
             ("slow r1 at time 3 by NaN", "from 1 to 1000"),
             ("slow 120% at time 3 by 5", "write 30%"),
-            ("slow r1 at time 3 by 5 for 2s", "whole number"),
+            ("slow r1 at time 3 by 5 for 2s", "not a logical time"),
             ("slow r1 at time 3 by 5 back", "unexpected `back`"),
         ] {
             let wrong = slowdowns(&[text.into()]).expect_err(text);
@@ -531,8 +584,10 @@ mod tests {
             ("loss NaN", 5, "write 30% or 0.3"),
             ("loss 30% before 3", 17, "specify whose step it is"),
             ("fail robot2 before 3", 12, "expected `at`"),
-            ("pause robot2 at time 2", 0, "wall clock"),
-            ("kill robot2 at time 2s", 20, "whole number"),
+            ("pause robot2 at time 2", 0, "as text"),
+            ("loss 30% at time 2", 0, "wall clock"),
+            ("kill robot2 at time 2s", 20, "not a logical time"),
+            ("kill robot2 at time 2.5", 20, "whole number"),
             ("lm timeou", 3, "did you mean `timeout`?"),
             ("kill robot2 before [1, 2]", 19, "lamma fault run"),
         ] {

@@ -5,6 +5,7 @@ use std::fmt;
 use lamma_domains::seed::Seed;
 
 use super::grammar::Fault;
+use super::outage::{Members, Onset, Outage};
 use super::rate::FailureRate;
 use super::target::Target;
 
@@ -14,9 +15,9 @@ pub struct Slowdown {
     /// Whose steps.
     pub target: Target,
     /// Steps that start from this logical time on.
-    pub from: u64,
+    pub from: f64,
     /// For so many units, or to the end of the run.
-    pub length: Option<u64>,
+    pub length: Option<f64>,
     /// How many times as long they take.
     pub factor: f64,
 }
@@ -26,6 +27,10 @@ pub struct Slowdown {
 pub enum Injection {
     /// Any other fault.
     Fault(Fault),
+    /// Such a fault with its time rounded down, and the exact time.
+    Fractional(Fault, f64),
+    /// An outage in logical time.
+    Outage(Outage),
     /// `slow`.
     Slowdown(Slowdown),
     /// `fail` at a rate.
@@ -40,8 +45,7 @@ impl Slowdown {
 
     /// The logical times at which slow steps start.
     pub(crate) fn starts(&self) -> std::ops::Range<f64> {
-        let from = self.from as f64;
-        from..self.length.map_or(f64::INFINITY, |length| from + length as f64)
+        self.from..self.length.map_or(f64::INFINITY, |length| self.from + length)
     }
 
     /// The slow robots.
@@ -51,22 +55,35 @@ impl Slowdown {
 }
 
 impl Injection {
+    /// The [`Fault`] that it is, with its time rounded down.
+    pub fn fault(&self) -> Option<&Fault> {
+        match self {
+            Injection::Fault(fault) | Injection::Fractional(fault, _) => Some(fault),
+            Injection::Outage(_) | Injection::Slowdown(_) | Injection::Failures(_) => None,
+        }
+    }
+
     /// The robot that it names.
     pub fn robot(&self) -> Option<&str> {
         match self {
-            Injection::Fault(fault) => fault.robot(),
-            Injection::Slowdown(Slowdown { target: Target::Robot(name), .. })
+            Injection::Fault(fault) | Injection::Fractional(fault, _) => fault.robot(),
+            Injection::Outage(Outage { members: Members::Robots(Target::Robot(name)), .. })
+            | Injection::Slowdown(Slowdown { target: Target::Robot(name), .. })
             | Injection::Failures(FailureRate { target: Target::Robot(name), .. }) => Some(name),
-            Injection::Slowdown(_) | Injection::Failures(_) => None,
+            Injection::Outage(_) | Injection::Slowdown(_) | Injection::Failures(_) => None,
         }
     }
 
     /// Its logical time, if it has one.
-    pub fn time(&self) -> Option<u64> {
+    pub fn time(&self) -> Option<f64> {
         match self {
-            Injection::Fault(fault) => fault.time(),
+            Injection::Fault(fault) => fault.time().map(|time| time as f64),
+            Injection::Fractional(_, time) | Injection::Outage(Outage { onset: Onset::Time(time), .. }) => {
+                Some(*time)
+            }
+            Injection::Outage(Outage { onset: Onset::Step(..), .. }) => None,
             Injection::Slowdown(slowdown) => Some(slowdown.from),
-            Injection::Failures(_) => Some(0),
+            Injection::Failures(_) | Injection::Outage(Outage { onset: Onset::Rate(_), .. }) => Some(0.0),
         }
     }
 }
@@ -82,6 +99,11 @@ impl fmt::Display for Injection {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Injection::Fault(fault) => fault.fmt(f),
+            Injection::Fractional(fault, time) => {
+                let (rounded, exact) = (format!(" at time {}", time.floor()), format!(" at time {time}"));
+                f.write_str(&fault.to_string().replacen(&rounded, &exact, 1))
+            }
+            Injection::Outage(outage) => outage.fmt(f),
             Injection::Slowdown(slowdown) => slowdown.fmt(f),
             Injection::Failures(failures) => failures.fmt(f),
         }

@@ -69,8 +69,7 @@ impl Course {
             parse_injection(text, &line)
         };
         let drawn = |share: f64| Target::Share(share).robots(&team, Seed::new(seed, &["kill"]));
-        let losses =
-            earlier.iter().filter(|it| matches!(it, Injection::Fault(fault) if fault.loses_a_robot()));
+        let losses = earlier.iter().filter(|it| it.fault().is_some_and(Fault::loses_a_robot));
         let lost = BTreeSet::from_iter(losses.filter_map(Injection::robot));
         let left = drawn(1.0).into_iter().filter(|robot| !lost.contains(robot));
         left.take(drawn(share).len()).map(kill).collect()
@@ -135,9 +134,9 @@ pub fn lists(text: &str) -> Result<Vec<String>, Wrong> {
 /// Whether chance has a part in what a line stands for.
 pub fn is_drawn(text: &str) -> bool {
     let Ok(line) = words(text) else { return false };
-    let hits_a_share = line
-        .windows(2)
-        .any(|pair| matches!(pair[0].text(), "slow" | "kill") && pair[1].text().ends_with('%'));
+    let hits_a_share = line.windows(2).any(|pair| {
+        matches!(pair[0].text(), "slow" | "kill" | "pause" | "cut") && pair[1].text().ends_with('%')
+    });
     hits_a_share || has_rate(text) || line.iter().any(|word| matches!(word.text(), "any" | "random"))
 }
 
@@ -177,7 +176,7 @@ fn widen(
             return Err(Wrong { text: text.into(), place: line[at].place.clone(), what });
         }
         if line[at].text() == "any" {
-            let from = time.and_then(|time| time.parse::<u64>().ok());
+            let from = time.and_then(|time| time.parse::<f64>().ok()).map(|time| time as u64);
             let works =
                 |name: &String| course.starts.get(name).and_then(|starts| starts.last().copied()) >= from;
             prefer(&mut names, |name| !taken.contains(&name.as_str()));

@@ -3,16 +3,22 @@
 use lamma_domains::nearest;
 use lamma_domains::robots::SKILLS;
 use lamma_planner::Interpreter;
+use lamma_protocol::Node;
 
+use super::clock::delays_step_kill;
+use super::stage::restarts;
 use super::{arrivals, disturbance};
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Mishap, Point, Weather, Whom};
-use crate::fault::internal::{Injection, ongoing};
+use crate::fault::internal::{Injection, LONGEST_OUTAGE, numbered, ongoing, outages};
 use crate::fault::partition::misleading;
 use crate::fault::words::Wrong;
 use crate::run::given_plan;
 use crate::run::spec::RunSpec;
 use crate::run::world::{World, WorldSource};
+
+/// How many outages may restart one process. The launcher gives up on a process that dies much more often.
+const MOST_RESTARTS: usize = 40;
 
 /// Checks the faults, the arrivals and the given plan of a run before anything starts.
 pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
@@ -23,7 +29,12 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
     }
     let faults = spec.injected()?;
     let place = Place { team: spec.source.names(), world };
-    let mut timed = faults.iter().find(|fault| fault.time().is_some()).map(ToString::to_string);
+    check_outages(spec)?;
+    let numbered = numbered(&spec.inject).map_err(Failure::bad_input)?;
+    let mut timed = numbered.iter().find(|fault| fault.time().is_some()).map(ToString::to_string);
+    if delays_step_kill(spec)? {
+        timed.get_or_insert(format!("--detection-delay {}", spec.options.detection_delay));
+    }
     if let Some(text) = &spec.options.arrivals {
         arrivals::of_run(spec, world)?;
         timed.get_or_insert(format!("--arrivals {text}"));
@@ -49,9 +60,9 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
         };
         if let Some(timed) = timed.as_ref().filter(|_| stops_time) {
             let remedy = if spec.options.arrivals.is_some() {
-                "remove one of them"
+                "remove one of them, or give the outage in logical time, as in `at time 5 for 20`"
             } else {
-                "trigger that fault at a step instead"
+                "trigger that fault at a step instead, or give the outage in logical time, as in `at time 5 for 20`"
             };
             return Err(Failure::bad_input(format!(
                 "`{fault}` would stop the logical clock that `{timed}` depends on: {remedy}"
@@ -60,7 +71,7 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
         if spec.back_ms.is_some() && matches!(fault, Fault::Process(_, Blow::Kill(_), Point::Time(_))) {
             return Err(Failure::bad_input(format!(
                 "`{fault}` cannot be combined with --back, because the logical clock is stopped during the \
-                 restart delay: remove --back, or trigger the kill at a step"
+                 restart delay: remove --back, and add a logical length such as `back 20` to the kill"
             )));
         }
         if matches!((fault, &spec.source), (Fault::World(_, _, Mishap::Unable(_)), WorldSource::Factored(_)))
@@ -87,6 +98,43 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
             .map_err(|e| Failure::bad_input(format!("`{}`: {e}", spec.inject.join("`, `"))))?;
     }
     Ok(())
+}
+
+/// Outages and the detection delay need a simulated team whose steps continue.
+fn check_outages(spec: &RunSpec) -> Result<(), Failure> {
+    let (outages, delay) = (outages(&spec.inject).map_err(Failure::bad_input)?, spec.options.detection_delay);
+    if !(0.0..=LONGEST_OUTAGE).contains(&delay) {
+        return Err(Failure::bad_input(format!(
+            "the detection delay must be from 0 to {LONGEST_OUTAGE}, not {delay}"
+        )));
+    }
+    let first = outages.first().map(|(_, outage)| outage.to_string());
+    let Some(text) = first.or((delay > 0.0).then(|| format!("--detection-delay {delay}"))) else {
+        return Ok(());
+    };
+    let mut victims = Vec::from_iter(restarts(spec)?.into_iter().map(|(_, node)| node));
+    victims.sort_unstable();
+    let why = if !spec.executors.is_empty() {
+        "only applies to simulated teams, because executors follow the wall clock: remove --executor, or use a fault in \
+         seconds, such as `pause r1 before 3 for 2s`"
+            .into()
+    } else if !spec.options.steps_continue {
+        "cannot be used in a frozen suite, whose team waits after each fault: use a campaign or a study"
+            .into()
+    } else if spec.back_ms.is_some() {
+        "cannot be combined with --back, which follows the wall clock: remove --back, and write `kill r1 at time 5 back 20`"
+            .into()
+    } else if spec.workers.is_some() && victims.iter().any(|node| matches!(node, Node::Robot(_))) {
+        "comes with the restart of a robot, but --workers makes robots share processes: remove --workers, or use `pause`"
+            .into()
+    } else if victims.chunk_by(|a, b| a == b).any(|same| same.len() > MOST_RESTARTS) {
+        format!(
+            "comes with more than {MOST_RESTARTS} restarts of one process: use `pause`, which costs the same"
+        )
+    } else {
+        return Ok(());
+    };
+    Err(Failure::bad_input(format!("`{text}` {why}")))
 }
 
 /// What there is to be hit.

@@ -8,12 +8,13 @@ use lamma_protocol::internal::Entry;
 use lamma_protocol::record::{Happened, Injected};
 use serde::{Deserialize, Serialize};
 
+use super::clock::{is_at_step, sequences_step_faults};
 use super::disturbance::action_name;
 use super::run_log::RunLog;
 use super::story::Story;
 use crate::error::Failure;
-use crate::fault::grammar::{Blow, Fault, Mishap, Point, Trigger};
-use crate::fault::internal::{FailureRate, Injection, Slowdown, ongoing};
+use crate::fault::grammar::{Blow, Fault, Mishap, Moment, Point, Trigger};
+use crate::fault::internal::{FailureRate, Injection, Onset, Outage, Slowdown, numbered, ongoing};
 use crate::record::Chronicle;
 use crate::run::spec::RunSpec;
 
@@ -51,7 +52,8 @@ pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<
     let story = RunLog::read(folder, &spec.source.names()).unwrap_or_default();
     let all = gather_typed(spec, &faults, folder, &story);
     for (index, one) in all.iter().enumerate() {
-        if !one.landed || matches!(faults.get(index), Some(Fault::World(..)) | None) {
+        let is_unsignalled = matches!(faults.get(index), Some(Fault::Process(..))) && one.pid.is_none();
+        if !one.landed || is_unsignalled || matches!(faults.get(index), Some(Fault::World(..)) | None) {
             let (fault, target) = (one.fault.clone(), one.who.clone());
             let (landed, evidence) = (one.landed, one.proof.clone());
             chronicle.write_typed(&Entry::Injected(Injected { fault, target, landed, evidence }));
@@ -60,7 +62,7 @@ pub fn injected(spec: &RunSpec, folder: &Path, chronicle: &Chronicle) -> Result<
     Ok(all)
 }
 
-/// What is known of the faults of the run in `folder`, in their order, and then of its slowdowns and rates.
+/// What is known of the faults of the run in `folder`, in their order, and then of its slowdowns, rates and outages.
 pub fn gather(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Story) -> Vec<Evidence> {
     gather_typed(spec, faults, folder, &story.typed())
 }
@@ -71,16 +73,38 @@ pub fn gather_typed(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Run
     let board = Board::of(folder).ok();
     let name = |node: &str| name_of(spec, node);
     let mut used = BTreeSet::new();
+    // The lines were checked before the run began.
+    let (exact, sequences_steps) =
+        (numbered(&spec.inject).unwrap_or_default(), sequences_step_faults(spec).unwrap_or(false));
     let one = |(id, fault): (u32, &Fault)| {
-        let not = |proof: String| Evidence { fault: fault.to_string(), proof, ..Evidence::default() };
+        let exact = exact.get(id as usize - 1).filter(|it| it.fault() == Some(fault));
+        let exact = exact.cloned().unwrap_or_else(|| Injection::Fault(fault.clone()));
+        let not = |proof: String| Evidence { fault: exact.to_string(), proof, ..Evidence::default() };
         let Some(board) = &board else { return not("the run folder cannot be read".into()) };
         if let Fault::World(robot, trigger, mishap) = fault {
-            return happened(story, &mut used, id, robot, *trigger, mishap).map_or_else(not, |(t, proof)| {
-                Evidence { landed: true, who: Some(robot.clone()), at_ms: Some(t as f64 / 1e3), ..not(proof) }
-            });
+            return happened(story, &mut used, id, robot, (*trigger, exact.time()), mishap).map_or_else(
+                not,
+                |(t, proof)| Evidence {
+                    landed: true,
+                    who: Some(robot.clone()),
+                    at_ms: Some(t as f64 / 1e3),
+                    ..not(proof)
+                },
+            );
         }
         if matches!(fault, Fault::Link(_, weather, ..) if weather.is_calm()) {
             return Evidence { landed: true, ..not("the links are not affected".into()) };
+        }
+        // The process lives until its death is detected, which may be never.
+        if let Some((t, who, ..)) = outages_of(story, id).next() {
+            let (proof, pid) = (format!("{who} {}", kill_text(&exact)), board.landing(id).map(|it| it.pid));
+            return Evidence {
+                landed: true,
+                who: Some(who.into()),
+                at_ms: Some(t as f64 / 1e3),
+                pid,
+                ..not(proof)
+            };
         }
         let Some(landing) = board.landing(id) else { return not("its trigger was never reached".into()) };
         let who = name(&landing.node);
@@ -94,8 +118,8 @@ pub fn gather_typed(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Run
         let proof = match (fault, seen) {
             (Fault::Link(..), _) => "messages were affected".into(),
             (Fault::Model(_), _) => landing.what.clone(),
-            (Fault::Process(_, _, Point::Time(time)), _) => {
-                format!("{who} was killed at logical time {time}")
+            _ if fault.time().is_some() || sequences_steps && is_at_step(spec, fault) => {
+                format!("{who} {}", kill_text(&exact))
             }
             (_, Some(seen)) => format!("{who} {} ({seen})", landing.what),
             (_, None) => format!("{who} {}", landing.what),
@@ -110,15 +134,61 @@ pub fn gather_typed(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Run
         }
     };
     let mut all = Vec::from_iter((1..).zip(faults).map(one));
-    // The lines were checked before the run began.
-    for injection in ongoing(&spec.inject).unwrap_or_default() {
+    for (id, injection) in (faults.len() as u32 + 1..).zip(ongoing(&spec.inject).unwrap_or_default()) {
         match injection {
             Injection::Slowdown(slowdown) => all.push(slowed(spec, story, &slowdown)),
             Injection::Failures(failures) => all.push(failed(spec, story, &used, &failures)),
-            Injection::Fault(_) => {}
+            Injection::Outage(outage) => all.push(silenced(story, id, &outage)),
+            Injection::Fault(_) | Injection::Fractional(..) => {}
         }
     }
     all
+}
+
+/// What a kill on the logical clock has done to its victim.
+pub(super) fn kill_text(kill: &Injection) -> String {
+    let done = match (kill.time(), kill.fault()) {
+        (Some(time), _) => return format!("was killed at logical time {time}"),
+        (_, Some(Fault::Process(_, _, Point::Step(Moment::After, step)))) => *step,
+        (_, Some(Fault::Process(_, _, Point::Step(_, step)))) => step.saturating_sub(1),
+        _ => return "was killed as soon as it held the object".into(),
+    };
+    if done == 0 {
+        "was killed before step 1 finished".into()
+    } else {
+        format!("was killed after step {done}")
+    }
+}
+
+/// The outages that a fault has begun: the time of each one's line, its member, its start and its end.
+fn outages_of(story: &RunLog, id: u32) -> impl Iterator<Item = (u64, &str, f64, Option<f64>)> {
+    story.lines.iter().filter_map(move |line| match &line.entry {
+        Entry::Outage { member, fault, start, end, .. } if *fault == id => {
+            Some((line.t, member.as_str(), *start, *end))
+        }
+        _ => None,
+    })
+}
+
+/// A rate that has drawn no outage is a sample like any other, and so has landed.
+fn silenced(story: &RunLog, id: u32, outage: &Outage) -> Evidence {
+    let (all, is_rate) = (Vec::from_iter(outages_of(story, id)), matches!(outage.onset, Onset::Rate(_)));
+    let (who, proof) = match all[..] {
+        [] if !is_rate => (None, "its trigger was never reached".into()),
+        [(_, who, start, Some(end))] => {
+            (Some(who), format!("{who} was silent from logical time {start} to {end}"))
+        }
+        [(_, who, start, None)] => (Some(who), format!("{who} was silent from logical time {start} on")),
+        _ => (None, format!("{} outages began", all.len())),
+    };
+    Evidence {
+        fault: outage.to_string(),
+        landed: is_rate || !all.is_empty(),
+        who: who.map(String::from),
+        proof,
+        at_ms: all.first().map(|(t, ..)| *t as f64 / 1e3),
+        ..Evidence::default()
+    }
 }
 
 /// A rate has landed with the first failure of its robots that no other fault has `used`.
@@ -126,7 +196,7 @@ fn failed(spec: &RunSpec, story: &RunLog, used: &BTreeSet<usize>, failures: &Fai
     let robots = BTreeSet::from_iter(failures.robots(&spec.source.robot_names(), spec.seed));
     let times =
         Vec::from_iter(story.lines.iter().enumerate().filter_map(|(index, line)| match &line.entry {
-            Entry::Happened(Happened { what, before: Some(robot), .. })
+            Entry::Happened { event: Happened { what, before: Some(robot), .. }, .. }
                 if what == "fail" && robots.contains(robot.as_str()) && !used.contains(&index) =>
             {
                 Some(line.t)
@@ -174,7 +244,7 @@ fn happened(
     used: &mut BTreeSet<usize>,
     id: u32,
     robot: &str,
-    trigger: Trigger,
+    (trigger, time): (Trigger, Option<f64>),
     mishap: &Mishap,
 ) -> Result<(u64, String), String> {
     let is_it = |what: &str| {
@@ -191,16 +261,17 @@ fn happened(
         }
     };
     let found = story.lines.iter().enumerate().find_map(|(index, line)| match &line.entry {
-        Entry::Happened(Happened { what, before: Some(before), impossible, .. })
+        Entry::Happened { event: Happened { what, before: Some(before), impossible, .. }, .. }
             if before == robot && is_it(what) && used.insert(index) =>
         {
             Some((line.t, what, impossible))
         }
         _ => None,
     });
+    let time = time.unwrap_or_default();
     let step = match trigger {
         Trigger::Step(step) => format!("step {step}"),
-        Trigger::Time(time) => format!("a step at or after time {time}"),
+        Trigger::Time(_) => format!("a step at or after time {time}"),
     };
     match (found, trigger) {
         (None, _) => Err(format!("{robot} never reached {step}")),
@@ -209,7 +280,7 @@ fn happened(
             Ok((t, format!("the simulator rejected {step} of {robot}")))
         }
         (Some((t, what, None)), Trigger::Step(_)) => Ok((t, format!("{what} before {step} of {robot}"))),
-        (Some((t, what, None)), Trigger::Time(time)) => Ok((t, format!("{what} at logical time {time}"))),
+        (Some((t, what, None)), Trigger::Time(_)) => Ok((t, format!("{what} at logical time {time}"))),
     }
 }
 

@@ -3,6 +3,7 @@
 
 pub(crate) mod arrivals;
 pub mod check;
+pub(crate) mod clock;
 pub mod disturbance;
 pub mod evidence;
 pub mod gaps;

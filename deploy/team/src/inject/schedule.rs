@@ -67,13 +67,18 @@ impl<B: Bus> Bus for ScheduleTap<B> {
     fn publish_bytes(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
         if let (Topic::Directive(agent), Some(_)) = (topic, &self.folder)
             && let Ok(packet) = decode(topic, bytes)
-            && let Payload::Directive(_, Directive { epoch, order: Order::Execute(steps) }) = packet.payload
+            && let Payload::Directive(_, Directive { epoch, order }) = packet.payload
             && Some(epoch) > self.written
         {
-            self.pending
-                .entry(epoch)
-                .or_default()
-                .insert(agent.0, steps.iter().map(ScheduledStep::of).collect());
+            match order {
+                Order::Execute(steps) => {
+                    let steps = steps.iter().map(ScheduledStep::of).collect();
+                    self.pending.entry(epoch).or_default().insert(agent.0, steps);
+                }
+                // The clock must not run on in the empty plan with which a run has ended.
+                Order::Leave => self.pending.clear(),
+                _ => {}
+            }
         }
         self.inner.publish_bytes(topic, bytes)
     }

@@ -1,25 +1,32 @@
 //! Connects the simulator's sequencer to a run: its faults come from the run's settings, each epoch's schedule from a
 //! file that the coordinator writes, and a victim learns of its death from a mark on the `Board` in the run's folder.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use lamma_bus::faulty::Board;
 use lamma_domains::seed::Seed;
+use lamma_pddl::ast::GroundAtom;
 use lamma_protocol::internal::{Input, Output, released_methods};
 use lamma_protocol::timing::Time;
-use lamma_protocol::{AgentId, Machine, Tick};
-use lamma_simulator::internal::{self as simulator, OneOffFault, Sequencing, SlowSpell, TimedFaults};
+use lamma_protocol::{AgentId, Machine, Node, Tick};
+use lamma_simulator::internal::{
+    FaultTimes, OneOffFault, Outage, Simulator, SlowSpell, StepFault, StepMoment, StepTrigger, TimedFaults,
+};
 use lamma_simulator::{Arbiter, Event, Happening, WorldConfig};
 
+use super::clock::{has_timed_events, is_at_step, orders_discoveries, sequences_step_faults};
 use super::{arrivals, disturbance, schedule};
 use crate::error::Failure;
-use crate::fault::grammar::{Fault, Trigger};
-use crate::fault::internal::{failure_rates, ongoing, slowdowns};
+use crate::fault::grammar::{Fault, Mishap, Moment, Point, Trigger, Whom};
+use crate::fault::internal::{Onset, failure_rates, numbered, outages, slowdowns};
 use crate::fault::rate::PoissonProcess;
 use crate::manifest::is_standing;
 use crate::run::spec::RunSpec;
 use crate::run::world::World;
+
+/// The household's predicate for `holder of`.
+const HOLDING: &str = "holding";
 
 /// How often the coordinator's schedule file is looked for while it is missing. Requests are held meanwhile.
 const POLL_MS: u64 = 2;
@@ -31,11 +38,20 @@ pub fn kill_mark(fault: u32) -> String {
     format!("fault-{fault}-due")
 }
 
+/// The same for a fault that may strike any of several processes.
+pub(super) fn own_kill_mark(fault: u32, victim: Node) -> String {
+    format!("{}-{victim}", kill_mark(fault))
+}
+
 /// A fault that waits for its logical time.
 pub struct TimedFault(Timed);
 
 enum Timed {
     Once(OneOffFault),
+    AtStep(StepFault),
+    Outages(Outage, FaultTimes),
+    OutageAtStep(Outage, StepTrigger),
+    DetectionDelay(Time),
     Slow(SlowSpell),
     Failures(AgentId, PoissonProcess),
     Arrival(Time),
@@ -51,17 +67,25 @@ pub fn configure(
 ) -> Result<Vec<TimedFault>, Failure> {
     let mut happenings: BTreeMap<u32, Happening> =
         disturbance::compile(spec, world, &mut config.domain)?.into_iter().collect();
-    let mut timed = Vec::new();
-    for (id, fault) in (1..).zip(spec.injected()?) {
-        let Some((agent, _)) = spec.agents().find(|(_, name)| fault.robot() == Some(name)) else { continue };
+    let (mut timed, sequences_steps) = (Vec::new(), sequences_step_faults(spec)?);
+    for (id, injection) in (1..).zip(numbered(&spec.inject).map_err(Failure::bad_input)?) {
+        let Some(fault) = injection.fault() else { continue };
         let happening = happenings.remove(&id);
-        if let Some(time) = fault.time() {
-            timed.push(OneOffFault { id, time: time as f64, agent, happening });
+        // A failure does not stop the clock, so the arbiter can bring it about by itself.
+        if sequences_steps && is_at_step(spec, fault) && !matches!(fault, Fault::World(_, _, Mishap::Fail)) {
+            let at_step = |trigger| Timed::AtStep(StepFault { id, trigger, happening: happening.clone() });
+            timed.extend(triggers(spec, fault).into_iter().map(at_step));
+            continue;
+        }
+        let Some((agent, _)) = spec.agents().find(|(_, name)| fault.robot() == Some(name)) else { continue };
+        if let Some(time) = injection.time() {
+            timed.push(Timed::Once(OneOffFault { id, time, agent, happening }));
         } else if let (Fault::World(_, Trigger::Step(step), _), Some(what)) = (fault, happening) {
-            config.events.push(Event { agent, step, what });
+            config.events.push(Event { agent, step: *step, what });
         }
     }
-    let mut all: Vec<TimedFault> = timed.into_iter().map(Timed::Once).map(TimedFault).collect();
+    timed.extend(outages_of(spec)?);
+    let mut all: Vec<TimedFault> = timed.into_iter().map(TimedFault).collect();
     for slowdown in slowdowns(&spec.inject).map_err(Failure::bad_input)? {
         let robots = slowdown.robots(&spec.source.robot_names(), spec.seed);
         let slow = spec.agents().filter(|(_, name)| robots.contains(name));
@@ -80,78 +104,141 @@ pub fn configure(
     Ok(all)
 }
 
-/// Whether a run is sequenced for its faults, its arrivals, or the jobs that its allocator may defer.
-pub(crate) fn has_timed_events(spec: &RunSpec, folder: &Path) -> Result<bool, Failure> {
-    let is_plain = spec.inject.is_empty() && spec.events.is_empty() && spec.random_events == 0;
-    let is_simulated = spec.executors.is_empty() && !spec.solve_only && !is_standing(folder);
-    let may_defer = spec.options.own_methods.allocator.is_some() && spec.options.steps_continue;
-    Ok(has_timed_faults(spec)? || may_defer && is_plain && is_simulated && spec.hidden()?.is_empty())
+fn trigger(agent: AgentId, moment: Moment, step: u64) -> StepTrigger {
+    let moment = match moment {
+        Moment::Before => StepMoment::Before,
+        Moment::During => StepMoment::During,
+        Moment::After => StepMoment::After,
+    };
+    StepTrigger { agent, moment, step, condition: None }
 }
 
-fn has_timed_faults(spec: &RunSpec) -> Result<bool, Failure> {
-    let has_ongoing = !ongoing(&spec.inject).map_err(Failure::bad_input)?.is_empty();
-    Ok(has_ongoing
-        || spec.options.arrivals.is_some()
-        || spec.injected()?.iter().any(|fault| fault.time().is_some()))
+/// The triggers of a fault at a step: one for each robot that it may strike.
+fn triggers(spec: &RunSpec, fault: &Fault) -> Vec<StepTrigger> {
+    let (moment, step) = match fault {
+        Fault::World(_, Trigger::Step(step), _) => (Moment::Before, *step),
+        Fault::Process(_, _, Point::Step(moment, step)) => (*moment, *step),
+        // A holder without a step is killed as soon as it holds the object.
+        _ => (Moment::After, 0),
+    };
+    let of_robot = |(agent, name): (AgentId, &str)| match fault {
+        Fault::Process(Whom::Holder(thing), ..) => {
+            let condition = Some(GroundAtom::new(HOLDING, [name, thing.as_str()]));
+            Some(StepTrigger { condition, ..trigger(agent, moment, step) })
+        }
+        _ => (fault.robot() == Some(name)).then(|| trigger(agent, moment, step)),
+    };
+    spec.agents().filter_map(of_robot).collect()
 }
 
-/// Whether a run is sequenced for its hidden state: otherwise a robot whose process is quick would act on what another
-/// sees later in logical time. Executors and standing teams keep to the wall clock instead.
-pub(crate) fn orders_discoveries(spec: &RunSpec, folder: &Path) -> Result<bool, Failure> {
-    Ok(spec.executors.is_empty() && !spec.solve_only && !is_standing(folder) && !spec.hidden()?.is_empty())
+fn outages_of(spec: &RunSpec) -> Result<Vec<Timed>, Failure> {
+    let mut all = Vec::new();
+    for (number, (fault, it)) in outages(&spec.inject).map_err(Failure::bad_input)?.into_iter().enumerate() {
+        let silent = BTreeSet::from_iter(
+            it.robots(&spec.source.robot_names(), spec.seed).into_iter().chain(it.robot()),
+        );
+        let robots = spec.agents().filter(|(_, name)| silent.contains(name));
+        let coordinator = it.hits_coordinator().then_some((Node::Coordinator, "coordinator"));
+        for (member, name) in robots.map(|(agent, name)| (Node::Robot(agent), name)).chain(coordinator) {
+            let outage = Outage { fault, member, cause: it.cause, length: it.length.map(Time::from_units) };
+            match (it.onset, member) {
+                (Onset::Time(time), _) => all.push(Timed::Outages(outage, Box::new(std::iter::once(time)))),
+                (Onset::Rate(rate), _) => {
+                    let random = Seed::new(spec.seed, &["outages", name, &number.to_string()]);
+                    // Whole thousandths, like the other times of a plan.
+                    let starts = PoissonProcess::new(rate, random).map(|time| (time * 1e3).ceil() / 1e3);
+                    all.push(Timed::Outages(outage, Box::new(starts)));
+                }
+                (Onset::Step(moment, step), Node::Robot(agent)) => {
+                    all.push(Timed::OutageAtStep(outage, trigger(agent, moment, step)));
+                }
+                (Onset::Step(..), _) => {}
+            }
+        }
+    }
+    let delay = spec.options.detection_delay;
+    all.extend(
+        (delay > 0.0 && !spec.inject.is_empty()).then(|| Timed::DetectionDelay(Time::from_units(delay))),
+    );
+    Ok(all)
 }
 
-/// How the steps of a run are ordered.
-pub(crate) fn sequencing(spec: &RunSpec, folder: &Path) -> Result<Sequencing, Failure> {
-    Ok(match has_timed_events(spec, folder)? {
-        true if !spec.options.steps_continue => Sequencing::Frozen,
-        true if spec.executors.is_empty() && !is_standing(folder) => Sequencing::Continuing,
-        true => Sequencing::Halting,
-        false if orders_discoveries(spec, folder)? => Sequencing::Halting,
-        false => Sequencing::Off,
-    })
+fn collected(timed: Vec<TimedFault>, steps_continue: bool) -> TimedFaults {
+    let mut all = TimedFaults::default();
+    for TimedFault(fault) in timed {
+        match fault {
+            Timed::Once(fault) => all.add(fault),
+            Timed::AtStep(fault) => all.add_at_step(fault),
+            Timed::Outages(outage, starts) => all.add_outages(outage, starts),
+            Timed::OutageAtStep(outage, trigger) => all.add_outage_at_step(outage, trigger),
+            Timed::DetectionDelay(delay) => all.set_detection_delay(delay),
+            Timed::Slow(spell) => all.add_slow_spell(spell),
+            Timed::Failures(agent, process) => all.add_failures(agent, Box::new(process)),
+            Timed::Arrival(time) => all.add_arrival(time),
+            Timed::IdleRobots if steps_continue => all.pause_for_idle_robots(),
+            Timed::IdleRobots => {}
+        }
+    }
+    all
 }
 
 /// The arbiter, behind the run's logical-time faults. Without any it forwards everything.
 pub struct Sequencer {
-    inner: simulator::Sequencer,
+    inner: Simulator,
     folder: PathBuf,
     /// None where nothing is sequenced.
     board: Option<Board>,
     /// The faults whose victims are told at the next timeout, by which the event loop has journalled the kill.
-    kills: Vec<u32>,
+    kills: Vec<(u32, Node)>,
     now: Tick,
 }
 
 impl Sequencer {
     /// Changes of the world at time 0 happen now, before anybody plans. A new plan starts when all running steps have
-    /// ended; [`arbiter_parts`](crate::team::machines::arbiter_parts) follows the run's settings instead.
+    /// ended, unless the faults need them to continue; [`arbiter_parts`](crate::team::machines::arbiter_parts) follows the
+    /// run's settings instead.
     pub fn new(arbiter: Arbiter, faults: Vec<TimedFault>, folder: &Path) -> Result<Self, Failure> {
         let is_calm = faults.iter().all(|fault| matches!(fault.0, Timed::IdleRobots));
-        let sequencing = if is_calm { Sequencing::Off } else { Sequencing::Halting };
-        Sequencer::with_sequencing(arbiter, faults, folder, sequencing)
+        let continues = faults.iter().any(|fault| {
+            matches!(
+                fault.0,
+                Timed::AtStep(_) | Timed::Outages(..) | Timed::OutageAtStep(..) | Timed::DetectionDelay(_)
+            )
+        });
+        let faults = collected(faults, continues);
+        let inner = match () {
+            () if is_calm => Simulator::unsequenced(arbiter),
+            () if continues => Simulator::continuing(arbiter, faults),
+            () => Simulator::halting(arbiter, faults),
+        };
+        Sequencer::around(inner, folder)
     }
 
-    pub(crate) fn with_sequencing(
+    /// With the sequencer that the run's settings call for.
+    pub(crate) fn of_run(
         arbiter: Arbiter,
         faults: Vec<TimedFault>,
+        spec: &RunSpec,
         folder: &Path,
-        sequencing: Sequencing,
     ) -> Result<Self, Failure> {
-        let board = (sequencing != Sequencing::Off).then(|| Board::of(folder)).transpose();
-        let board = board.map_err(|e| Failure::io("create", folder, &e))?;
-        let mut all = TimedFaults::default();
-        for TimedFault(fault) in faults {
-            match fault {
-                Timed::Once(fault) => all.add(fault),
-                Timed::Slow(spell) => all.add_slow_spell(spell),
-                Timed::Failures(agent, process) => all.add_failures(agent, Box::new(process)),
-                Timed::Arrival(time) => all.add_arrival(time),
-                Timed::IdleRobots if sequencing == Sequencing::Continuing => all.pause_for_idle_robots(),
-                Timed::IdleRobots => {}
+        let (is_timed, is_frozen) = (has_timed_events(spec, folder)?, !spec.options.steps_continue);
+        let inner = if is_timed && !is_frozen && spec.executors.is_empty() && !is_standing(folder) {
+            Simulator::continuing(arbiter, collected(faults, true))
+        } else if is_timed || orders_discoveries(spec, folder)? {
+            let mut faults = collected(faults, false);
+            if is_frozen {
+                faults.kill_singly();
             }
-        }
-        let inner = simulator::Sequencer::new(arbiter, all, sequencing);
+            Simulator::halting(arbiter, faults)
+        } else {
+            Simulator::unsequenced(arbiter)
+        };
+        Sequencer::around(inner, folder)
+    }
+
+    fn around(inner: Simulator, folder: &Path) -> Result<Self, Failure> {
+        let board = (!matches!(inner, Simulator::Unsequenced(_))).then(|| Board::of(folder)).transpose();
+        let board = board.map_err(|e| Failure::io("create", folder, &e))?;
         Ok(Sequencer { inner, folder: folder.into(), board, kills: Vec::new(), now: Tick(0) })
     }
 }
@@ -173,7 +260,10 @@ impl Machine for Sequencer {
         }
         if let Some(board) = self.board.as_ref().filter(|_| is_timeout) {
             let journalled = std::mem::replace(&mut self.kills, self.inner.take_kills());
-            journalled.into_iter().for_each(|fault| board.enter(&kill_mark(fault)));
+            for (fault, victim) in journalled {
+                board.enter(&kill_mark(fault));
+                board.enter(&own_kill_mark(fault, victim));
+            }
         }
     }
 

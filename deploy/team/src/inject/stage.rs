@@ -6,16 +6,18 @@ use std::time::Duration;
 
 use lamma_bus::Bus;
 use lamma_bus::faulty::{Board, Grip, Harm, Landing, Life, Plan, StagedBus, Trap, When};
-use lamma_protocol::internal::Entry;
+use lamma_protocol::internal::{Entry, OutageCause};
 
 use lamma_protocol::Node;
 use lamma_protocol::record::Injected;
 
-use super::evidence::name_of;
+use super::clock::{has_timed_events, is_at_step, orders_discoveries, sequences_step_faults};
+use super::evidence::{kill_text, name_of};
 use super::schedule::ScheduleTap;
-use super::sequencer::{has_timed_events, kill_mark, orders_discoveries};
+use super::sequencer::{kill_mark, own_kill_mark};
 use crate::error::Failure;
 use crate::fault::grammar::{Blow, Fault, Nonsense, Point, Weather, Whom};
+use crate::fault::internal::{numbered, outages};
 use crate::run::spec::RunSpec;
 
 /// Actions after which a robot holds the thing they are done to, and those after which it does not.
@@ -42,23 +44,44 @@ pub fn staged<B: Bus>(
         return Ok(Err(bus));
     }
     let board = Board::of(folder).map_err(|e| Failure::io("create", folder, &e))?;
-    let traps = traps(spec, &faults, bus.node());
+    let (mut traps, sequences_steps) = (traps(spec, &faults, bus.node()), sequences_step_faults(spec)?);
+    let is_sequenced = |fault: &Fault| fault.time().is_some() || sequences_steps && is_at_step(spec, fault);
+    let marked =
+        |id| Trap { id, harm: Harm::Kill, when: When::Phase(own_kill_mark(id, bus.node())), holding: None };
+    for trap in &mut traps {
+        let fault = &faults[trap.id as usize - 1];
+        if fault.time().is_none() && is_sequenced(fault) {
+            *trap = marked(trap.id);
+        }
+    }
+    // A thread cannot be restarted, and its outage is the same without that.
+    let restarts =
+        restarts(spec)?.into_iter().filter(|(_, node)| *node == bus.node() && life == Life::Process);
+    traps.extend(restarts.map(|(id, _)| marked(id)));
     // The coordinator's endpoint also tells the others of phases and schedules.
     let has_bad_links = always.is_some() || faults.iter().any(|fault| matches!(fault, Fault::Link(..)));
     if traps.is_empty() && !has_bad_links && bus.node() != Node::Coordinator {
         return Ok(Err(bus));
     }
-    let is_timed = |trap: &Trap| trap.when == When::Phase(kill_mark(trap.id));
-    let victims = faults.iter().filter(|fault| matches!(fault, Fault::Process(_, _, Point::Time(_)))).count();
+    let is_timed =
+        |trap: &Trap| matches!(&trap.when, When::Phase(mark) if mark.starts_with(&kill_mark(trap.id)));
+    let victims =
+        faults.iter().filter(|fault| matches!(fault, Fault::Process(..)) && is_sequenced(fault)).count();
     let look_every = if traps.iter().all(is_timed) {
         (LOOK_PER_VICTIM * victims as u32).min(LONGEST_LOOK)
     } else {
         Duration::ZERO
     };
     let (pen, who) = (spec.pen(folder), name_of(spec, &bus.node().to_string()));
+    let numbered = numbered(&spec.inject).map_err(Failure::bad_input)?;
+    let texts = numbered
+        .iter()
+        .map(|it| (it.to_string(), it.fault().is_some_and(is_sequenced).then(|| kill_text(it))));
+    let texts = Vec::from_iter(texts);
     let tell = move |landing: &Landing| {
-        let fault = faults.get(landing.fault as usize - 1).map(ToString::to_string).unwrap_or_default();
-        let (target, evidence) = (Some(who.clone()), landing.what.clone());
+        // The simulator records outages.
+        let Some((fault, what)) = texts.get(landing.fault as usize - 1).cloned() else { return };
+        let (target, evidence) = (Some(who.clone()), what.unwrap_or_else(|| landing.what.clone()));
         if let Some(pen) = &pen {
             pen.write_typed(&who, &Entry::Injected(Injected { fault, target, landed: true, evidence }));
         }
@@ -85,6 +108,23 @@ pub fn comebacks(spec: &RunSpec) -> Result<Vec<(Node, Duration)>, Failure> {
         back.extend((whom == Whom::Simulator).then_some((Node::Simulator, after)));
     }
     Ok(back)
+}
+
+/// The processes that are killed at the start of an outage and restarted at once, each with the number of that fault.
+pub(crate) fn restarts(spec: &RunSpec) -> Result<Vec<(u32, Node)>, Failure> {
+    let mut all = Vec::new();
+    for (id, outage) in outages(&spec.inject).map_err(Failure::bad_input)? {
+        if outage.cause == OutageCause::Kill {
+            let names = outage.robots(&spec.source.robot_names(), spec.seed);
+            let robots =
+                spec.agents().filter(|(_, name)| names.contains(name) || outage.robot() == Some(name));
+            let nodes = robots
+                .map(|(agent, _)| Node::Robot(agent))
+                .chain(outage.hits_coordinator().then_some(Node::Coordinator));
+            all.extend(nodes.map(|node| (id, node)));
+        }
+    }
+    Ok(all)
 }
 
 /// What the endpoint of `node` does to itself, and when.

@@ -23,7 +23,7 @@ use crate::error::Failure;
 use crate::executor::{Endpoint, Executors, Site};
 use crate::fault::capability;
 use crate::fault::grammar::Fault;
-use crate::fault::internal::has_rate;
+use crate::fault::internal::{Injection, injections};
 use crate::fault::partition::bus_plan;
 use crate::own_methods;
 use crate::run::account::Price;
@@ -310,13 +310,10 @@ impl RunSpec {
         self.fault_bus.as_deref().map(plan).transpose().map_err(Failure::bad_input)
     }
 
-    /// What is done to the run on purpose, except for slowdowns and rates of failures.
+    /// What is done to the run on purpose, except for slowdowns, rates of failures and outages. Times are rounded down.
     pub fn injected(&self) -> Result<Vec<Fault>, Failure> {
-        let faults = self
-            .inject
-            .iter()
-            .filter(|text| text.split_whitespace().next() != Some("slow") && !has_rate(text));
-        faults.map(|text| text.parse().map_err(Failure::bad_input)).collect()
+        let all = injections(&self.inject).map_err(Failure::bad_input)?;
+        Ok(all.iter().filter_map(Injection::fault).cloned().collect())
     }
 
     /// Writes the spec and each robot's own domain into the folder of the run.

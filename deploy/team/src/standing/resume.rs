@@ -173,6 +173,7 @@ fn settings(spec: &RunSpec) -> Value {
     spec.options.robot_slots = None;
     spec.options.choice_ms = None;
     spec.options.steps_continue = true;
+    spec.options.sequences_step_faults = true;
     if let WorldSource::Pddl(files) = &mut spec.source {
         files.agents.clear();
         files.task = None;

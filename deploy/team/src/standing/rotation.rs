@@ -89,13 +89,14 @@ impl Summary {
             Entry::Begun { step, .. } | Entry::Applied(step) | Entry::Aborted { step, .. } => {
                 self.change(step.change)
             }
-            Entry::Happened(event) => self.change(event.change),
+            Entry::Happened { event, .. } => self.change(event.change),
             Entry::Observed { change, .. } | Entry::WorldEnd(change) => self.change(change),
             // Every kind is named, so that a new one is not forgotten here.
             Entry::Arrived { .. }
             | Entry::Awarded(_)
             | Entry::Custom(_)
             | Entry::Deviation { .. }
+            | Entry::Detected { .. }
             | Entry::Died { .. }
             | Entry::End { .. }
             | Entry::Fault { .. }
@@ -108,6 +109,7 @@ impl Summary {
             | Entry::Note { .. }
             | Entry::Numbers { .. }
             | Entry::Ordered { .. }
+            | Entry::Outage { .. }
             | Entry::Outcome(_)
             | Entry::Planned { .. }
             | Entry::Progress { .. }
@@ -115,6 +117,7 @@ impl Summary {
             | Entry::Refused(_)
             | Entry::Replanned { .. }
             | Entry::Requested { .. }
+            | Entry::Returned { .. }
             | Entry::Stage(_)
             | Entry::TimedLiterals { .. }
             | Entry::Unknown => {}

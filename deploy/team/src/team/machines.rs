@@ -36,8 +36,9 @@ use lamma_simulator::{AgentSpec, Arbiter, ArbiterError, WorldConfig, WorldOption
 use lamma_world::parse_goal;
 
 use crate::error::Failure;
-use crate::fault::internal::has_rate;
+use crate::fault::internal::failure_rates;
 use crate::inject::arrivals::Arrivals;
+use crate::inject::clock::has_timed_events;
 use crate::inject::model::broken_model;
 use crate::inject::sequencer::{self, Sequencer};
 use crate::own_methods::{allocator, with_own_planners};
@@ -165,8 +166,7 @@ pub fn arbiter_parts(
         None => Arbiter::with_options(config, options),
     };
     let arbiter = arbiter.map_err(Failure::fault)?.repeating_after(spec.options.repeat_ms.unwrap_or(0));
-    let sequencing = sequencer::sequencing(spec, folder)?;
-    let machine = Sequencer::with_sequencing(arbiter.with_batched_frames(), timed, folder, sequencing)?;
+    let machine = Sequencer::of_run(arbiter.with_batched_frames(), timed, spec, folder)?;
     Ok(Parts { machine, workers: Vec::new() })
 }
 
@@ -363,8 +363,8 @@ pub fn coordinator_parts(
     };
     let mut options = spec.options.clone();
     options.is_model_alone = spec.lm.alone && lamma_lm::internal::must_answer_fully(&spec.lm.spec);
-    options.is_sequenced = sequencer::has_timed_events(spec, folder)?;
-    options.has_failure_rate = spec.inject.iter().any(|text| has_rate(text));
+    options.is_sequenced = has_timed_events(spec, folder)?;
+    options.has_failure_rate = !failure_rates(&spec.inject).map_err(Failure::bad_input)?.is_empty();
     let machine = machine
         .map_err(Failure::fault)?
         .with_options(options)

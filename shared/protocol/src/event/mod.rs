@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize, Serializer};
 
+use crate::outage::OutageCause;
 use crate::record::{
     self, Applied, Awarded, Begin, Change, Happened, Injected, Model, Ordered, Outcome, Plan, Refused, Room,
     Task, TimedFact, Understood, is_zero,
@@ -89,7 +90,12 @@ pub enum Entry {
     /// The world has not changed: a step was refused.
     Refused(Refused),
     /// The world has changed, or should have, without the team.
-    Happened(Happened),
+    Happened {
+        #[serde(flatten)]
+        event: Happened,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        time: Option<f64>,
+    },
     /// The coordinator entered a phase.
     Phase { phase: String },
     /// The coordinator heard something new of a robot.
@@ -163,6 +169,19 @@ pub enum Entry {
     Deviation { code: String, text: String },
     /// A goal arrived during the run.
     Arrived { time: f64, subtask: String, goal: String },
+    /// A robot or the coordinator fell silent for a span of logical time.
+    Outage {
+        member: String,
+        cause: OutageCause,
+        fault: u32,
+        start: f64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        end: Option<f64>,
+    },
+    /// A silent robot counts as lost from this logical time on.
+    Detected { robot: String, time: f64 },
+    /// Such a robot has rejoined the team.
+    Returned { robot: String, time: f64 },
     /// The mission, restated in English.
     ReadBack { text: String },
     /// A stage of planning finished.

@@ -16,7 +16,7 @@ use lamma_coordinator::{Responsive, WorkDone};
 use lamma_protocol::internal::{Input, Payload};
 use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::{Robot, RobotDone};
-use lamma_simulator::internal::Sequencer;
+use lamma_simulator::internal::Simulator;
 
 use crate::bugs::Bug;
 use crate::checker::{Checker, Given};
@@ -107,7 +107,7 @@ struct Testbed<'a> {
     queue: BinaryHeap<Reverse<Queued>>,
     coordinator: Process<Responsive>,
     coordinator_disk: Disk,
-    arbiter: Process<Sequencer>,
+    arbiter: Process<Simulator>,
     arbiter_disk: Disk,
     /// How many of the simulator's records the checker has seen.
     checked_records: usize,

@@ -8,7 +8,7 @@ use lamma_coordinator::Work;
 use lamma_protocol::internal::{Cause, Order, Output, Packet, Payload, Refusal, Verdict};
 use lamma_protocol::{AgentId, Frame, JobId, Machine, Node, Revision, Tick, Topic};
 use lamma_robot::RobotJob;
-use lamma_simulator::internal::Sequencer;
+use lamma_simulator::internal::Simulator;
 
 use super::{Delivery, Testbed};
 use crate::bugs::Bug;
@@ -80,7 +80,7 @@ impl Testbed<'_> {
     fn keep(&mut self, node: Node, records: Vec<String>) {
         let kept = !records.is_empty();
         let left_out = self.bug == Some(Bug::RecordLeftOut) && self.rng.chance(0.2);
-        match (node, self.arbiter.machine.as_ref().map(Sequencer::arbiter)) {
+        match (node, self.arbiter.machine.as_ref().map(Simulator::arbiter)) {
             // The sequencer may let several steps happen at once, none of which need be the one that it was given.
             (Node::Simulator, Some(arbiter)) if kept && self.scenario.has_hidden_state() => {
                 self.checked_records += records.len();

@@ -9,26 +9,26 @@ use serde_json::json;
 
 use crate::workshops::{FirstCome, Job, NONE, Site, Style, run_of};
 
-const STYLES: [Style; 3] = [Style::Bench, Style::Field, Style::UnitSteps];
+pub const STYLES: [Style; 3] = [Style::Bench, Style::Field, Style::UnitSteps];
 
 /// A step that has ended or failed, with its times in thousandths.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Step {
-    start: i64,
-    end: i64,
-    robot: String,
-    what: String,
+pub struct Step {
+    pub start: i64,
+    pub end: i64,
+    pub robot: String,
+    pub what: String,
     has_failed: bool,
 }
 
-fn thousandths(time: f64) -> i64 {
+pub fn thousandths(time: f64) -> i64 {
     // A slow step may end at half a thousandth, which must not be rounded by chance.
     (time * 1e3 + 0.01).round() as i64
 }
 
 /// The steps of a run, which must have succeeded with no deviation but deaths, and whose result must agree with its event log.
 #[track_caller]
-fn steps(finished: &Finished) -> Vec<Step> {
+pub fn steps(finished: &Finished) -> Vec<Step> {
     let result = json!(finished.result);
     let has_deviated = result["deviations"].as_array().unwrap().iter().any(|it| it["code"] != "member-lost");
     assert!(result["outcome"] == "success" && !has_deviated, "{result}");
@@ -65,14 +65,14 @@ fn steps(finished: &Finished) -> Vec<Step> {
 }
 
 #[track_caller]
-fn steps_of_site(run: &TimedRun, site: &str) -> Vec<Step> {
+pub fn steps_of_site(run: &TimedRun, site: &str) -> Vec<Step> {
     let mut steps = steps(&run.run());
     steps.retain(|step| step.robot.starts_with(site));
     steps.sort_by(|a, b| a.robot.cmp(&b.robot));
     steps
 }
 
-fn seeds(tier: Tier) -> impl Iterator<Item = (u64, Rng)> {
+pub fn seeds(tier: Tier) -> impl Iterator<Item = (u64, Rng)> {
     (0..tier.pick(2, 25)).map(|seed| (seed, Rng::new(seed)))
 }
 

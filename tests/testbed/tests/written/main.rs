@@ -20,5 +20,6 @@ mod pddl;
 mod planners;
 mod reasons;
 mod routines;
+mod silences;
 mod time_bounds;
 mod workshops;

@@ -141,6 +141,10 @@ impl Coordinator {
         if self.has_arrivals() && planned.as_mut().is_ok_and(|planned| !self.adopt_arrivals(planned)) {
             return self.allocate();
         }
+        if self.mission.expects_return && !self.has_method_failed() && self.needs_whole_team(&planned) {
+            self.event(EventKind::Note, "the team is waiting for a lost robot to return");
+            return self.stand_by();
+        }
         if planned.is_err() && self.is_busy() && !self.has_method_failed() {
             return self.wait_for_running_steps("no plan was found that can run alongside them");
         }
@@ -238,6 +242,13 @@ impl Coordinator {
         if is_given {
             self.repair_for_absent_robots();
         }
+    }
+
+    /// Whether nothing should be done without the absent robots. A part of a mission could break its order or preferences.
+    fn needs_whole_team(&self, planned: &Result<Box<Planned>, NoAllocation>) -> bool {
+        let mut subgoals = self.mission.understanding.iter().flat_map(|it| &it.subgoals);
+        let is_entangled = subgoals.any(|subgoal| !subgoal.after.is_empty()) || self.plans_for_preferences();
+        planned.as_ref().map_or(true, |planned| is_entangled && !planned.left_out.is_empty())
     }
 
     /// A sub-task whose robots the auction has chosen in spite of `--allocator lm`. There is nothing to choose in a team of

@@ -110,7 +110,7 @@ impl Coordinator {
     /// Sends each robot its steps, and follows them.
     pub(crate) fn execute(&mut self, plan: TeamPlan) {
         self.watch_new_plan();
-        for agent in self.fleet.roster.alive().collect::<Vec<_>>() {
+        for agent in self.directed_members() {
             self.direct(agent, Order::Execute(plan.steps[agent.index()].clone()));
         }
         let following =

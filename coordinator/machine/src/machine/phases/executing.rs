@@ -216,8 +216,16 @@ impl Coordinator {
         let reached = self.reaches(&state, &self.final_goal())
             && missed.is_none()
             && (!self.fleet.policy.has_final_state || self.constraint_outcome().unmet.is_none());
-        if reached && self.mission.left_out.is_empty() || self.is_written() || self.mission.reveal.is_some() {
+        let is_over = self.is_written() && self.fleet.roster.living_robots().next().is_some();
+        if reached && self.mission.left_out.is_empty() || is_over || self.mission.reveal.is_some() {
             return self.succeed();
+        }
+        if self.mission.expects_return {
+            // The clock runs on to the return only in an epoch without steps.
+            if has_acted || !self.is_return_due() {
+                self.begin_epoch();
+            }
+            return;
         }
         if missed.is_some_and(|it| self.mission.left_out.is_empty() && self.is_overtaken(it, &state)) {
             return self.finish(OutcomeKind::GoalNotReached, self.missed_subgoal(&state));

@@ -45,6 +45,7 @@ impl Coordinator {
             let text = "a step failed instantly, since the equipment could not wait for it";
             self.deviate(DeviationCode::TeamWaited, text);
         }
+        self.note_holdups();
         self.record_last_plan();
         let (kind, reason) = self.despite_tidying(kind, reason);
         self.report_tidying();

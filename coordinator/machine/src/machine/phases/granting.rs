@@ -41,11 +41,12 @@ impl Coordinator {
         }
     }
 
-    /// The arbiter opens no epoch until the grant has all robots that have died at one time.
+    /// The arbiter opens no epoch until the grant has all robots that are lost at one time.
     fn complete_grant(&mut self) {
         let dying = &self.fleet.view.status().dying;
-        if dying.iter().all(|agent| self.fleet.roster.lost_reason(*agent).is_some())
-            && !dying.iter().all(|agent| self.fleet.granted_lost.contains(agent))
+        let gone = || dying.iter().chain(self.outages().into_iter().flat_map(|outages| &outages.absent));
+        if gone().all(|agent| self.fleet.roster.lost_reason(*agent).is_some())
+            && !gone().all(|agent| self.fleet.granted_lost.contains(agent))
         {
             self.fleet.granted_lost = self.fleet.roster.lost();
             self.journal.dirty = true;
@@ -132,6 +133,16 @@ impl Coordinator {
             return self.finish(OutcomeKind::GaveUp, Some(why));
         }
         self.admit_arrivals();
+        self.reopen_jobs_of_returned_robots();
+        self.mission.expects_return =
+            self.is_return_due() && matches!(self.options.recovery, Recovery::Repair | Recovery::Replan);
+        if self.outages().is_some() && self.fleet.roster.living_robots().next().is_none() {
+            self.mission.expects_return = true;
+            if !self.nobody_left() {
+                self.stand_by();
+            }
+            return;
+        }
         if has_open_envelopes {
             return self.finish_envelopes(closed);
         }

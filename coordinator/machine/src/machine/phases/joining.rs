@@ -110,7 +110,9 @@ impl Coordinator {
     }
 
     pub(crate) fn nobody_left(&mut self) -> bool {
-        let nobody = self.fleet.policy.gives_result && self.fleet.roster.living_robots().next().is_none();
+        let nobody = self.fleet.policy.gives_result
+            && self.fleet.roster.living_robots().next().is_none()
+            && !self.is_return_due();
         if nobody && (matches!(self.phase, Phase::Joining) || !self.wait_for_absent()) {
             let why = (0..self.outbox.directives.agents() as u16)
                 .map(AgentId)

@@ -23,6 +23,8 @@ pub enum DeviationCode {
     TeamWaited,
     /// An answer from a cassette was recorded for another prompt.
     PromptChanged,
+    /// A fault followed the wall clock, so the run's logical times do not show its cost.
+    WallClockFault,
 }
 
 impl DeviationCode {
@@ -37,6 +39,7 @@ impl DeviationCode {
                 "an allocator, planner or chat model crashed, hung or gave an invalid answer"
             }
             Self::PromptChanged => "an answer from a cassette was recorded for a different prompt",
+            Self::WallClockFault => "a fault followed the wall clock, and has no cost in logical time",
             Self::Host => "the host ran out of disk space, memory or another resource",
             Self::TeamWaited => {
                 "the whole team waited after an arrival or a fault, or a step failed instantly"

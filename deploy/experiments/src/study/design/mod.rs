@@ -15,7 +15,7 @@ use std::path::Path;
 
 use lamma_team::Transport;
 use lamma_team::error::Failure;
-use lamma_team::fault::grammar::{Fault, Weather};
+use lamma_team::fault::grammar::{Blow, Fault, Weather};
 use lamma_team::fault::internal::Injection;
 use lamma_team::fault::sweep::Course;
 use lamma_team::inject::internal::Arrivals;
@@ -382,6 +382,14 @@ impl Design {
         let (course, lines) = (Course::unknown(["robot"]), self.faults().0.into_iter().flatten());
         // A wrong line is refused when the study is checked.
         lines.flat_map(move |line| course.injections(&line, 0, &[]).unwrap_or_default().concat())
+    }
+
+    /// Whether some of its runs kill a robot or change the world at a step.
+    pub(super) fn has_step_faults(&self) -> bool {
+        self.sample_faults().any(|it| {
+            it.time().is_none()
+                && matches!(it.fault(), Some(Fault::World(..) | Fault::Process(_, Blow::Kill(None), _)))
+        })
     }
 
     /// Whether some of its runs lose, delay or garble messages.

@@ -31,6 +31,7 @@ pub fn of(design: &Design, runs: &[(usize, Finished)]) -> Vec<String> {
         sentences.push(format!("The runs were made with different {}.", differences.join(" and ")));
     }
     sentences.extend(of_halts(design, runs));
+    sentences.extend(of_step_faults(design, runs));
     sentences
 }
 
@@ -50,6 +51,19 @@ fn of_halts(design: &Design, runs: &[(usize, Finished)]) -> Option<String> {
              rerun the study in a new folder.",
             halting.len(),
             runs.len()
+        )
+    })
+}
+
+/// Before release 0.1.9, so did a fault that a step triggers.
+fn of_step_faults(design: &Design, runs: &[(usize, Finished)]) -> Option<String> {
+    let is_old =
+        |(_, run): &&(usize, Finished)| !run.provenance.as_ref().is_some_and(|it| it.sequences_step_faults);
+    let (old, all) = (runs.iter().filter(is_old).count(), runs.len());
+    (design.has_step_faults() && 0 < old && old < all).then(|| {
+        format!(
+            "{old} of {all} runs were made by an earlier release, in which each fault at a step paused the whole team. \
+             These runs cannot be compared with the others: rerun the study in a new folder."
         )
     })
 }

@@ -3,6 +3,7 @@
 /** With more steps in view, a row is drawn as stretches of working and of driving. */
 const MOST_BARS = 1200;
 const MOST_ARROWS = 60;
+const MOST_OUTAGES = 200;
 const CHART_PX = 400;
 
 class Timeline {
@@ -20,20 +21,22 @@ class Timeline {
     this.critical = h('input', { type: 'checkbox', checked: true, change: () => this.draw() });
     this.panel = h('div', { class: 'panel', role: 'status' });
     this.notes = h('div');
-    const keys = ['planned', 'working', 'driving', 'waiting', 'dependency', 'critical path', 'failed', 'lost'];
+    this.keys = ['planned', 'working', 'driving', 'waiting', 'dependency', 'critical path', 'failed', 'lost'];
+    this.legend = h('ul', { class: 'legend', 'aria-label': 'Legend of the timeline' });
     this.element = section('timeline', 'Timeline', 'Select a step to see it on the map.',
       this.chart,
       h('div', { class: 'filter' }, zoomButtons('timeline', factor => this.zoomBy(factor)), h('label', {}, this.critical, ' Critical path')),
-      h('ul', { class: 'legend', 'aria-label': 'Legend of the timeline' }, keys.map(key => h('li', { class: `key ${key.replace(' ', '-')}` }, key))),
-      this.panel, this.notes);
+      this.legend, this.panel, this.notes);
     clock.listeners.push(() => this.unit && this.follow());
     onResize(this.chart, () => this.draw());
   }
 
   show(run) {
     this.run = run;
-    const busy = robot => robot.steps.length || robot.planned.length || robot.absences.length;
-    this.rows = [...run.team.filter(busy), ...run.equipment];
+    const busy = robot => robot.steps.length || robot.planned.length || robot.absences.length || robot.outages.length;
+    this.rows = [...[run.coordinator, ...run.team].filter(busy), ...run.equipment];
+    const keys = run.outages.length ? [...this.keys, 'silent', 'returned'] : this.keys;
+    this.legend.replaceChildren(...keys.map(key => h('li', { class: `key ${key.replace(' ', '-')}` }, key)));
     this.rowOf = new Map(this.rows.map((robot, row) => [robot.name, row]));
     this.rowHeight = this.rows.length <= 4 ? 56 : this.rows.length <= 8 ? 48 : this.rows.length <= 16 ? 24 : 13;
     const work = run.planned.reduce((end, step) => Math.max(end, step.end), Math.max(run.from + 1, run.length));
@@ -45,7 +48,7 @@ class Timeline {
     fill(this.notes, h('div', {}, bottleneckOf(run),
       run.literals.length > 0 && h('ul', { class: 'legend', id: 'deadlines' }, run.literals.slice(0, 40).map(literal =>
         h('li', { class: `key ${literal.holds ? 'opening' : 'deadline'}` }, timedFact(this.run, literal)))),
-      idle.length > 0 && h('p', {}, `${few(idle)} performed no steps.`), arrivalTable(run), stepTable(run)));
+      idle.length > 0 && h('p', {}, `${few(idle)} performed no steps.`), arrivalTable(run), outageTable(run), stepTable(run)));
     this.draw();
     return this.element;
   }
@@ -153,17 +156,23 @@ class Timeline {
     });
   }
 
-  /** Failed steps and losses. */
+  /** Outages, failed steps, losses and returns. */
   marks(robot) {
     const y = this.y(robot.name) + this.barHeight / 2;
     const r = Math.min(9, this.barHeight / 2 + 1);
-    const cross = (time, kind, title) => time >= this.start && s('g', { class: `mark ${kind}`, role: 'img', 'aria-label': title,
+    const mark = (time, kind, title, sign = 'M-3.5-3.5 3.5 3.5M3.5-3.5-3.5 3.5') => time >= this.start && s('g', { class: `mark ${kind}`, role: 'img', 'aria-label': title,
       transform: `translate(${this.x(time) + r} ${y}) scale(${r / 9})` },
-    s('title', {}, title), s('circle', { r: 9 }), s('path', { d: 'M-3.5-3.5 3.5 3.5M3.5-3.5-3.5 3.5' }));
+    s('title', {}, title), s('circle', { r: 9 }), s('path', { d: sign }));
+    const outages = robot.outages.filter(line => (line.end ?? this.end) > this.start && line.start < this.end).map(line => {
+      const x = this.x(Math.max(line.start, this.start));
+      return s('rect', { class: 'silent', x, y: y - this.barHeight / 2 - 1, height: this.barHeight + 2,
+        width: Math.max(1, this.x(Math.min(line.end ?? this.end, this.end)) - x) }, s('title', {}, toldOutage(this.run, line)));
+    });
     const absences = robot.absences.flatMap(([from, to]) => [(to ?? this.end) > this.start
       && s('path', { class: 'gone', d: `M${this.x(Math.max(from, this.start))} ${y}H${this.x(to ?? this.end)}` }),
-    cross(from, 'lost', `${robot.name} was lost`)]);
-    return [...absences, ...robot.faults.map(line => cross(line.at, 'refused', `${robot.name}: ${line.reason}`))];
+    mark(from, 'lost', `${robot.name} was lost${robot.outages.length ? ` at ${this.run.duration(from)}` : ''}`),
+    to !== null && robot.outages.length > 0 && mark(to, 'returned', `${robot.name} returned at ${this.run.duration(to)}`, 'M-4 0-1 3.5 4-3.5')]);
+    return [...outages, ...absences, ...robot.faults.map(line => mark(line.at, 'refused', `${robot.name}: ${line.reason}`))];
   }
 
   placePlayhead() {
@@ -271,6 +280,23 @@ function arrivalTable(run) {
   const rows = run.arrivals.map(({ time, goal }) => [run.duration(time), own(goal)]);
   return rows.length > 0 && h('details', { id: 'arrivals' }, h('summary', {}, h('span', { class: 'key arrival' }, plural(rows.length, 'goal arrival'))),
     table('Arrivals', ['Time', 'Goal'], rows), leftOut(run.count('arrived') - run.arrivals.length, 'arrival'));
+}
+
+const toldOutage = (run, { member, cause, start, end }) =>
+  `${member} was silent from ${run.duration(start)} ${end === undefined ? 'on' : `to ${run.duration(end)}`} (${cause})`;
+
+function outageTable(run) {
+  const during = (kind, { member, start, end = Infinity }) => {
+    const line = run.of(kind).find(({ robot, time }) => robot === member && start <= time && (kind === 'returned' || time < end));
+    return line?.time;
+  };
+  const rows = run.outages.slice(0, MOST_OUTAGES).map(line => {
+    const lost = during('detected', line);
+    const times = [line.start, line.end, lost, lost === undefined ? undefined : during('returned', { ...line, start: lost + 1e-9 })];
+    return [line.member, line.cause, ...times.map(time => time === undefined ? '–' : run.duration(time))];
+  });
+  return rows.length > 0 && h('details', { id: 'outages' }, h('summary', {}, h('span', { class: 'key silent' }, plural(run.count('outage'), 'outage'))),
+    table('Outages', ['Member', 'Cause', 'From', 'To', 'Lost at', 'Returned at'], rows), leftOut(run.count('outage') - rows.length, 'outage'));
 }
 
 /** Only a small run has its steps' effects in the page. */

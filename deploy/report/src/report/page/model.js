@@ -21,7 +21,7 @@ function understand(data) {
     count: kind => data.counts[kind] || 0,
     kept: kind => data.lines.filter(line => line.kind === kind).length,
   };
-  const newMember = (name, colour) => ({ name, colour, steps: [], planned: [], faults: [], absences: [], restrictions: [] });
+  const newMember = (name, colour) => ({ name, colour, steps: [], planned: [], faults: [], absences: [], outages: [], restrictions: [] });
   run.team = data.team.map((robot, index) => ({ ...newMember(robot.name, `var(--r${index % COLOURS})`), ...robot, index,
     battery: robot.battery && data.numbers[robot.battery], batteryName: robot.battery && atom(robot.battery)[0] }))
     .filter(({ name }) => !isChannel(name));
@@ -54,6 +54,9 @@ function understand(data) {
   run.restrictions = [...data.restrictions, ...unfinishedSteps(run)].sort(byUrgency);
   run.restrictions.forEach(restriction => byName.get(restriction.robot)?.restrictions.push(restriction));
   run.arrivals = of('arrived');
+  run.outages = of('outage');
+  run.coordinator = newMember('coordinator', 'var(--soft)');
+  run.outages.forEach(line => (line.member === 'coordinator' ? run.coordinator : byName.get(line.member))?.outages.push(line));
   [...run.refused, ...of('aborted'), ...of('in_doubt')].forEach(line => byName.get(line.robot)?.faults.push(line));
   run.applied = run.steps.filter(step => step.kind === 'working' || step.kind === 'driving');
   run.fullCharge = run.team.flatMap(robot => robot.battery || []).reduce((most, [, value]) => Math.max(most, value), 1e-9);
