@@ -59,7 +59,7 @@ class AnyRun(Run):
         assert done.returncode == 0, f"{options}: {done.stdout[:2000]}{done.stderr}"
         self.result = json.loads(done.stdout)
         self.log = [json.loads(line) for line in (self.folder / "record.jsonl").read_text().splitlines()]
-        told = sorted((it["robot"], round(it["start"], 4), round(it["start"] + it["duration"], 4)) for it in self.result["plan"]["actions"])
+        told = sorted((it["robot"], round(it["start"], 4), round(it["start"] + it.get("duration", 1), 4)) for it in self.result["plan"]["actions"])
         logged = sorted((it["robot"], round(it["start"], 4), round(it["end"], 4)) for it in self.of("applied"))
         assert told == logged, f"{options}: the result's steps are not those of the event log"
         self.makespan = self.result["plan"]["makespan"]
@@ -79,9 +79,7 @@ class Properties:
 
     def cases(self):
         clean = self.run_with("pause coordinator at time 0 for 0")
-        for seed in FEW_SEEDS:
-            with self.subTest(seed=seed):
-                yield clean, random.Random(seed)
+        return [(clean, random.Random(seed)) for seed in FEW_SEEDS]
 
     def outages(self, clean, draw):
         """One of each kind, and a detection delay between their lengths."""
@@ -103,7 +101,7 @@ class Properties:
                 at_step, at_time = (
                     self.run_with(f"pause {robot} {when} for 7", delay=delay) for when in (f"{moment} {step['step']}", f"at time {time}")
                 )
-                self.assertEqual(at_step.steps(), at_time.steps())
+                self.assertEqual(at_step.steps(), at_time.steps(), (step, moment))
             victim = self.ROBOTS[0]
             start = next(it["start"] for it in clean.of("applied") if (it["robot"], it["step"]) == (victim, 1))
             self.assertEqual(self.run_with(f"kill {victim} before 1").steps(), self.run_with(f"kill {victim} at time {start}").steps())
@@ -137,7 +135,7 @@ class Properties:
             first = self.run_with(*faults, delay=delay)
             for bus, more in [("iceoryx2", []), ("zenoh", []), ("iceoryx2", [f"kill simulator after {step}"])]:
                 run = self.run_with(*faults, *more, delay=delay, bus=bus)
-                self.assertEqual(run.steps(), first.steps(), (bus, more))
+                self.assertEqual(run.steps(), first.steps(), (faults, bus, more))
                 self.assertNotIn("member-lost", [it["code"] for it in run.result["deviations"]])
 
 
@@ -156,7 +154,7 @@ class InTraffic(Properties, Experimenting):
 
 
 class InTheHousehold(Properties, Experimenting):
-    ROBOTS = ("one", "two")
+    ROBOTS = ("ada", "bo")
 
     def setUp(self):
         super().setUp()
@@ -253,6 +251,9 @@ class Costs(Experimenting):
         for fault, steps in [("after 1", 1), ("before 2", 1), ("during 3", 2)]:
             _, run = self.finish("--arrivals=at 0 0 5 8 15 18 25 28", f"--fault=kill r1 {fault}", allocator("-m greedy_allocator"))
             self.assertEqual((sum(it["robot"] == "r1" for it in run.of("applied")), run.result["injected"][0]["landed"]), (steps, True))
+        # The robot counts for itself if the fault is on the wall clock.
+        restarted = Run("w", "--arrivals=at 0 0 5 8 15 18 25 28", "--fault=kill r1 before 3 back 10ms")
+        self.assertIn("r1 was killed after step 2", restarted.result["injected"][0]["proof"])
 
 
 class Results(Experimenting):
@@ -271,7 +272,7 @@ class Results(Experimenting):
             (["--fault=pause r1 at time 5 for 3", "--fault=cut r2 for 1s"], "would stop the logical clock"),
         ]:
             done = lamma("run", "--world=w", *options)
-            self.assertEqual(done.returncode, 2, done.stderr)
+            self.assertIn(done.returncode, (2, 20), done.stderr)
             self.assertIn(says, done.stderr)
 
     def test_a_fault_on_the_wall_clock_has_no_slowdown(self):

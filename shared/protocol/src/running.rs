@@ -74,6 +74,8 @@ pub struct Continuity {
     pub closed_setbacks: Vec<Setback>,
     /// How many failed steps were repeated at once, because the equipment could not wait.
     pub instant_failures: u32,
+    /// For each robot, how many of its steps began or were refused in earlier epochs.
+    pub earlier_steps: Vec<u64>,
     /// Present in a run with outages.
     pub outages: Option<Outages>,
 }

@@ -33,6 +33,9 @@ pub(super) struct Continuing {
     setbacks: Vec<Setback>,
     closed_setbacks: Vec<Setback>,
     pub instant_failures: u32,
+    /// The count of each robot's steps when this epoch opened.
+    #[serde(default)]
+    earlier_counts: Vec<u64>,
 }
 
 impl Arbiter {
@@ -174,6 +177,7 @@ impl Arbiter {
         let open = Vec::from_iter(open);
         let Some(continuing) = &mut self.steps.continuing else { return };
         continuing.earlier = continuing.closed.iter().cloned().chain(open).collect();
+        continuing.earlier_counts = self.events.counts().to_vec();
         continuing.closed_setbacks = std::mem::take(&mut continuing.setbacks);
         (continuing.opened_at, continuing.is_under_way) = (self.steps.time, false);
     }
@@ -197,6 +201,7 @@ impl Arbiter {
             setbacks: if hides_setbacks { Vec::new() } else { continuing.setbacks.clone() },
             closed_setbacks: continuing.closed_setbacks.clone(),
             instant_failures: continuing.instant_failures,
+            earlier_steps: continuing.earlier_counts.clone(),
         })
     }
 }

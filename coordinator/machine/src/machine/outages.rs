@@ -23,8 +23,10 @@ impl Coordinator {
     pub(crate) fn follow_outages(&mut self) {
         let Some(outages) = self.outages().filter(|_| !matches!(self.phase, Phase::Finished)) else { return };
         let (absent, time) = (outages.absent.clone(), self.fleet.view.time());
-        let (lost, returned) =
-            self.fleet.roster.follow_outages(&absent, &format!("was silent at time {time}"));
+        let (lost, returned) = self
+            .fleet
+            .roster
+            .follow_outages(&absent, &format!("is silent, and counts as lost at time {time}"));
         for &agent in &lost {
             let (robot, why) =
                 (self.name_of(agent), self.fleet.roster.lost_reason(agent).unwrap_or_default().to_owned());

@@ -7,6 +7,7 @@
 use std::path::Path;
 
 use lamma_coordinator::result::{Deviation, OutcomeKind};
+use lamma_protocol::internal::is_channel;
 use lamma_team::error::Failure;
 use lamma_team::fault::internal::{outages, slowdowns};
 
@@ -188,10 +189,12 @@ impl Outlook {
             true => remaining.whole(),
             false => Answer::Impossible(format!("no longer reachable: {}", unreachable.join(", "))),
         };
-        let slowed = !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty()
-            || !outages(&spec.inject).map_err(Failure::bad_input)?.is_empty()
+        let has_outages = !outages(&spec.inject).map_err(Failure::bad_input)?.is_empty()
             || spec.options.detection_delay > 0.0;
-        let has_deadlines = !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty());
+        let slowed = has_outages || !slowdowns(&spec.inject).map_err(Failure::bad_input)?.is_empty();
+        // A step of the equipment may limit how long the robots can take.
+        let has_deadlines = !(timing.literals.is_empty() && audit.after_faults.deadlines.is_empty())
+            || has_outages && spec.source.names().into_iter().any(is_channel);
         let answer = allow_for_slowness(answer, slowed, has_deadlines);
         // A household robot has no skills from its loss until its return.
         let is_disabled_survivor = matches!(**world, World::Household(_))

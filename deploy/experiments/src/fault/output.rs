@@ -58,7 +58,18 @@ impl Output<'_> {
     }
 
     fn head(&self) -> Value {
-        json!({ "lamma": VERSION, "command": self.command, "seeds": self.experiment.plan.seeds, "partial": self.experiment.partial().is_some() })
+        let mut head = json!({ "lamma": VERSION, "command": self.command, "seeds": self.experiment.plan.seeds, "partial": self.experiment.partial().is_some() });
+        // A replay needs it. Earlier releases and the frozen suites lack the key.
+        if self
+            .experiment
+            .plan
+            .subjects
+            .iter()
+            .any(|it| it.spec.options.sequences_step_faults && it.spec.options.steps_continue)
+        {
+            head["sequences_step_faults"] = true.into();
+        }
+        head
     }
 
     /// Writes all files.

@@ -319,6 +319,9 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
     if let Ok(policy) = serde_json::from_value(case["recovery"].clone()) {
         program.plan.policies = vec![policy];
     }
+    for subject in &mut program.plan.subjects {
+        subject.spec.options.sequences_step_faults = results["sequences_step_faults"] == true;
+    }
     program.plan.seeds = vec![case["seed"].as_u64().unwrap_or_default()];
     program.plan.arms = vec![word("fault").split(" + ").map(String::from).collect()];
     program.expect = None;

@@ -68,7 +68,9 @@ impl Tally {
             let closed = u64::from(frame.closed(agent).0);
             let last = if frame.epoch() == self.epoch.next() { closed } else { 0 };
             self.reach(last);
-            self.earlier += self.progress;
+            // A step that continues into the new epoch is in neither epoch's progress, so the arbiter tells the count.
+            let told = frame.status().continuity.and_then(|it| it.earlier_steps.get(agent.index()).copied());
+            self.earlier = told.unwrap_or(self.earlier + self.progress);
             (self.epoch, self.progress, self.asked) = (frame.epoch(), 0, None);
         }
         if frame.epoch() == self.epoch {

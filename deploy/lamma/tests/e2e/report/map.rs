@@ -145,6 +145,25 @@ fn a_death_is_one_card_and_names_with_markup_stay_text() {
 
 #[test]
 #[ignore = "needs Chromium"]
+fn the_timeline_shows_outages_with_their_detection_and_return() {
+    let folder = shipped("map-outages", "warehouse", 3, 4);
+    let faults = ["--fault=pause r1 at time 1 for 4", "--fault=cut coordinator at time 6 for 1"];
+    run(&folder, &[&faults[..], &["--detection-delay=2", "--bus=inproc", "--no-improve"]].concat());
+    let mut browser = Browser::start(&folder);
+    browser.look(1200, false);
+    browser.open(&report(&folder, "run"));
+    let titles = "[...document.querySelectorAll('.silent > title, .mark.lost title, .mark.returned title')]";
+    let expected = [
+        "coordinator was silent from 6 to 7 (cut)",
+        "r1 was silent from 1 to 5 (pause)",
+        "r1 was lost at 3",
+        "r1 returned at 5",
+    ];
+    assert_eq!(browser.ask(&format!("{titles}.map(it => it.textContent)")), json!(expected));
+}
+
+#[test]
+#[ignore = "needs Chromium"]
 fn a_world_without_places_has_boxes_and_its_bottleneck_is_named() {
     let folder = Folder::new("map-boxes");
     std::fs::create_dir(folder.0.join("w")).unwrap();

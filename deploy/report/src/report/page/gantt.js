@@ -172,7 +172,7 @@ class Timeline {
       && s('path', { class: 'gone', d: `M${this.x(Math.max(from, this.start))} ${y}H${this.x(to ?? this.end)}` }),
     mark(from, 'lost', `${robot.name} was lost${robot.outages.length ? ` at ${this.run.duration(from)}` : ''}`),
     to !== null && robot.outages.length > 0 && mark(to, 'returned', `${robot.name} returned at ${this.run.duration(to)}`, 'M-4 0-1 3.5 4-3.5')]);
-    return [...outages, ...absences, ...robot.faults.map(line => mark(line.at, 'refused', `${robot.name}: ${line.reason}`))];
+    return [...outages, ...robot.faults.map(line => mark(line.at, 'refused', `${robot.name}: ${line.reason}`)), ...absences];
   }
 
   placePlayhead() {
