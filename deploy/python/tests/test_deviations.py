@@ -190,7 +190,7 @@ class Trouble(Experimenting):
         self.assertEqual(codes(json.loads(watched(*run, on_request=killing("coordinator", 0)).stdout)), ["member-lost"])
         for options in (["--fault=kill coordinator in executing"], ["--fault=kill r1 before 1", "--back=0.1"]):
             result = json.loads(watched(*run, *options).stdout)
-            self.assertEqual((result["injected"][0]["landed"], codes(result)), (True, []), options)
+            self.assertEqual((result["injected"][0]["landed"], codes(result)), (True, ["wall-clock-fault"]), options)
 
     def test_the_runs_of_a_shard_without_address_space_are_made_by_the_next_command(self):
         write_rooms(robots=8)
