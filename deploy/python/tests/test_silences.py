@@ -297,3 +297,10 @@ class Results(Experimenting):
         package.study("w", factors={"detection_delay": [0, 8], "faults": fault, "bus": "inproc"}, seeds=1, out="out", progress=False)
         self.assertEqual([round(float(run["makespan"])) for run in rows("out/runs.csv")], [27, 23])
         self.assertEqual(round(package.run("w", faults=fault, detection_delay=8, progress=False).makespan), 23)
+
+    def test_a_study_says_that_it_mixes_old_and_new_faults_at_steps(self):
+        study = "version = 1\nseeds = 2\ntask.world = 'w'\n[factors]\nfaults = 'kill r1 before 2'\nbus = 'inproc'\n[methods]\nlamma = []"
+        self.assertNotIn("earlier release", self.study(study)["answer"])
+        log = Path("out/progress.jsonl")
+        log.write_text(log.read_text().replace(',"sequences_step_faults":true', "", 1))
+        self.assertIn("1 of 2 runs were made by an earlier release", self.study(study)["answer"])

@@ -200,8 +200,11 @@ impl Sequencer {
 
     /// No step begins after a setback, or once a process is lost that the plan may need.
     fn may_begin(&self) -> bool {
-        let has_new_loss = |packet: &Packet| matches!(&packet.payload, Payload::Control { grant, .. } if !grant.lost.iter().all(|it| self.arbiter.is_lost(*it)));
-        !self.arbiter.is_halted() && !self.round.grant.as_ref().is_some_and(has_new_loss)
+        let lost = match self.round.grant.as_ref().map(|packet| &packet.payload) {
+            Some(Payload::Control { grant, .. }) => &grant.lost[..],
+            _ => &[],
+        };
+        !self.arbiter.is_halted() && lost.iter().all(|agent| self.arbiter.is_lost(*agent))
     }
 
     /// The start and the robot of the step that begins next.

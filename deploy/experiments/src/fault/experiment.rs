@@ -449,7 +449,7 @@ impl Plan {
         let makespan =
             |trial: &Trial| trial.failure(&twin.early).is_none().then_some(trial.result.plan.makespan);
         let mut clairvoyant = None;
-        // No planner here plans for slow robots, rates of failures or outages, so with them there is no clairvoyant makespan.
+        // No planner here plans for slow robots, rates of failures or outages, so those have no clairvoyant makespan.
         let is_foreseeable =
             ongoing.iter().all(|it| it.fault().is_some()) && reference.spec.options.detection_delay == 0.0;
         if outlook.is_possible() && is_foreseeable {

@@ -97,7 +97,7 @@ pub struct RunArgs {
     /// plan.
     #[arg(long, value_name = "FILE", conflicts_with = "tidy", help_heading = "Planning")]
     pub execute_plan: Option<PathBuf>,
-    /// Inject a fault, such as "kill robot2 before 3" or "loss 30%"; may be repeated.
+    /// Inject a fault, such as "kill robot2 before 3", "pause robot2 at time 5 for 20" or "loss 30%"; may be repeated.
     #[arg(long, value_name = "FAULT", help_heading = "Faults and recovery")]
     pub fault: Vec<String>,
     /// Write report.html into the run folder.

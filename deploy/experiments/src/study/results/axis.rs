@@ -41,8 +41,8 @@ fn numbers(levels: &[String]) -> Option<(String, Vec<String>)> {
         Some([&words[..at], &[variable.as_str()], &words[at + 1..]].concat().join(" "))
     };
     let pattern = pattern_of(first)?;
-    // No fault is a share or rate of 0, but it is no fault at time 0.
-    let has_zero = first[at].ends_with('%') || first[..at].last() == Some(&"rate");
+    // No fault is a share, rate or length of 0, but it is no fault at time 0.
+    let has_zero = first[at].ends_with('%') || matches!(first[..at].last(), Some(&("rate" | "for" | "back")));
     let tick = |level: &String| {
         if is_nothing(&level) {
             return has_zero.then(|| "0".to_string());
@@ -69,6 +69,10 @@ mod tests {
         assert_eq!(axis("poisson 0.05|poisson 0.5"), "f: poisson x|0.05|0.5");
         assert_eq!(axis("none|kill 25% at time 1|kill 50% at time 1"), "f: kill x% at time 1|0|25|50");
         assert_eq!(axis("fail each at rate 0.1|fail each at rate 2|none"), "f: fail each at rate x|0.1|2|0");
+        assert_eq!(
+            axis("none|cut r1 at time 1 for 5|cut r1 at time 1 for 9"),
+            "f: cut r1 at time 1 for x|0|5|9"
+        );
     }
 
     #[test]
