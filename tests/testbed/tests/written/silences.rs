@@ -60,36 +60,29 @@ fn count(finished: &Finished, is_it: fn(&Entry) -> bool) -> usize {
 in_both_tiers!(a_kill_at_a_step_equals_a_kill_at_that_time);
 fn a_kill_at_a_step_equals_a_kill_at_that_time(tier: Tier) {
     for (seed, mut rng) in seeds(tier) {
-        let site = busy_site(&mut rng);
-        for style in STYLES {
-            let calm = TimedRun { detection_delay: (seed % 2 * 3) as f64, ..run_of(style, &[&site]) };
+        // A step that an arrival brings about begins after that time's kills, so `before` is tried without arrivals.
+        let (known, arriving) = (Site::open("far", 3, 9, 9, &mut rng), busy_site(&mut rng));
+        let moments = [
+            (StepMoment::Before, 0.0, &known),
+            (StepMoment::During, 0.5, &arriving),
+            (StepMoment::After, 1.0, &arriving),
+        ];
+        for (style, (moment, share, site)) in
+            STYLES.into_iter().flat_map(|style| moments.map(|it| (style, it)))
+        {
+            let detection_delay = (seed % 2 * 3) as f64;
+            let calm = TimedRun { detection_delay, ..run_of(style, &[site]) };
             let own = steps_of_site(&calm, "far-r1");
             let number = rng.range(0, own.len() as u64) as usize;
-            let (start, end) = (own[number].start as f64 / 1e3, own[number].end as f64 / 1e3);
-            let moments = [
-                (StepMoment::Before, start),
-                (StepMoment::During, (start + end) / 2.0),
-                (StepMoment::After, end),
-            ];
-            for (moment, time) in moments {
-                let trigger = StepTrigger {
-                    agent: calm.robot("far-r1"),
-                    moment,
-                    step: number as u64 + 1,
-                    condition: None,
-                };
-                let at_step = TimedRun {
-                    step_faults: vec![StepFault { id: 1, trigger, happening: None }],
-                    ..calm.clone()
-                };
-                let killed = Site { kills: vec![("far-r1".into(), time)], ..site.clone() };
-                let at_time = TimedRun { detection_delay: calm.detection_delay, ..run_of(style, &[&killed]) };
-                assert_eq!(
-                    steps(&at_step.run()),
-                    steps(&at_time.run()),
-                    "seed {seed}, {style:?}, {moment:?}"
-                );
-            }
+            let time =
+                (own[number].start as f64 + share * (own[number].end - own[number].start) as f64) / 1e3;
+            let trigger =
+                StepTrigger { agent: calm.robot("far-r1"), moment, step: number as u64 + 1, condition: None };
+            let at_step =
+                TimedRun { step_faults: vec![StepFault { id: 1, trigger, happening: None }], ..calm };
+            let killed = Site { kills: vec![("far-r1".into(), time)], ..site.clone() };
+            let at_time = TimedRun { detection_delay, ..run_of(style, &[&killed]) };
+            assert_eq!(steps(&at_step.run()), steps(&at_time.run()), "seed {seed}, {style:?}, {moment:?}");
         }
     }
 }
@@ -168,7 +161,7 @@ fn a_team_waits_for_robots_that_it_needs_however_often_they_are_lost(tier: Tier)
         for (robot, number) in site.robots.iter().flat_map(|robot| (0..30).map(move |number| (robot, number)))
         {
             let robot = Node::Robot(run.robot(robot));
-            add(&mut run, robot, OutageCause::Cut, f64::from(number) * 5.0 + 0.1, Some(4.9 - 0.01));
+            add(&mut run, robot, OutageCause::Cut, f64::from(number) * 5.0 + 0.1, Some(4.89));
         }
         let finished = run.run();
         let expected = if STYLES[seed as usize] == Style::UnitSteps { 2 } else { 60 };
