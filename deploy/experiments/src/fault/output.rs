@@ -58,7 +58,18 @@ impl Output<'_> {
     }
 
     fn head(&self) -> Value {
-        json!({ "lamma": VERSION, "command": self.command, "seeds": self.experiment.plan.seeds, "partial": self.experiment.partial().is_some() })
+        let mut head = json!({ "lamma": VERSION, "command": self.command, "seeds": self.experiment.plan.seeds, "partial": self.experiment.partial().is_some() });
+        // A replay needs it. Earlier releases and the frozen suites lack the key.
+        if self
+            .experiment
+            .plan
+            .subjects
+            .iter()
+            .any(|it| it.spec.options.sequences_step_faults && it.spec.options.steps_continue)
+        {
+            head["sequences_step_faults"] = true.into();
+        }
+        head
     }
 
     /// Writes all files.
@@ -81,7 +92,7 @@ impl Output<'_> {
 
     /// All tables; with paired tests if several policies ran.
     pub fn tables(&self) -> Result<Vec<Table>, Failure> {
-        let mut tables = summary::tables(self.rows);
+        let mut tables = summary::tables_where(self.rows, &|run| self.experiment.is_priced(run));
         tables.push(summary::time_on_the_clock(self.experiment, self.rows));
         tables.extend(summary::impossible(self.rows, &self.experiment.only_lost_goals_open()));
         tables.extend(paired(&Contender::all(&self.results(), "")?));
