@@ -6,6 +6,9 @@
 use lamma_testbed::standing::{Invariant, Schedules, SeededBug, Violation};
 use lamma_tiers::{Tier, in_both_tiers};
 
+/// A range is given up after so many violations.
+const MOST_VIOLATIONS: usize = 500;
+
 /// Runs the numbers that a variable of the environment names, or else the usual ones.
 fn check(variable: &str, usual: &str, run: impl Fn(&mut Schedules, u64) -> Result<(), Violation>) {
     let seeds = std::env::var(variable).unwrap_or(usual.into());
@@ -16,7 +19,7 @@ fn check(variable: &str, usual: &str, run: impl Fn(&mut Schedules, u64) -> Resul
     schedules.verbose = range.end == range.start + 1;
     let violations =
         range.filter_map(|seed| Some(format!("seed {seed}: {:?}", run(&mut schedules, seed).err()?)));
-    let violations: Vec<_> = violations.take(10).collect();
+    let violations: Vec<_> = violations.take(MOST_VIOLATIONS).collect();
     println!("{:?}", schedules.totals);
     assert!(violations.is_empty(), "{}", violations.join("\n"));
 }
@@ -83,7 +86,7 @@ fn a_whole_plan_leaves_no_flat_robot_in_the_exit_of_a_charger() {
 fn ordered_parts_are_done_beside_occupied_chargers() {
     let mut schedules = Schedules::default();
     for number in [539, 34549] {
-        assert_eq!(schedules.run_tight_site(number), Ok(()), "LAMMA_TIGHT={number}..{}", number + 1);
+        assert_eq!(schedules.run_tight_site(number), Ok(()), "tight site {number}");
     }
 }
 
@@ -93,7 +96,7 @@ fn ordered_parts_are_done_beside_occupied_chargers() {
 fn a_mission_does_not_wait_for_a_dead_charger_while_another_works() {
     let mut schedules = Schedules::default();
     for number in [25, 1915] {
-        assert_eq!(schedules.run_tight_site(number), Ok(()), "LAMMA_TIGHT={number}..{}", number + 1);
+        assert_eq!(schedules.run_tight_site(number), Ok(()), "tight site {number}");
     }
 }
 
@@ -159,7 +162,7 @@ fn dead_chargers_and_broken_machines_stop_only_what_needs_them() {
 
 in_both_tiers!(no_robot_runs_flat_on_a_tight_site);
 fn no_robot_runs_flat_on_a_tight_site(tier: Tier) {
-    check("LAMMA_TIGHT", tier.pick("0..2", "0..100"), Schedules::run_tight_site);
+    check("LAMMA_TIGHT", tier.pick("0..2", "0..100"), Schedules::run_charging_site);
 }
 
 /// In 441 and 453 the coordinator dies between handing out the last step before a stay and seeing it begin.

@@ -25,6 +25,12 @@ pub enum Invariant {
     PauseKept,
     /// Every robot has the charge to reach a charger that works.
     CanRecharge,
+    /// No robot keeps driving or charging without getting closer to finishing a job, charging or making way.
+    #[doc(hidden)]
+    GetsCloser,
+    /// No charger that works is said to fail, and a mission behind a stranded robot waits and names it.
+    #[doc(hidden)]
+    BlamesTheCause,
 }
 
 /// A broken invariant, and how it was broken.
@@ -130,6 +136,12 @@ pub struct Totals {
     /// Robots that were stranded on a site whose battery cannot cover the allowances.
     #[doc(hidden)]
     pub excused_robots: usize,
+    /// Trips on tight sites: a robot's moves between two of its other steps.
+    #[doc(hidden)]
+    pub trips: usize,
+    /// Those of them that visit a place four times or more.
+    #[doc(hidden)]
+    pub wandering_trips: usize,
 }
 
 impl Totals {
@@ -156,5 +168,7 @@ impl Totals {
         self.undecided_missions += other.undecided_missions;
         self.edits += other.edits;
         self.excused_robots += other.excused_robots;
+        self.trips += other.trips;
+        self.wandering_trips += other.wandering_trips;
     }
 }

@@ -36,6 +36,7 @@ use super::operator::Operator;
 use super::routine::{self, Routine};
 use super::rules::Rules;
 use super::shift::Shift;
+use super::tight::Variety;
 use super::truth::Truth;
 use crate::faults::{Back, FaultPlan};
 use crate::jobs::PlanCache;
@@ -164,16 +165,22 @@ impl Schedules {
         super::lasting::run(number, &mut self.totals, self.verbose)
     }
 
-    /// Runs the shift on the site with tight batteries that has this number.
+    /// Runs the shift on the site with tight batteries that has this number, with a drawn way of charging.
+    #[doc(hidden)]
+    pub fn run_charging_site(&mut self, number: u64) -> Result<(), Violation> {
+        super::tight::run(number, Variety::Full, &mut self.totals, self.verbose)
+    }
+
+    /// Runs the same shift with one step that fills the battery, and without standby drain.
     #[doc(hidden)]
     pub fn run_tight_site(&mut self, number: u64) -> Result<(), Violation> {
-        super::tight::run(number, false, &mut self.totals, self.verbose)
+        super::tight::run(number, Variety::Crowded, &mut self.totals, self.verbose)
     }
 
     /// Runs the same shift with PDDL goals, and without further robots on the chargers.
     #[doc(hidden)]
     pub fn run_plain_tight_site(&mut self, number: u64) -> Result<(), Violation> {
-        super::tight::run(number, true, &mut self.totals, self.verbose)
+        super::tight::run(number, Variety::Plain, &mut self.totals, self.verbose)
     }
 
     /// Runs the schedule with a series, a stay and a hold that has this number.

@@ -1,5 +1,6 @@
 //! Draws a tight site: its tugs, their batteries, the orders and what goes wrong.
 
+use super::charging::{Charging, Docking};
 use super::floor_plan::{FloorPlan, LONGEST_MOVE, name};
 use crate::rng::Rng;
 use crate::written::{Execution, Setup};
@@ -37,6 +38,9 @@ pub(super) struct Site {
     pub execution: Execution,
     /// What a move really takes, as a multiple of the model's energy.
     pub drain: f64,
+    pub charging: Charging,
+    /// The charge that the orders need, and that the way of charging is sure to give.
+    pub needed: f64,
     pub capacity: f64,
     /// Whether a full battery lasts for each order and for all allowances.
     pub covers_allowances: bool,
@@ -54,7 +58,7 @@ pub(super) struct Site {
 }
 
 impl Site {
-    pub fn draw(rng: &mut Rng) -> Site {
+    pub fn draw(rng: &mut Rng, mut charging: Charging) -> Site {
         let plan = FloorPlan::draw(rng);
         let has_executors = rng.chance(0.75);
         let fault = match rng.range(0, 10) {
@@ -65,10 +69,17 @@ impl Site {
             _ => Fault::None,
         };
         let orders = Vec::from_iter((0..rng.range(5, 10)).map(|_| Order::draw(&plan, rng)));
+        charging.ceiling = charging.ceiling.filter(|_| has_executors);
+        let execution = match (has_executors, charging.docking) {
+            (false, _) => Execution::Simulated,
+            (true, Docking::Station) if charging.has_equipment => Execution::RobotsAndEquipment,
+            (true, _) => Execution::Robots,
+        };
         let mut site = Site {
             is_exclusive: rng.chance(0.8),
-            execution: if has_executors { Execution::Robots } else { Execution::Simulated },
+            execution,
             drain: if has_executors { [1.0, 1.25, ALLOWED_DRAIN][rng.range(0, 3) as usize] } else { 1.0 },
+            needed: 0.0,
             capacity: 0.0,
             covers_allowances: fault != Fault::None || rng.chance(0.8),
             tugs: Vec::new(),
@@ -76,11 +87,15 @@ impl Site {
             rule: rng.chance(0.35).then(|| (rng.range(8, 30) as f64, rng.range(0, 3) as usize)),
             has_idle_rule: rng.chance(0.5),
             fault_at: rng.range(0, 4) as usize,
+            charging,
             fault,
             orders,
             plan,
         };
-        site.capacity = site.draw_capacity(rng);
+        // A battery without allowances has nothing to spare for a tug that stands.
+        site.covers_allowances |= site.charging.night.is_some();
+        site.needed = site.draw_needed_charge(rng);
+        site.capacity = site.charging.capacity(site.needed);
         let count = rng.range(1, 5) as usize;
         let rooms = rng.shuffled(site.plan.ring..2 * site.plan.ring);
         site.tugs = rooms[..count].iter().map(|&room| (room, site.draw_charge(room, rng))).collect();
@@ -99,13 +114,19 @@ impl Site {
     fn occupy_chargers(&mut self) {
         for &charger in &self.plan.chargers {
             if self.tugs.iter().all(|&(room, _)| room != charger) {
-                self.tugs.push((charger, self.capacity));
+                self.tugs.push((charger, self.top()));
             }
         }
     }
 
+    /// The most that a tug's pack really holds.
+    pub fn top(&self) -> f64 {
+        (self.capacity * self.charging.ceiling.unwrap_or(1.0)).floor()
+    }
+
+    /// The most that a team has to allow a move to take, as a multiple of its lane's energy.
     pub fn allowed_drain(&self) -> f64 {
-        if self.execution == Execution::Simulated { 1.0 } else { ALLOWED_DRAIN }
+        self.charging.towing() * if self.execution == Execution::Simulated { 1.0 } else { ALLOWED_DRAIN }
     }
 
     /// What a tug at a place needs above its floor to survive a dead charger.
@@ -117,7 +138,7 @@ impl Site {
         self.rule.map_or(0.0, |(bound, _)| bound + 1.0)
     }
 
-    fn draw_capacity(&self, rng: &mut Rng) -> f64 {
+    fn draw_needed_charge(&self, rng: &mut Rng) -> f64 {
         let plan = &self.plan;
         let needed = |order: &Order, charger: usize| {
             let washer = if order.is_washed { plan.washer } else { order.origin };
@@ -143,7 +164,9 @@ impl Site {
             Fault::None | Fault::AllChargersDead => self.allowed_drain() * (nearest + LONGEST_MOVE),
         };
         let above = if rng.chance(0.5) { JAM_ENERGY } else { self.capacity };
-        (self.bound() + least + rng.fraction(above)).ceil().min(self.capacity)
+        // The first report of standby drain may come before the team has set out.
+        let standby = if self.charging.night.is_some() { 0.05 * self.capacity } else { 0.0 };
+        (self.bound() + least + standby + rng.fraction(above)).ceil().min(self.top())
     }
 
     pub fn setup(&self) -> Setup {
@@ -155,7 +178,8 @@ impl Site {
             settings +=
                 &format!("[idle]\nwhen = \"(< (charge ?r) {low})\"\ngoal = \"(>= (charge ?r) {high})\"\n");
         }
-        Setup { execution: self.execution, ..Setup::of_texts(&domain.join("\n"), &self.problem(), &settings) }
+        let domain = self.charging.rewrite(&domain.join("\n"), self.needed);
+        Setup { execution: self.execution, ..Setup::of_texts(&domain, &self.problem(), &settings) }
     }
 
     fn problem(&self) -> String {
@@ -181,6 +205,9 @@ impl Site {
             objects += &format!("cart{n} - cart ");
             facts += &format!(" (cart-at cart{n} {})", name(order.origin));
         }
+        let docked = |&place: &usize| (name(place), self.tugs.iter().position(|(room, _)| *room == place));
+        let docks = self.charging.docks(&Vec::from_iter(plan.chargers.iter().map(docked)), self.tugs.len());
+        let (objects, facts) = (objects + &docks.0, facts + &docks.1);
         format!("(define (problem shift) (:domain tugs) (:objects {objects}) (:init {facts}))")
     }
 }
