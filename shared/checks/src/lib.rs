@@ -33,5 +33,10 @@ pub use warning::Warning;
 
 /// The warnings that the world's settings do not silence, in the order of its files and lines.
 pub fn warnings(world: &World) -> Vec<Warning> {
-    rules::check(&site::Site::of(world))
+    rules::check(&site::Site::of(world), false)
+}
+
+/// The same with those that concern only a standing team. Finding them takes a survey of the map.
+pub fn service_warnings(world: &World) -> Vec<Warning> {
+    rules::check(&site::Site::of(world), true)
 }

@@ -10,6 +10,24 @@ pub fn needs_no_robot(action: &Action) -> bool {
     action.params.first().is_some_and(|actor| actor.name == "lamma-actor")
 }
 
+/// The predicates and functions that an action reads or assigns.
+pub fn symbols(action: &Action) -> Vec<&Name> {
+    let compared = action.precondition.leaves().into_iter().flat_map(|leaf| match leaf {
+        Condition::Compare(_, left, right) => vec![left, right],
+        _ => Vec::new(),
+    });
+    let mut symbols: Vec<&Name> = atoms(&action.precondition).map(|atom| &atom.predicate).collect();
+    symbols.extend(
+        compared.chain(&action.duration).flat_map(|side| side.functions()).map(|term| &term.function),
+    );
+    for effect in action.effect.leaves() {
+        if let Effect::Assign(_, target, amount) = effect {
+            symbols.extend(amount.functions().into_iter().chain([target]).map(|term| &term.function));
+        }
+    }
+    symbols
+}
+
 /// The parts of nested conjunctions.
 pub fn conjuncts(condition: &Condition) -> Vec<&Condition> {
     match condition {

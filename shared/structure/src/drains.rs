@@ -7,7 +7,6 @@ use lamma_planner::{GroundAct, Interpreter, WorldState};
 use lamma_roadmap::energy::{EnergyPolicy, covers, keeps_reserve};
 
 use crate::ids::{Place, RobotId};
-use crate::linear::shift;
 use crate::map::Map;
 use crate::world::personal;
 
@@ -80,7 +79,7 @@ impl Map {
             for (name, &robot) in act.args.iter().filter_map(|arg| ids.get_key_value(arg)) {
                 let Some(battery) = battery(robot) else { continue };
                 let function = personal(&battery.function, name);
-                let change = shift(&action, &function).and_then(|it| it.value(&values)).unwrap_or(0.0);
+                let change = -battery.sign * battery.most_use(&function, &action, &values);
                 let value = values.entry(function).or_default();
                 *value += change;
                 let mut added = action.literal_effects().filter(|(_, literal)| literal.holds);

@@ -15,7 +15,7 @@ use lamma_planner::interpreter::{Outcome, Unmet};
 use lamma_planner::{GroundAction, Interpreter, Literal};
 use lamma_roadmap::Turns;
 
-use crate::actions::{atoms, objects_in};
+use crate::actions::{objects_in, symbols};
 use crate::battery::Battery;
 use crate::cabins::{Gated, Trip, trips};
 use crate::clock::Time;
@@ -261,7 +261,8 @@ impl<'a> Mapper<'a> {
                 if let Some(battery) = &mut battery {
                     let (energy, least) = battery.demand(&robot.name, &action, world.state);
                     edge.energy = energy;
-                    battery.floor = battery.floor.max(least - energy);
+                    let certain = battery.certain_use(&robot.name, &action, world.state);
+                    battery.floor = battery.floor.max(least - certain);
                 } else if !roles.batteries.is_empty() {
                     self.note_missing_charge(&action);
                 }
@@ -275,6 +276,9 @@ impl<'a> Mapper<'a> {
             && battery.floor.is_infinite()
         {
             battery.floor = battery.floor_of_work(world, &roles, robot);
+        }
+        if let Some(battery) = &mut battery {
+            battery.floor = battery.floor.max(battery.level_for_docking(world, &robot.name));
         }
         let mut everywhere = gated.first().map(|first| first.1.clone()).unwrap_or_default();
         everywhere.retain(|gate| gated.iter().all(|(_, gates)| gates.contains(gate)));
@@ -411,7 +415,10 @@ impl<'a> Mapper<'a> {
                     .iter()
                     .find(|other| other.atom.predicate == *predicate && other.holds == literal.holds);
                 boarded = Some((literal.clone(), (*arrives?).clone()));
-            } else if !roles.zones.contains(predicate) && !roles.postures.has(predicate) {
+            } else if !roles.zones.contains(predicate)
+                && !roles.postures.has(predicate)
+                && !roles.docking.has(predicate)
+            {
                 gates.push(Literal { atom: anonymous(&literal.atom, robot), holds: literal.holds });
             }
         }
@@ -541,24 +548,6 @@ impl<'a> Mapper<'a> {
             });
         }
     }
-}
-
-/// The predicates and functions that an action reads or assigns.
-pub fn symbols(action: &Action) -> Vec<&Name> {
-    let compared = action.precondition.leaves().into_iter().flat_map(|leaf| match leaf {
-        Condition::Compare(_, left, right) => vec![left, right],
-        _ => Vec::new(),
-    });
-    let mut symbols: Vec<&Name> = atoms(&action.precondition).map(|atom| &atom.predicate).collect();
-    symbols.extend(
-        compared.chain(&action.duration).flat_map(|side| side.functions()).map(|term| &term.function),
-    );
-    for effect in action.effect.leaves() {
-        if let Effect::Assign(_, target, amount) = effect {
-            symbols.extend(amount.functions().into_iter().chain([target]).map(|term| &term.function));
-        }
-    }
-    symbols
 }
 
 /// Whether a robot can come back to a place.

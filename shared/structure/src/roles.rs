@@ -13,6 +13,7 @@ use lamma_roles::Role;
 
 use crate::actions::{atoms, fluents};
 use crate::consumption::uses;
+use crate::docking::Docking;
 use crate::loads::{takes_along, without_loads};
 use crate::postures::Postures;
 use crate::schema::{Schema, Valued, compared};
@@ -44,6 +45,10 @@ pub struct Roles {
     pub batteries: BTreeMap<Name, f64>,
     /// Actions that only fill a battery.
     pub refills: BTreeSet<Name>,
+    /// What a refill needs beforehand, and the actions that see to it.
+    pub docking: Docking,
+    /// Predicates that taking a load up or putting it down changes.
+    pub(crate) cargo: BTreeSet<Name>,
     /// Functions that actions change and nothing reads.
     pub tallies: BTreeSet<Name>,
     /// Predicates in which one action replaces an object of its robot by another, such as its tool or its next errand.
@@ -117,6 +122,10 @@ impl Roles {
         let read = read.map(|atom| atom.predicate.clone()).collect();
         let mut roles =
             Roles { postures, read, added: written(true), deleted: written(false), ..Roles::default() };
+        roles.docking = Docking::of(world.domain, &table, &schemas);
+        let handling = schemas.iter().filter(|schema| table.handling(&schema.action.name).is_some());
+        roles.cargo =
+            handling.flat_map(|schema| &schema.writes).map(|(atom, _)| atom.predicate.clone()).collect();
         roles.find_tallies(&schemas);
         roles.find_zones(&schemas);
         roles.find_switched(&schemas);
@@ -138,6 +147,10 @@ impl Roles {
                 roles.vehicles.extend(transition.ridden(&schemas).cloned());
             }
         }
+        if !roles.moves.is_disjoint(&roles.docking.actions) {
+            // The dock is a place of the map.
+            roles.docking = Docking::default();
+        }
         let moves = Vec::from_iter(roles.moves.iter().filter_map(|name| world.action(name)));
         loads.retain(|position| moves.iter().any(|action| takes_along(action, position)));
         roles.load_positions = loads;
@@ -154,9 +167,9 @@ impl Roles {
         !taken_by_moves(&schemas).is_empty()
     }
 
-    /// Whether an action is work: no move, turn, enabler or refill.
+    /// Whether an action is work: no move, turn, enabler, refill or docking.
     pub fn is_work(&self, action: &Name) -> bool {
-        [&self.moves, &self.postures.turns, &self.enablers, &self.refills]
+        [&self.moves, &self.postures.turns, &self.enablers, &self.refills, &self.docking.actions]
             .iter()
             .all(|it| !it.contains(action))
     }
@@ -255,6 +268,7 @@ impl Roles {
             atom == from
                 || atom == to
                 || self.zones.contains(&atom.predicate)
+                || self.docking.has(&atom.predicate)
                 || (self.is_monotone(&atom.predicate) || is_mirror) && is_about_the_way(atom)
                 || is_shared
                     && (is_room || ridden.contains(&&atom.predicate) || is_of(schema, &(atom, value), &shut))
@@ -306,7 +320,7 @@ impl Roles {
             let checked = uses(schema.action).into_iter().filter(|used| used.is_checked);
             checked.map(|used| (used.function.clone(), used.sign)).collect()
         };
-        let only_changes = |schema: &Schema<'_>, function: &Name| {
+        let changes_no_other_number = |schema: &Schema<'_>, function: &Name| {
             let changes = schema
                 .assigns
                 .iter()
@@ -316,7 +330,10 @@ impl Roles {
                     && schema.is_own(&term.args)
                     && !self.tallies.contains(&term.function)
             });
-            schema.is_plain && schema.writes.is_empty() && changes && !others
+            schema.is_plain && changes && !others
+        };
+        let only_changes = |schema: &Schema<'_>, function: &Name| {
+            schema.writes.is_empty() && changes_no_other_number(schema, function)
         };
         let (moves, others): (Vec<_>, Vec<_>) =
             schemas.iter().partition(|s| self.moves.contains(&s.action.name));
@@ -328,9 +345,21 @@ impl Roles {
                 by_work.filter(|(function, _)| others.iter().any(|schema| only_changes(schema, function)));
             batteries.extend(refilled.next());
         }
-        let refills =
-            others.iter().filter(|schema| batteries.keys().any(|function| only_changes(schema, function)));
-        self.refills = refills.map(|schema| schema.action.name.clone()).collect();
+        let mut refills = BTreeSet::new();
+        for (function, sign) in &batteries {
+            let has_pure_refill = others.iter().any(|schema| only_changes(schema, function));
+            // A refill may end the docking, or set a flag that no action reads.
+            let is_incidental = |(atom, _): &Valued<'_>| {
+                self.docking.has(&atom.predicate) || !has_pure_refill && !self.read.contains(&atom.predicate)
+            };
+            let is_refill = |schema: &&&Schema<'_>| {
+                let drains = uses(schema.action).iter().any(|it| it.function == function && it.sign == *sign);
+                changes_no_other_number(schema, function)
+                    && (schema.writes.is_empty() || !drains && schema.writes.iter().all(is_incidental))
+            };
+            refills.extend(others.iter().filter(is_refill).map(|schema| schema.action.name.clone()));
+        }
+        self.refills = refills;
         self.batteries = batteries;
     }
 

@@ -17,7 +17,8 @@ pub(crate) struct Schema<'a> {
     /// What it takes at its start and gives back at its end.
     pub holds: Vec<&'a Atom>,
     pub assigns: Vec<(&'a FunctionTerm, AssignOp)>,
-    /// Whether it has no quantified effects, and none with a condition that may change.
+    /// Whether it has no quantified effects, and none with a condition that may change. A move may use more of its robot's
+    /// numbers under any condition, as it does with a load.
     pub is_plain: bool,
 }
 
@@ -58,18 +59,18 @@ impl<'a> Schema<'a> {
             |&(atom, value): &Valued<'a>| all.contains(&(atom, !value)) || requires.contains(&(atom, value));
         let (holds, writes): (Vec<Valued<'a>>, _) = all.iter().partition(|write| is_hold(write));
         let is_simple = |effect: &&Effect| !matches!(effect, Effect::Forall(..) | Effect::When(..));
+        let holds = holds.into_iter().map(|(atom, _)| atom).collect();
+        let schema = Schema { action, requires, writes, holds, assigns, is_plain: false };
+        let is_extra_use = |effect: &&Effect| {
+            matches!(effect, Effect::Assign(AssignOp::Decrease | AssignOp::Increase, term, _) if schema.is_own(&term.args))
+                && schema.transitions().iter().any(|(from, to)| from.predicate == to.predicate)
+        };
         let is_plain = action.effect.conjuncts().iter().all(|effect| match effect {
-            Effect::When(condition, inner) => is_static(condition) && inner.conjuncts().iter().all(is_simple),
+            Effect::When(condition, inner) if is_static(condition) => inner.conjuncts().iter().all(is_simple),
+            Effect::When(_, inner) => inner.conjuncts().iter().all(is_extra_use),
             _ => is_simple(effect),
         });
-        Schema {
-            action,
-            requires,
-            writes,
-            holds: holds.into_iter().map(|(atom, _)| atom).collect(),
-            assigns,
-            is_plain,
-        }
+        Schema { is_plain, ..schema }
     }
 
     /// Whether it changes a whole set of facts.

@@ -147,7 +147,12 @@ impl Structure {
         let held = batteries.flat_map(|battery| &battery.refills).flat_map(|refill| &refill.holds);
         let shared = quoted(held.map(|atom| &atom.predicate)).map(|held| format!(", which holds {held}"));
         let functions = quoted(roles.batteries.keys())?;
-        Some(format!("{functions}, refilled by {refills}{}", shared.unwrap_or_default()))
+        let docking = quoted(&roles.docking.actions).map(|actions| format!(", with docking by {actions}"));
+        Some(format!(
+            "{functions}, refilled by {refills}{}{}",
+            shared.unwrap_or_default(),
+            docking.unwrap_or_default()
+        ))
     }
 
     fn missing_numbers(&self) -> Option<String> {

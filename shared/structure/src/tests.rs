@@ -1,5 +1,6 @@
 //! Each world in `domains/patterns` is recognised as the pattern that it shows.
 
+mod docking;
 mod turning;
 
 use lamma_pddl::Name;

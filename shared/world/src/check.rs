@@ -40,11 +40,13 @@ pub enum Check {
     UnusedFact,
     /// An object of an agent type has no action.
     NoAction,
+    /// A standing team cannot keep a reserve for a battery.
+    NoReserve,
 }
 
 impl Check {
     /// Every check.
-    pub const ALL: [Check; 13] = [
+    pub const ALL: [Check; 14] = [
         Check::TwoPlaces,
         Check::NoPlace,
         Check::OriginNotRequired,
@@ -58,6 +60,7 @@ impl Check {
         Check::DeadEnd,
         Check::UnusedFact,
         Check::NoAction,
+        Check::NoReserve,
     ];
 
     /// The check with this code, with or without `world::` in front.
@@ -83,6 +86,7 @@ impl Check {
             Check::DeadEnd => "world::dead-end",
             Check::UnusedFact => "world::unused-fact",
             Check::NoAction => "world::no-action",
+            Check::NoReserve => "world::no-reserve",
         }
     }
 
@@ -170,6 +174,14 @@ impl Check {
                  action's actor is its `:agent`, or else its first parameter of an agent type. Give the \
                  object an action of its own, such as a move. You can ignore this warning for an object \
                  that is only moved by others, such as a trailer."
+            }
+            Check::NoReserve => {
+                "Moves use up a number and some action refills it, but lamma cannot work out how much a \
+                 robot needs to reach a charger, or how it charges there. A standing team then does not \
+                 send robots to recharge in time, and they may run flat. Let each move check and use the \
+                 charge, and give the robot an action that only refills it. Docking and undocking belong \
+                 in actions of their own. You can ignore this warning if the world is only used for single \
+                 runs."
             }
         }
     }

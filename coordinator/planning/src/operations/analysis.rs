@@ -252,8 +252,10 @@ impl<'a> Analysis<'a> {
                 }
                 _ => false,
             };
-            let may_serve =
-                roles.enablers.contains(&action.name) || roles.postures.turns.contains(&action.name);
+            let may_serve = [&roles.enablers, &roles.postures.turns, &roles.docking.actions]
+                .iter()
+                .any(|actions| actions.contains(&action.name))
+                || roles.refills.contains(&action.name) && sets_flag(action);
             if roles.is_work(&action.name) && !is_quantified(action)
                 || may_serve && action.effect.leaves().iter().any(serves)
             {
@@ -481,6 +483,12 @@ impl<'a> Analysis<'a> {
         });
         groups.collect()
     }
+}
+
+/// Whether an action leaves a fact behind, and does not just give back what it has taken.
+fn sets_flag(action: &Action) -> bool {
+    let is_new = |added| atoms(&action.precondition).all(|required| required != added);
+    action.effect.leaves().into_iter().any(|effect| matches!(effect, Effect::Add(added) if is_new(added)))
 }
 
 /// Whether an action changes a whole set of facts. Its steps belong to no single job, so they are not scheduled.

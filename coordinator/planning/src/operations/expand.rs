@@ -352,6 +352,9 @@ struct Replay<'a> {
 impl Replay<'_> {
     fn start(&mut self, &Start { robot, ref what, .. }: &Start<'_>) -> Result<(), Unfit> {
         let analysis = self.analysis;
+        if !matches!(what, Doing::Stop(stop) if stop.refill.is_some() || stop.acts.is_empty()) {
+            self.undock(robot);
+        }
         match what {
             Doing::Move(edge) => {
                 // A loaded robot may need another action for the same move.
@@ -369,12 +372,43 @@ impl Replay<'_> {
                     .ok_or_else(|| self.failure(&edge.act, robot))
             }
             Doing::Stop(stop) => stop.acts.iter().try_for_each(|act| {
+                if self.is_needless_docking(act, robot) {
+                    return Ok(());
+                }
+                if stop.refill.is_some() && analysis.map.roles.docking.actions.contains(&act.action) {
+                    self.free_station(robot, stop.place);
+                }
                 let goal = stop.operation.map(|id| &self.goals[id.job]);
                 self.prepare_and_do(act, robot, stop.place)
                     .or_else(|| self.mend(act, robot, goal))
                     .ok_or_else(|| self.failure(act, robot))
             }),
         }
+    }
+
+    /// Takes a robot off the dock that it has started on.
+    fn undock(&mut self, robot: RobotId) {
+        let analysis = self.analysis;
+        let battery = analysis.map.graph(robot).battery.as_ref();
+        let refill = battery.and_then(|battery| battery.dock_of(analysis.name(robot), &self.state));
+        for act in refill.iter().flat_map(|refill| &refill.dock.after) {
+            if !self.is_needless_docking(act, robot) {
+                self.apply(act, robot);
+            }
+        }
+    }
+
+    /// Takes the robots off their docks that have started at the place where this one is about to dock.
+    fn free_station(&mut self, robot: RobotId, place: Option<Place>) {
+        let analysis = self.analysis;
+        for other in analysis.all_robots().filter(|&it| it != robot && analysis.map.starts[it] == place) {
+            self.undock(other);
+        }
+    }
+
+    fn is_needless_docking(&self, act: &GroundAct, robot: RobotId) -> bool {
+        self.analysis.map.roles.docking.actions.contains(&act.action)
+            && self.analysis.action(act, robot).is_some_and(|step| is_done_already(&self.state, &step))
     }
 
     /// Why a step fails: for a number without a value, for a robot's tool or the like, or else for another job.
@@ -445,8 +479,13 @@ impl Replay<'_> {
     fn mend(&mut self, act: &GroundAct, robot: RobotId, goal: Option<&Goal>) -> Option<()> {
         let analysis = self.analysis;
         let Some(goal) = goal else {
-            // A battery that is fuller than planned may refuse a refill.
-            return analysis.map.roles.refills.contains(&act.action).then_some(());
+            // A battery that is fuller than planned may refuse a refill, but a dock that stays empty explains nothing.
+            let step = analysis.action(act, robot)?;
+            let is_undocked = requirements(&step.precondition).into_iter().any(|it| {
+                analysis.map.roles.docking.has(&it.atom.predicate)
+                    && self.state.facts.contains(&it.atom) != it.holds
+            });
+            return (analysis.map.roles.refills.contains(&act.action) && !is_undocked).then_some(());
         };
         let is_fixed = |arg: &Name| goal.lot.objects.contains(arg) || analysis.places.contains(arg);
         let others = instances(analysis, &self.state, act, robot, is_fixed);

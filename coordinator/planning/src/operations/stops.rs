@@ -148,7 +148,9 @@ fn stop(
                 .and_then(|fact| analysis.map.place(fact))
                 .filter(|_| here.is_some())
                 .or(here);
-            Stop { place, exit: place, acts: vec![refill.act.clone(); repeats], refill: Some(charge), ..idle }
+            let acts =
+                [&refill.dock.before[..], &vec![refill.act.clone(); repeats], &refill.dock.after].concat();
+            Stop { place, exit: place, acts, refill: Some(charge), ..idle }
         }
     }
 }

@@ -56,7 +56,7 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
         say(world.domain_text().trim_end());
         return Ok(exit::SUCCESS);
     }
-    let found = warnings::print(world);
+    let found = warnings::print_for_service(world);
     let (task, team) = (&world.task, Arc::new(Team::of_world(&world.task)));
     let state = team.interpreter().and_then(|i| i.initial(&task.init)).map_err(Failure::bad_input)?;
     let examples = vocabulary(world)?.examples(&state.facts);

@@ -148,7 +148,7 @@ fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
     args.instruction = (args.pddl.is_none() || !args.agent_type.is_empty()).then(|| TASK.into());
     let spec = spec_of(args)?;
     if let Some(world) = spec.source.user_world()? {
-        warnings::print(&world);
+        warnings::print_for_service(&world);
     }
     Ok(Some(spec))
 }

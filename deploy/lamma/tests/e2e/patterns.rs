@@ -65,6 +65,29 @@ fn each_pattern_is_shown_and_scheduled() {
 }
 
 #[test]
+fn show_and_up_say_why_a_battery_has_no_reserve() {
+    let warnings = |edits: &[(&str, &str)]| {
+        let shown = show(&world("no-reserve", "charger", edits));
+        let warnings = shown["warnings"].as_array().into_iter().flatten();
+        Vec::from_iter(
+            warnings.filter(|it| it["code"] == "world::no-reserve").map(|it| it["text"].to_string()),
+        )
+    };
+    assert_eq!(warnings(&[]), [""; 0]);
+    let occupies = [("(at end (charger-free ?p)) (at end (assign", "(at end (assign")];
+    let by_level = [("(decrease (charge ?r) 10)", "(decrease (charge ?r) (/ (charge ?r) 10))")];
+    for (edits, why) in [(&occupies, "changes more than the battery"), (&by_level, "which changes")] {
+        let found = warnings(edits);
+        assert!(matches!(&found[..], [only] if only.contains(why)), "{found:?}");
+    }
+
+    let folder = world("no-reserve-up", "charger", &occupies);
+    let up = output(&folder, &["up", "--world", ".", "--run-dir", "team"]);
+    output(&folder, &["down", "--run", "team"]);
+    assert!(String::from_utf8_lossy(&up.stderr).contains("cannot keep a reserve of `charge`"));
+}
+
+#[test]
 fn a_door_that_closes_again_is_scheduled() {
     let closing = (
         "(over all (open ?d)))\n    :effect (and",

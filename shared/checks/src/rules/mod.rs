@@ -9,6 +9,7 @@ mod levels;
 mod loss;
 mod overlap;
 mod presence;
+mod reserves;
 mod resources;
 mod start;
 mod surplus;
@@ -28,7 +29,7 @@ use crate::witness::Witnesses;
 /// would delay every run.
 const MOST_FACTS: usize = 20_000;
 
-pub(crate) fn check(site: &Site<'_>) -> Vec<Warning> {
+pub(crate) fn check(site: &Site<'_>, is_for_service: bool) -> Vec<Warning> {
     let positions = &Positions::of(site);
     let capacities = &capacities(site, positions);
     let groups = &groups(site, positions, capacities);
@@ -53,6 +54,9 @@ pub(crate) fn check(site: &Site<'_>) -> Vec<Warning> {
     values::check(site, MOST_FACTS, found);
     if found.is_empty() {
         surplus::check_conditional(site, positions, groups, found);
+    }
+    if is_for_service {
+        reserves::check(site, found);
     }
     warnings.sorted()
 }
