@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use lamma_dispatch::RobotId;
+use lamma_dispatch::{Limits, RobotId};
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_structure::energy::{EnergyPolicy, covers};
@@ -11,6 +11,9 @@ use lamma_structure::{Battery, least_levels, personal};
 
 use super::projection::{Projection, Semantics};
 use super::site::Site;
+
+/// The share of a battery that is not worth a further refill.
+const NEGLIGIBLE: f64 = 0.01;
 
 /// A committed step that has not ended.
 #[derive(Debug)]
@@ -35,9 +38,39 @@ pub(super) struct Charges {
     pending: BTreeMap<usize, Vec<Pending>>,
     /// By member: what its steps of earlier epochs use that still run.
     carried: BTreeMap<usize, f64>,
+    /// By member: the highest level that a robot of its kind had at first. Its battery is known to hold that much.
+    usual: BTreeMap<usize, f64>,
 }
 
 impl Charges {
+    pub fn new(site: &Site, state: &WorldState) -> Charges {
+        let graph_of = |robot: RobotId| site.map().graph_of[robot.0];
+        let mut highest: BTreeMap<usize, f64> = BTreeMap::new();
+        for (robot, level) in site.robot_ids().filter_map(|robot| Some((robot, site.level(robot, state)?))) {
+            highest.entry(graph_of(robot)).and_modify(|it| *it = it.max(level)).or_insert(level);
+        }
+        let usual = site.robot_ids().filter_map(|it| Some((site.member(it), *highest.get(&graph_of(it))?)));
+        Charges { usual: usual.collect(), ..Charges::default() }
+    }
+
+    /// The highest level that a robot of a member's kind had at first.
+    pub fn usual_level(&self, member: usize) -> f64 {
+        self.usual.get(&member).copied().unwrap_or(f64::NEG_INFINITY)
+    }
+
+    /// What a recharge can do for a robot whose battery has stopped at this level.
+    pub fn limits(&self, site: &Site, robot: RobotId, ceiling: Option<f64>) -> Limits {
+        let Some(battery) = &site.graph(robot).battery else { return Limits::default() };
+        let floor = self.floor(site, robot, battery);
+        let charge = |level: f64| policy_of(site, robot).charge(level - floor, 0.0);
+        let highest_start = ceiling.map_or(f64::INFINITY, |it| just_below(it, battery));
+        Limits {
+            start: charge(site.start_level(robot).min(highest_start)),
+            ceiling: charge(ceiling.unwrap_or(f64::INFINITY)),
+            usual: charge(self.usual_level(site.member(robot))).max(0.0),
+        }
+    }
+
     /// Begins an epoch. `begun` has, by member, how many steps of the last one have begun.
     pub fn restart(
         &mut self,
@@ -119,6 +152,11 @@ impl Charges {
         let battery = site.graph(robot).battery.as_ref()?;
         Some(policy_of(site, robot).charge(site.full_level(robot) - self.floor(site, robot, battery), 0.0))
     }
+}
+
+/// The level from which a battery is as good as at this one.
+pub(super) fn just_below(level: f64, battery: &Battery) -> f64 {
+    if level.is_finite() { level - NEGLIGIBLE * (level - battery.floor) } else { level }
 }
 
 /// What a fixed robot uses up, such as a doser's tips, is counted exactly.

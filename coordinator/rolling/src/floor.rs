@@ -5,6 +5,8 @@
 //! it as if its robot were already there. A job's `Offer` comes from bids: alternative *recipes*, each a list of *stages*, which
 //! are work at a place. A *visit* is an item of a robot's agenda: a stage, a recharge, or setting a load down.
 
+mod recharging;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_dispatch::{
@@ -33,8 +35,6 @@ use super::site::Site;
 use super::stays::Stays;
 use super::work_log::{Entry, LoggedStage, WorkLog};
 
-/// How often a refill that adds a fixed amount is repeated at most.
-const MOST_REFILLS: usize = 100;
 /// The most parameters of an action that takes a load up again. All their combinations are tried.
 const MOST_PARAMETERS: usize = 5;
 
@@ -128,6 +128,8 @@ pub struct Availability {
     pub busy_for: f64,
     /// A step of an earlier epoch still runs. The projection counts it as done.
     pub has_carried_step: bool,
+    /// The level at which its battery has stopped taking charge.
+    pub ceiling: Option<f64>,
     /// What the missions of its loads forbid. They may have no jobs at the moment.
     pub load_bans: Vec<Ban>,
     /// The cancelled destinations of its loads, as facts that must not come true.
@@ -429,28 +431,6 @@ impl ProjectedFloor<'_> {
         restores
     }
 
-    /// Applies the refills at a place for as long as they add something.
-    fn recharge(&mut self, trial: &mut Trial, robot: RobotId, cell: Option<dispatch::Place>) -> Option<()> {
-        let site = self.site;
-        let battery = site.graph(robot).battery.as_ref()?;
-        let is_here = |place: &Option<GroundAtom>| place.as_ref().and_then(|fact| site.cell(fact)) == cell;
-        for _ in 0..MOST_REFILLS {
-            let level = battery.level(site.name(robot), &self.projection.state)?;
-            let mut useful = battery.refills.iter().filter(|refill| {
-                is_here(&refill.place)
-                    && level <= refill.most
-                    && refill.level.0 + refill.level.1 * level > level
-            });
-            if useful.clone().next().is_none() {
-                break;
-            }
-            if useful.find_map(|refill| self.prepare_and_apply(trial, robot, &refill.act)).is_none() {
-                return (!trial.steps.is_empty()).then_some(());
-            }
-        }
-        Some(())
-    }
-
     fn apply_visit(&mut self, trial: &mut Trial, robot: RobotId, visit: &Visit, mode: Mode) -> Option<()> {
         trial.bans = self.bans(robot, Some(visit.job));
         let (errand, place) = match visit.purpose {
@@ -469,14 +449,20 @@ impl ProjectedFloor<'_> {
             Errand::Act(act) | Errand::Joint(act) if self.results.is_done(&act, &self.projection.state) => {
                 Some(())
             }
-            Errand::Act(act) | Errand::Joint(act) => self.apply_work(trial, robot, visit.job, &act, mode),
+            Errand::Act(act) if self.is_needless_docking(robot, &act) => Some(()),
+            Errand::Act(act) | Errand::Joint(act) => {
+                if self.site.map().roles.is_work(&act.action) {
+                    self.undock(trial, robot, mode)?;
+                }
+                self.apply_work(trial, robot, visit.job, &act, mode)
+            }
             // Only the dispatcher's own visits try a charger again.
             Errand::Recharge
                 if visit.purpose != Purpose::Recharge && self.is_dead_charger(visit.stop.place) =>
             {
                 None
             }
-            Errand::Recharge if mode == Mode::Real => self.recharge(trial, robot, visit.stop.place),
+            Errand::Recharge if mode == Mode::Real => self.fill(trial, robot, visit.stop.place, 0.0),
             Errand::Pass | Errand::Stand | Errand::Wait | Errand::Recharge => Some(()),
         }
     }
@@ -611,7 +597,9 @@ impl ProjectedFloor<'_> {
             return Err(Obstacle::CarriedStep);
         }
         let is_of_map = |atom: &GroundAtom| {
-            self.site.survey.watched.contains(&atom.predicate) && !atom.args.contains(self.site.name(robot))
+            self.site.survey.watched.contains(&atom.predicate)
+                && !atom.args.contains(self.site.name(robot))
+                && !self.site.map().roles.docking.has(&atom.predicate)
         };
         self.outcome.changes_map |= kind == Kind::Work && trial.changed().any(is_of_map);
         let mission = job.and_then(|job| self.jobs.get(&job)).map(|job| job.mission);
@@ -638,6 +626,27 @@ impl ProjectedFloor<'_> {
         Ok(time)
     }
 
+    /// Commits and logs the steps of a visit that `attempt` applies.
+    fn commit_visit(
+        &mut self,
+        robot: RobotId,
+        visit: &Visit,
+        attempt: impl FnOnce(&mut Self, &mut Trial) -> Option<()>,
+    ) -> Result<Time, Refusal> {
+        let (first, mut change) = (self.outcome.committed.len(), Change::default());
+        let time = self.commit(robot, Some(visit.job), Kind::Work, |floor, trial| {
+            attempt(floor, trial)?;
+            change = std::mem::take(&mut trial.last_change);
+            Some(())
+        });
+        let time = time.map_err(|obstacle| match obstacle {
+            Obstacle::CarriedStep => Refusal::NotYet,
+            Obstacle::Rule | Obstacle::Other => Refusal::Impossible,
+        })?;
+        self.log_work(robot, visit, first, change);
+        Ok(time)
+    }
+
     /// Whether a stage's work changes nothing of the plan but its own job.
     fn is_self_contained(&self, id: JobId, job: &Job, is_last: bool) -> bool {
         let follows = |other: &Job| {
@@ -654,9 +663,12 @@ impl ProjectedFloor<'_> {
         let is_own = !committed.is_empty() && committed.iter().all(|step| step.agent.index() == member);
         let steps = is_own.then(|| committed[0].index.index()..self.progress(robot).committed);
         match (visit.purpose, self.jobs.get(&visit.job)) {
+            // A station may take some of its steps.
             (Purpose::Recharge, _) => {
-                if let Some(steps) = steps {
-                    self.work_log.push(member, Entry { steps, stage: None });
+                for own in committed.chunk_by(|a, b| a.agent == b.agent) {
+                    let first = own[0].index.index();
+                    self.work_log
+                        .push(own[0].agent.index(), Entry { steps: first..first + own.len(), stage: None });
                 }
             }
             (Purpose::SetDown, Some(job)) => self.outcome.interrupted.push(job.mission),
@@ -721,6 +733,21 @@ impl Floor for ProjectedFloor<'_> {
         self.charges.range(self.site, robot)
     }
 
+    fn limits(&self, robot: RobotId) -> dispatch::Limits {
+        self.charges.limits(self.site, robot, self.ceiling(robot))
+    }
+
+    fn may_recharge(&self, robot: RobotId) -> bool {
+        self.has_load_fit_for_refill(robot)
+    }
+
+    fn recharge(&mut self, robot: RobotId, visit: &Visit, wanted: f64) -> Result<Time, Refusal> {
+        self.commit_visit(robot, visit, |floor, trial| {
+            trial.bans = floor.bans(robot, Some(visit.job));
+            floor.fill(trial, robot, visit.stop.place, wanted)
+        })
+    }
+
     fn pose(&self, robot: RobotId) -> dispatch::Pose {
         self.site.map().pose(self.site.graph(robot), self.site.name(robot), &self.projection.state)
     }
@@ -734,6 +761,7 @@ impl Floor for ProjectedFloor<'_> {
         let kind = if cause.is_making_way { Kind::MakingWay } else { Kind::Travel };
         let time = self.commit(robot, cause.job, kind, |floor, trial| {
             trial.bans = floor.bans(robot, cause.job);
+            floor.undock(trial, robot, Mode::Real)?;
             edge.acts().try_for_each(|act| floor.prepare_and_apply(trial, robot, act))
         });
         self.outcome.has_refused_move |= matches!(time, Err(Obstacle::Rule | Obstacle::Other));
@@ -750,18 +778,7 @@ impl Floor for ProjectedFloor<'_> {
             self.outcome.has_early_work = true;
             return Err(Refusal::NotYet);
         }
-        let (first, mut change) = (self.outcome.committed.len(), Change::default());
-        let time = self.commit(robot, Some(visit.job), Kind::Work, |floor, trial| {
-            floor.apply_visit(trial, robot, visit, Mode::Real)?;
-            change = std::mem::take(&mut trial.last_change);
-            Some(())
-        });
-        let time = time.map_err(|obstacle| match obstacle {
-            Obstacle::CarriedStep => Refusal::NotYet,
-            Obstacle::Rule | Obstacle::Other => Refusal::Impossible,
-        })?;
-        self.log_work(robot, visit, first, change);
-        Ok(time)
+        self.commit_visit(robot, visit, |floor, trial| floor.apply_visit(trial, robot, visit, Mode::Real))
     }
 
     fn can_do(&mut self, robot: RobotId, visits: &[Visit]) -> bool {

@@ -148,6 +148,8 @@ pub struct RollingPlan {
     obstacles: Obstacles,
     charges: Charges,
     failed_chargers: BTreeMap<FailingStep, Option<Retry>>,
+    /// The members that reach no charger, each with its place. They take no steps, and do not make way.
+    stranded: BTreeMap<usize, dispatch::Place>,
     /// The missions whose loads have been set down for more urgent jobs, since that was last asked.
     pub interrupted: Vec<MissionKey>,
     /// What the obstacles close; `None` if that has to be found again.
@@ -165,6 +167,7 @@ impl RollingPlan {
         let site = Site::new(survey, policy);
         RollingPlan {
             dispatcher: site.dispatcher(),
+            charges: Charges::new(&site, &state),
             site,
             projection: Projection::at(state),
             jobs: BTreeMap::new(),
@@ -179,7 +182,7 @@ impl RollingPlan {
             availability: Vec::new(),
             reserved_places: BTreeSet::new(),
             obstacles: Obstacles::default(),
-            charges: Charges::default(),
+            stranded: BTreeMap::new(),
             failed_chargers: BTreeMap::new(),
             interrupted: Vec::new(),
             closed: None,
@@ -203,8 +206,10 @@ impl RollingPlan {
 
     /// Goes on with another map. Missions whose places it lacks are withdrawn.
     pub fn resurvey(&mut self, survey: Arc<Survey>) {
+        let chargers = self.chosen_chargers();
         self.site = Site::new(survey, self.site.policy);
         self.dispatcher = self.site.dispatcher();
+        self.keep_chargers(chargers);
         self.work_log = WorkLog::default();
         self.reserved_places.clear();
         self.locate();
@@ -431,6 +436,9 @@ impl RollingPlan {
         };
         if let Some(outage) = self.failed_charger().filter(|_| needs_charger()) {
             return Some(Outlook::CutOff(outage));
+        }
+        if let Some(member) = self.stranded_in_way_of(id, job, prospect) {
+            return Some(Outlook::CutOff(Outage::Robot(AgentId(member as u16))));
         }
         if self.obstacles.is_empty() {
             return None;
@@ -717,14 +725,14 @@ impl RollingPlan {
     fn apply_duties(&mut self, semantics: Semantics<'_>, waiters: &BTreeSet<usize>) {
         let mut closures = self.closed_ways(semantics).closures();
         self.close_chargers(&mut closures);
+        self.find_stranded();
         let site = &self.site;
         let mut closed = self.reserved_places.clone();
         for robot in site.robot_ids() {
             let Availability { mut duty, pace, .. } = self.availability[site.member(robot)];
             let member = site.member(robot);
-            if duty.moves()
-                && (waiters.contains(&member) || self.reserved.contains(&member) || self.stays(member))
-            {
+            let is_kept = waiters.contains(&member) || self.reserved.contains(&member) || self.stays(member);
+            if duty.moves() && (is_kept || self.stranded.contains_key(&member)) {
                 duty = Duty::Stuck;
             }
             self.dispatcher.set_duty(robot, duty, pace);

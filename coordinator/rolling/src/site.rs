@@ -13,7 +13,7 @@ use lamma_planner::{GroundAct, WorldState};
 use lamma_planning::operations::{Errand, Stage, Survey};
 use lamma_planning::plan::stages::PlanningStage;
 use lamma_structure::energy::EnergyPolicy;
-use lamma_structure::{Battery, Edge, Graph, Map, Place, Time};
+use lamma_structure::{Battery, Edge, Graph, Map, Place, Refill, Time};
 
 use super::restrictions::Restrictions;
 
@@ -22,12 +22,23 @@ pub(super) struct Site {
     pub policy: EnergyPolicy,
     /// By graph of the map: the level of a full battery.
     full_levels: Vec<f64>,
+    /// By graph of the map: the greatest level at which a refill starts.
+    start_levels: Vec<f64>,
     /// For each place of the map: the dispatcher's.
     cells: Vec<dispatch::Place>,
     /// By member.
     robots: BTreeMap<usize, RobotId>,
     /// By graph of the map.
     restrictions: Vec<Restrictions>,
+}
+
+fn start_level(graph: &Graph) -> f64 {
+    graph
+        .battery
+        .iter()
+        .flat_map(|it| &it.refills)
+        .map(|refill| refill.most)
+        .fold(f64::NEG_INFINITY, f64::max)
 }
 
 impl Site {
@@ -42,6 +53,7 @@ impl Site {
                 .iter()
                 .map(|graph| graph.battery.as_ref().map_or(0.0, Battery::full))
                 .collect(),
+            start_levels: map.graphs.iter().map(start_level).collect(),
             robots: robots.collect(),
             restrictions: Restrictions::of(&map.graphs),
             survey,
@@ -79,6 +91,17 @@ impl Site {
 
     pub fn full_level(&self, robot: RobotId) -> f64 {
         self.full_levels[self.map().graph_of[robot.0]]
+    }
+
+    pub fn start_level(&self, robot: RobotId) -> f64 {
+        self.start_levels[self.map().graph_of[robot.0]]
+    }
+
+    /// The refill at which a robot is docked in a state.
+    pub fn dock_of(&self, robot: RobotId, state: &WorldState) -> Option<&Refill> {
+        let battery =
+            self.graph(robot).battery.as_ref().filter(|_| !self.map().roles.docking.actions.is_empty());
+        battery?.dock_of(self.name(robot), state)
     }
 
     /// The dispatcher's place for an anonymous fact.
@@ -150,12 +173,13 @@ impl Site {
         }
     }
 
-    /// The places all of whose refills pass a test.
+    /// The places at which each refill passes a test, or a step that docks for it does.
     pub fn chargers_where(&self, test: impl Fn(&GroundAct) -> bool) -> BTreeSet<dispatch::Place> {
         let mut chargers = BTreeMap::new();
         for refill in self.map().graphs.iter().flat_map(|graph| &graph.battery).flat_map(|it| &it.refills) {
             if let Some(cell) = refill.place.as_ref().and_then(|fact| self.cell(fact)) {
-                *chargers.entry(cell).or_insert(true) &= test(&refill.act);
+                *chargers.entry(cell).or_insert(true) &=
+                    refill.dock.before.iter().chain([&refill.act]).any(&test);
             }
         }
         chargers.into_iter().filter_map(|(cell, passes)| passes.then_some(cell)).collect()

@@ -130,7 +130,7 @@ impl Dispatcher {
         for robot in self.add_to_trips(floor, &mut assignment.searches) {
             self.keep_agenda(robot, &before);
         }
-        self.plan_recharging();
+        self.plan_recharging(floor);
         if assignment.scope == Scope::All {
             self.forget_unused_distances();
         }

@@ -139,9 +139,22 @@ impl Dispatcher {
             && !covers(charge, self.reserves(robot).in_worst_pose(place) + self.margin(robot))
     }
 
-    pub(crate) fn is_below_working_level(&self, robot: &Robot) -> bool {
-        let level = |place| self.wanted_reserves(robot).in_worst_pose(place) + self.margin(robot);
-        self.battery(robot).and(robot.place).is_some_and(|place| !covers(robot.charge, level(place)))
+    /// The [charge](energy::idle_level) below which a robot without work at a place goes to recharge.
+    pub(crate) fn idle_level(&self, robot: &Robot, place: Option<Place>) -> f64 {
+        let Some(place) = self.battery(robot).and(place) else { return 0.0 };
+        let working_level = self.wanted_reserves(robot).in_worst_pose(place) + self.margin(robot);
+        let full = self.range(robot);
+        let usual = if full.is_finite() { full } else { robot.limits.usual.max(working_level) };
+        energy::idle_level(working_level, usual, full)
+    }
+
+    /// Whether a robot with this charge at a place reaches no charger, even if all work and it uses only what the model says.
+    pub fn is_stranded(&self, id: RobotId, place: Place, charge: f64) -> bool {
+        let robot = &self.robots[id.0];
+        let way = |_| self.roadmap.graphs[robot.graph].usual_reserves.at(place, lamma_roadmap::ANY_POSE);
+        self.battery(robot)
+            .map(way)
+            .is_some_and(|way| way > 0.0 && !self.roadmap.policy.may_reach(charge, way))
     }
 
     pub(crate) fn charge_after_route(&self, robot: &Robot) -> f64 {

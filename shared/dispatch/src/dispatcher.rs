@@ -545,7 +545,10 @@ impl Dispatcher {
         visit: &Visit,
     ) -> Result<(Time, BeforeWork), Refusal> {
         debug_assert_eq!(self.robots[id.0].agenda.first(), Some(visit));
-        let duration = floor.work(id, visit)?;
+        let duration = match visit.purpose {
+            Purpose::Recharge => floor.recharge(id, visit, self.wanted_charge(&self.robots[id.0], visit))?,
+            Purpose::Stop { .. } | Purpose::SetDown => floor.work(id, visit)?,
+        };
         self.note_progress();
         let mut before = BeforeWork::default();
         let is_circling = self.returns_to_charger(&self.robots[id.0], visit);
@@ -571,7 +574,11 @@ impl Dispatcher {
             }
             Purpose::Recharge => {
                 (robot.must_recharge, robot.waives_fallback) = (false, false);
-                robot.recharged_to.insert(visit.stop.place, floor.charge(id));
+                robot.charger = None;
+                // A robot that was too full to start has learnt nothing about the charger.
+                if visit.job != JobId::NONE && robot.charge <= robot.limits.start {
+                    robot.recharged_to.insert(visit.stop.place, floor.charge(id));
+                }
             }
         }
         Ok((duration, before))

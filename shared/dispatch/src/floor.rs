@@ -31,6 +31,23 @@ impl Progress {
     }
 }
 
+/// What a recharge can do for a robot, in the units of [`Floor::charge`].
+#[derive(Clone, Copy, Debug)]
+pub struct Limits {
+    /// The greatest charge at which it starts.
+    pub start: f64,
+    /// The most that the battery has turned out to take.
+    pub ceiling: f64,
+    /// What stands in for a full battery where recharging has no limit.
+    pub usual: f64,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Limits { start: f64::INFINITY, ceiling: f64::INFINITY, usual: 0.0 }
+    }
+}
+
 /// Why a robot moves.
 #[derive(Clone, Copy, Debug)]
 pub struct Cause {
@@ -83,6 +100,21 @@ pub trait Floor {
     /// The same with a full battery, if that is not what the roadmap says.
     fn range(&self, _robot: RobotId) -> Option<f64> {
         None
+    }
+
+    /// What a recharge can do for a robot.
+    fn limits(&self, _robot: RobotId) -> Limits {
+        Limits::default()
+    }
+
+    /// Whether a robot may recharge with the load that it has.
+    fn may_recharge(&self, _robot: RobotId) -> bool {
+        true
+    }
+
+    /// Commits a recharge at the robot's place. One that has no limit goes on until the robot has the `wanted` charge.
+    fn recharge(&mut self, robot: RobotId, visit: &Visit, _wanted: f64) -> Result<Time, Refusal> {
+        self.work(robot, visit)
     }
 
     /// Commits a move with the turn before it, and says how long its steps take.

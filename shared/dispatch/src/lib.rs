@@ -32,7 +32,7 @@ mod traffic;
 
 pub use battery::Levels;
 pub use dispatcher::{Dispatcher, Prospect};
-pub use floor::{Cause, Floor, Progress, Reached, Refusal};
+pub use floor::{Cause, Floor, Limits, Progress, Reached, Refusal};
 pub use ids::{JobId, Place, Pose, RobotId};
 pub use job::{Begun, Job, Obstruction, Purpose, Stop, Urgency, Visit};
 pub use roadmap::{Battery, Closures, Graph, Link, LinkId, Retry, Roadmap, Time, Zone};

@@ -6,6 +6,7 @@
 use lamma_roadmap::energy::{self, covers};
 
 use crate::dispatcher::Dispatcher;
+use crate::floor::Floor;
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Purpose, Stop, Visit};
 use crate::reserves::Reserves;
@@ -23,6 +24,22 @@ impl Dispatcher {
     pub fn has_recharges(&self) -> bool {
         let mut on_duty = self.robots.iter().filter(|robot| robot.duty.moves());
         on_duty.any(|robot| robot.is_recharging() || self.awaits_repair(robot))
+    }
+
+    /// Whether a robot without work would go to recharge if it had this charge at a place.
+    pub fn is_due_for_charge(&self, id: RobotId, place: Place, charge: f64) -> bool {
+        let robot = &self.robots[id.0];
+        !covers(charge, self.idle_level(robot, Some(place))) && !self.is_stranded(id, place, charge)
+    }
+
+    /// The charger that a robot has chosen.
+    pub fn charger_of(&self, robot: RobotId) -> Option<Place> {
+        self.robots[robot.0].charger
+    }
+
+    /// Has a robot keep to a charger that it has chosen on an earlier map.
+    pub fn keep_charger(&mut self, robot: RobotId, charger: Place) {
+        self.robots[robot.0].charger = Some(charger);
     }
 
     /// Whether a robot cannot recharge before a charger is repaired.
@@ -71,17 +88,19 @@ impl Dispatcher {
     }
 
     /// Puts the recharges that are needed at the head of the agendas.
-    pub(crate) fn plan_recharging(&mut self) {
+    pub(crate) fn plan_recharging(&mut self, floor: &dyn Floor) {
         for id in self.all_robots() {
             // A planner's steps or staff may have recharged it.
             let robot = &self.robots[id.0];
             self.robots[id.0].must_recharge &= robot.charge < energy::ample(self.range(robot));
-            if let Some(visit) = self.recharge_for(id) {
-                self.recharge_first(id, visit);
+            match self.recharge_for(id).filter(|_| floor.may_recharge(id)) {
+                Some(visit) => self.recharge_first(id, visit),
+                None if self.robots[id.0].is_recharging() => {}
+                None => self.robots[id.0].charger = None,
             }
         }
         for (charger, retry) in self.roadmap.closed.doubtful_chargers.clone() {
-            if let Some((id, visit)) = self.trial_of(charger, retry) {
+            if let Some((id, visit)) = self.trial_of(floor, charger, retry) {
                 self.recharge_first(id, visit);
             }
         }
@@ -90,6 +109,7 @@ impl Dispatcher {
     fn recharge_first(&mut self, id: RobotId, visit: Visit) {
         let robot = &mut self.robots[id.0];
         robot.agenda.insert(0, visit);
+        robot.charger = visit.stop.place;
         if robot.charger_ahead().is_some_and(|stop| stop.place == visit.stop.place) {
             robot.route.replace_first_visit(visit);
         }
@@ -108,31 +128,66 @@ impl Dispatcher {
         Some((self.battery(robot).filter(can_refill)?, job))
     }
 
-    /// The recharge of a robot that would otherwise fall below its working level before its first job is done. One that has made
-    /// way without a job goes too, while it can: it could not make way for much longer.
+    /// What a robot should have at a place for the work of its first job, or for standing there without one.
+    fn needed_for(&self, robot: &Robot, job: JobId, from: Option<Place>) -> f64 {
+        let count = robot.agenda.iter().rposition(|visit| visit.job == job).map_or(0, |last| last + 1);
+        let work = robot.agenda[..count].iter().filter(|visit| visit.purpose != Purpose::Recharge);
+        let needed = self.energy_for(robot, from, work.map(|visit| &visit.stop));
+        if job == JobId::NONE { needed.max(self.idle_level(robot, from)) } else { needed }
+    }
+
+    /// The least that a robot should have after a recharge.
+    pub(crate) fn wanted_charge(&self, robot: &Robot, recharge: &Visit) -> f64 {
+        energy::with_detours(self.needed_for(robot, recharge.job, robot.place))
+    }
+
+    /// Whether a recharge can start after a way that takes so much.
+    fn can_start(&self, robot: &Robot, way: f64) -> bool {
+        let policy = self.roadmap.policy;
+        covers(policy.level(robot.limits.start), policy.level(robot.charge) - way)
+    }
+
+    /// Whether it would also add more than a little.
+    fn gains_much(&self, robot: &Robot, way: f64) -> bool {
+        let full = self.range(robot).min(robot.limits.ceiling);
+        self.can_start(robot, way) && robot.charge - way < energy::nearly_full(full)
+    }
+
+    /// The recharge of a robot that would otherwise fall below its working level before its first job is done. One without a job
+    /// goes before standing takes it there, or once it has made way: it could not do so for much longer.
     fn recharge_for(&self, id: RobotId) -> Option<Visit> {
         let robot = &self.robots[id.0];
         let (battery, job) = self.may_recharge(robot)?;
-        let count = robot.agenda.iter().rposition(|visit| visit.job == job).map_or(0, |last| last + 1);
-        let needed = |from| self.energy_for(robot, from, robot.agenda[..count].iter().map(|it| &it.stop));
+        let needed = |from| self.needed_for(robot, job, from);
         let shortfall = needed(robot.place) - robot.charge;
-        let under_way = robot.charger_ahead();
+        let chosen = robot.charger.map(Some).or(robot.charger_ahead().map(|stop| stop.place));
         let is_needed = job != JobId::NONE
             || robot.makes_way_for.is_some()
-            || under_way.is_some()
-            || self.is_below_working_level(robot);
+            || chosen.is_some()
+            || !covers(robot.charge, self.idle_level(robot, robot.place));
         if !(shortfall > 0.0 && is_needed || robot.must_recharge) {
             return None;
         }
-        // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again.
+        let way = |charger: &Option<Place>| self.roadmap.energy(robot.graph, robot.place, *charger);
+        // Where even a full battery leaves less to spare than is wanted, the robot would turn back again and again. It would
+        // also if its pack holds a little less than the model says.
         let helps = |charger: &Option<Place>| {
-            let level = robot.recharged_to.get(charger).copied().unwrap_or(self.range(robot));
-            !covers(needed(charger.or(robot.place)) - level, shortfall)
+            let known = robot.recharged_to.get(charger).filter(|_| job != JobId::NONE);
+            let level =
+                known.map_or(self.range(robot), |it| energy::nearly_full(*it)).min(robot.limits.ceiling);
+            let is_of_use = if job == JobId::NONE { Self::gains_much } else { Self::can_start };
+            is_of_use(self, robot, way(charger))
+                && !covers(needed(charger.or(robot.place)) - level, shortfall)
         };
         let is_usable = |charger: &&Option<Place>| charger.is_none_or(|place| self.is_usable(id, place));
         let usable = Vec::from_iter(battery.chargers.iter().filter(is_usable).copied());
-        // It keeps to the charger that it has a route to. Halfway there, it may find none to another.
-        let place = match under_way.map(|stop| stop.place).filter(|place| usable.contains(place)) {
+        // It keeps to the charger that it has chosen, however the queues at the others change.
+        let is_available = |charger: &Option<Place>| {
+            usable.contains(charger)
+                && (robot.charger_ahead().is_some_and(|it| it.place == *charger)
+                    || covers(robot.charge, way(charger)))
+        };
+        let place = match chosen.filter(is_available) {
             Some(place) => Some(place).filter(helps)?,
             None => {
                 self.quickest(robot, battery, self.within_reach(robot, &usable).into_iter().filter(helps))?
@@ -169,7 +224,7 @@ impl Dispatcher {
 
     /// The robot that is to find out whether a doubtful charger works again, if missions or robots wait for that. The others
     /// stay where they are, and keep their reserve.
-    fn trial_of(&self, charger: Place, retry: Retry) -> Option<(RobotId, Visit)> {
+    fn trial_of(&self, floor: &dyn Floor, charger: Place, retry: Retry) -> Option<(RobotId, Visit)> {
         if self.is_claimed(charger) || self.roadmap.closed.chargers.contains(&charger) {
             return None;
         }
@@ -191,8 +246,8 @@ impl Dispatcher {
                 !is_at_another && (robot.place == Some(charger) || covers(robot.charge, way))
             };
             let stop = Stop { place: Some(charger), duration: battery.duration, energy: 0.0 };
-            // A full battery shows nothing.
-            let has_room = !covers(robot.charge - way, self.range(robot));
+            // A battery that is nearly full shows nothing.
+            let has_room = self.gains_much(robot, way) && floor.may_recharge(id);
             let can_enter = robot.place == Some(charger) || !is_occupied;
             (is_free && may_go && has_room && can_enter).then_some((
                 way,

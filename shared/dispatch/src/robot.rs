@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::floor::Limits;
 use crate::ids::{JobId, Place, Pose};
 use crate::job::{Purpose, Stop, Visit};
 use crate::roadmap::{Link, Time};
@@ -83,6 +84,9 @@ pub(crate) struct Robot {
     pub charge: f64,
     /// Its charge with a full battery, if that is not the one of its graph.
     pub range: Option<f64>,
+    pub limits: Limits,
+    /// The charger that it has chosen, until it has recharged there or needs no charge any more.
+    pub charger: Option<Place>,
     /// Its moves keep the fallback allowance.
     pub keeps_fallback: bool,
     /// It has had to make way with that allowance, and has not recharged since.

@@ -15,6 +15,10 @@ pub fn is_obstructed(reason: &str) -> bool {
     reason.split(": ").nth(1) == Some(OBSTRUCTED)
 }
 
+/// Why a step has failed that its executor has reported as done.
+#[doc(hidden)]
+pub const FUTILE: &str = "it was reported as done, but the accompanying observations show no effect";
+
 /// The robot's whole view of its executor; like every message, an idempotent snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ExecutorReport {

@@ -3,6 +3,7 @@
 //! ```text
 //! reserve       = floor + drain factor × the energy to the nearest charger that works
 //! working level = reserve + jam margin + fallback allowance
+//! idle level    = working level + standby margin
 //! ```
 //!
 //! The *floor* is the least level that moves and rules allow. The *fallback allowance* takes a robot on to a second charger
@@ -20,6 +21,10 @@ const MARGIN_MOVES: f64 = 8.0;
 const MOST_MARGIN: f64 = 0.15;
 /// With more than this share of a full battery, a robot does not recharge for the margin's sake.
 const AMPLE: f64 = 0.6;
+/// The share of a battery that a robot may lose between two reports and in the queue for a charger.
+const STANDBY: f64 = 0.1;
+/// From this share on, a battery counts as nearly full. Real packs stop short of their nominal level.
+const NEARLY_FULL: f64 = 0.9;
 /// The scheduler does not see traffic, so it leaves each robot the charge for at least this many further moves.
 const ROUTER_MOVES: f64 = 4.0;
 /// Absorbs rounding in sums of energies.
@@ -112,6 +117,16 @@ pub fn router_spare(typical_move: f64) -> f64 {
 /// The charge from which a robot does not recharge just for its margins.
 pub fn ample(full: f64) -> f64 {
     AMPLE * full
+}
+
+/// The charge below which a robot without work recharges. `usual` is that of a full battery, or stands in for an infinite one.
+pub fn idle_level(working_level: f64, usual: f64, full: f64) -> f64 {
+    (working_level + STANDBY * usual).min(working_level.max(nearly_full(full)))
+}
+
+/// The charge from which a recharge may add nothing.
+pub fn nearly_full(full: f64) -> f64 {
+    NEARLY_FULL * full
 }
 
 #[cfg(test)]

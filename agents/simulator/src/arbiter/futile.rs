@@ -4,14 +4,12 @@
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::WorldState;
 use lamma_planner::timed::{Target, Use};
-use lamma_protocol::attempt::Ending;
+use lamma_protocol::attempt::{Ending, FUTILE};
 use lamma_protocol::internal::Stage;
 
 use super::Arbiter;
 use crate::observation::Observation;
 use crate::open_step::OpenStep;
-
-const FUTILE: &str = "it was reported as done, but the accompanying observations show no effect";
 
 /// Whether an observation may undo a step. Most reports confirm it, and are not worth a copy of the state.
 fn may_undo(open: &OpenStep, observation: &Observation, undo: &Observation) -> bool {

@@ -2,15 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use lamma_dispatch::{self as dispatch, Levels, Retry, RobotId};
+use lamma_dispatch::{self as dispatch, JobId, Levels, Prospect, Retry, RobotId};
 use lamma_pddl::Name;
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, WorldState};
 use lamma_planning::operations::Stage;
-use lamma_structure::energy::{EnergyPolicy, ample, covers};
-use lamma_structure::{Drain, Gauge, Place};
+use lamma_structure::energy::{EnergyPolicy, ample, covers, nearly_full};
+use lamma_structure::{Drain, Gauge, Place, personal};
 
 use super::RollingPlan;
 use crate::charges::policy_of;
+use crate::floor::Job;
 use crate::outage::{FailingStep, Outage};
 use crate::projection::Semantics;
 use crate::whole_plan::{Thrift, WholePlan};
@@ -23,10 +25,12 @@ impl RollingPlan {
         }
     }
 
-    /// Whether a step recharges a moving robot at a place of the map.
+    /// Whether a step recharges a moving robot at a place of the map, or docks it there.
     pub fn is_charging(&self, act: &GroundAct) -> bool {
         let step = FailingStep::by_anyone(act);
-        self.is_refill(&act.action)
+        // A docking step that names only its robot says nothing about a charger.
+        let docks = self.site.map().roles.docking.actions.contains(&act.action) && !step.args.is_empty();
+        (self.is_refill(&act.action) || docks)
             && self.has_map()
             && !self.site.chargers_where(|it| step.is(it)).is_empty()
     }
@@ -34,11 +38,117 @@ impl RollingPlan {
     /// Whether the robots have something to do for their batteries, even without a mission.
     pub fn has_recharges(&self) -> bool {
         let roles = &self.site.map().roles;
-        let is_refill = |action: &str| roles.refills.iter().any(|refill| *refill == action);
+        let is_refill =
+            |action: &str| roles.refills.iter().chain(&roles.docking.actions).any(|it| *it == action);
         !roles.refills.is_empty()
             && (self.dispatcher.has_recharges()
                 || self.failed_chargers.values().any(|retry| *retry == Some(Retry::Awaited))
                 || self.pending().any(|it| it.mission.is_none() && is_refill(&it.step.act.action)))
+    }
+
+    /// Whether the robots' places and charges in a state are a reason to dispatch: one is due for a recharge, or has become
+    /// stranded or been rescued.
+    pub fn has_news_of_batteries(&self, state: &WorldState) -> bool {
+        let site = &self.site;
+        site.robot_ids().zip(site.places(state)).any(|(robot, place)| {
+            let (Some(place), charge) = (place, self.charges.charge(site, robot, state)) else {
+                return false;
+            };
+            let was_stranded = self.stranded.contains_key(&site.member(robot));
+            self.dispatcher.is_due_for_charge(robot, place, charge)
+                || self.dispatcher.is_stranded(robot, place, charge) != was_stranded
+        })
+    }
+
+    /// The level of a member's battery, if that explains why a refill has added nothing. `ceiling` is where the battery has
+    /// stopped before, and `is_silent` says that the refill has reported no error.
+    pub fn full_level(
+        &self,
+        member: usize,
+        state: &WorldState,
+        ceiling: Option<f64>,
+        is_silent: bool,
+    ) -> Option<f64> {
+        let (site, robot) = (&self.site, self.site.robot(member)?);
+        let (battery, level) = site.graph(robot).battery.as_ref().zip(site.level(robot, state))?;
+        let is_near = |full: f64| level - battery.floor >= nearly_full(full - battery.floor);
+        // Refills that add to the level do not tell how much a battery holds. It is no less than a robot has had, than the
+        // level at which they still start, and than a round trip takes.
+        let round_trip = battery.floor + 2.0 * battery.reserves.iter().copied().fold(0.0, f64::max);
+        let known = [self.charges.usual_level(member), site.start_level(robot), round_trip]
+            .into_iter()
+            .chain(ceiling);
+        let may_be_full = is_silent
+            && battery.refills.iter().all(|refill| refill.level.1 > 0.0)
+            && known.filter(|it| it.is_finite()).all(is_near);
+        (!battery.refills.is_empty() && is_near(site.full_level(robot)) || may_be_full).then_some(level)
+    }
+
+    /// The level of a member's battery in a state.
+    pub fn level(&self, member: usize, state: &WorldState) -> Option<f64> {
+        self.site.level(self.site.robot(member)?, state)
+    }
+
+    /// A member's battery with its value in a state.
+    pub fn battery_of(&self, member: usize, state: &WorldState) -> Option<(GroundAtom, f64)> {
+        let robot = self.site.robot(member)?;
+        let function = personal(&self.site.graph(robot).battery.as_ref()?.function, self.site.name(robot));
+        state.values.get(&function).map(|value| (function, *value))
+    }
+
+    /// The members that reach no charger, each with the reason.
+    pub fn stranded(&self) -> BTreeMap<usize, String> {
+        let reason = |&member: &usize| {
+            let (robot, (function, value)) =
+                self.site.robot(member).zip(self.battery_of(member, self.state()))?;
+            let battery = self.site.graph(robot).battery.as_ref()?;
+            let has_rule = self.charges.floor(&self.site, robot, battery) > battery.floor;
+            let within = if has_rule { " within the rules" } else { "" };
+            Some((member, format!("{function} is {value}: too low to reach a refill point{within}")))
+        };
+        self.stranded.keys().filter_map(reason).collect()
+    }
+
+    /// A robot with steps that have not ended is judged once its true charge is known.
+    pub(super) fn find_stranded(&mut self) {
+        let site = &self.site;
+        let stranded = |robot: RobotId| {
+            let (member, place) = (site.member(robot), self.dispatcher.place(robot)?);
+            let progress = self.projection.progress(member);
+            let stands = progress.done >= progress.committed && !self.availability[member].has_carried_step;
+            let charge = stands.then(|| self.charges.charge(site, robot, &self.projection.state))?;
+            self.dispatcher.is_stranded(robot, place, charge).then_some((member, place))
+        };
+        self.stranded = site.robot_ids().filter_map(stranded).collect();
+    }
+
+    /// The stranded member that closes the only way for a job, or has to take its load elsewhere.
+    pub(super) fn stranded_in_way_of(&self, id: JobId, job: &Job, prospect: Prospect) -> Option<usize> {
+        self.stranded.first_key_value()?;
+        if let Some((begun, &place)) = job.begun.and_then(|it| Some((it, self.stranded.get(&it.member)?))) {
+            let mut stops =
+                job.offer.recipes[begun.recipe][begun.stages..].iter().filter_map(|it| it.place.as_ref());
+            return stops.any(|fact| self.site.cell(fact) != Some(place)).then_some(begun.member);
+        }
+        let closed = (prospect == Prospect::Closed).then(|| self.dispatcher.barrier(id))??;
+        self.stranded.iter().find(|(_, place)| **place == closed.to).map(|(member, _)| *member)
+    }
+
+    /// By member: the charger that it has chosen, as an anonymous fact, which outlasts the numbering of a map.
+    pub(super) fn chosen_chargers(&self) -> Vec<(usize, GroundAtom)> {
+        let chosen = |robot: RobotId| {
+            let place = Place(self.dispatcher.charger_of(robot)?);
+            Some((self.site.member(robot), self.site.map().places[place].clone()))
+        };
+        self.site.robot_ids().filter_map(chosen).collect()
+    }
+
+    pub(super) fn keep_chargers(&mut self, chargers: Vec<(usize, GroundAtom)>) {
+        for (member, place) in chargers {
+            if let Some((robot, cell)) = self.site.robot(member).zip(self.site.cell(&place)) {
+                self.dispatcher.keep_charger(robot, cell);
+            }
+        }
     }
 
     /// Whether a member cannot recharge before a charger is repaired.
@@ -75,8 +185,13 @@ impl RollingPlan {
         site.robot_ids().zip(site.places(state)).filter_map(reserve).collect()
     }
 
-    /// Adds the chargers that have failed to what the dispatcher has to avoid.
+    /// Adds the chargers that have failed, or that a robot holds which takes no steps, to what the dispatcher has to avoid.
     pub(super) fn close_chargers(&self, closures: &mut dispatch::Closures) {
+        let site = &self.site;
+        let stuck = site.robot_ids().filter(|&it| !self.availability[site.member(it)].duty.moves());
+        let held =
+            stuck.filter_map(|it| site.dock_of(it, &self.projection.state)).filter(|it| !it.holds.is_empty());
+        closures.chargers.extend(held.filter_map(|refill| site.cell(refill.place.as_ref()?)));
         for (step, retry) in &self.failed_chargers {
             for charger in self.site.chargers_where(|act| step.is(act)) {
                 match retry {

@@ -200,6 +200,8 @@ impl Dispatcher {
             self.give_back(id, &goal);
             // What it was refused may be possible by the next try.
             self.robots[id.0].barred.clear();
+            // A charger to which no way can be made is not available.
+            self.robots[id.0].charger = None;
             return false;
         };
         let ends = self.robots.iter().map(|robot| robot.route.steps.last().map_or(robot.ready, |it| it.end));

@@ -91,6 +91,7 @@ impl Dispatcher {
         for id in self.all_robots() {
             let robot = &mut self.robots[id.0];
             (robot.charge, robot.range, robot.pose) = (floor.charge(id), floor.range(id), floor.pose(id));
+            robot.limits = floor.limits(id);
         }
     }
 
