@@ -165,6 +165,13 @@ fn no_robot_runs_flat_on_a_tight_site(tier: Tier) {
     check("LAMMA_TIGHT", tier.pick("0..2", "0..100"), Schedules::run_charging_site);
 }
 
+/// Some of these have batteries that do not cover the allowances, which no site with a night has.
+#[test]
+#[ignore = "long"]
+fn no_robot_runs_flat_with_the_simplest_way_of_charging() {
+    check("LAMMA_SIMPLE_TIGHT", "0..30", Schedules::run_tight_site);
+}
+
 /// In 441 and 453 the coordinator dies between handing out the last step before a stay and seeing it begin.
 #[test]
 #[ignore = "long"]

@@ -4,6 +4,7 @@ use lamma_pddl::parse_condition;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub use super::alarm::{Alarm, AlarmCause};
 use super::metrics::Metrics;
 pub use super::stay::Stay;
 use lamma_planning::mission::result::{OutcomeKind, Reading, TidyResult};
@@ -422,7 +423,7 @@ pub struct RobotStatus {
     /// The value of its battery's function.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub charge: Option<f64>,
-    /// The value that takes it from its place to a charger that works, once the team has dispatched a mission.
+    /// The value that takes it from its place to a charger that works.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<f64>,
     /// For how long its step has been overdue.
@@ -456,9 +457,12 @@ pub struct Answer {
     /// For `status` without an id: why the team plans in rounds, if it does not dispatch.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rounds: Option<String>,
+    /// For `status`: what needs a person now, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub alarms: Vec<Alarm>,
 }
 
-/// A change of a mission's state or of the team's, or a step that is overdue.
+/// A change of a mission's state or of the team's, a step that is overdue, or an alarm.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Event {
@@ -508,6 +512,15 @@ pub enum EventKind {
         step: String,
         /// The id by which `resolve` settles it.
         attempt: String,
+    },
+    /// An alarm has been raised or has ended.
+    #[non_exhaustive]
+    Alarm {
+        /// What it is about.
+        #[serde(flatten)]
+        alarm: Alarm,
+        /// False once the charger works again, or the robot can reach one.
+        active: bool,
     },
     /// A kind that a later version has added.
     #[serde(other)]

@@ -94,10 +94,11 @@ impl Context {
         }
     }
 
-    /// Whether a robot is out or a rule is in force. A search that gives up then ends no mission, since that may change.
+    /// Whether a robot is out or stranded, or a rule is in force. A search that gives up then ends no mission, since that may change.
     pub fn is_restricted(&self) -> bool {
         self.robots.is_short_handed(self.core.roster())
             || !self.core.roster().off_duty.is_empty()
+            || self.robots.ranges.stranded().next().is_some()
             || self.core.rules().next().is_some()
     }
 

@@ -2,7 +2,7 @@
 //!
 //! `Standing` calls `write` after each input, and `replay` when it starts.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_machine::machine::service::Activity;
 use lamma_protocol::internal::Output;
@@ -10,7 +10,7 @@ use lamma_protocol::{AgentId, Epoch, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::JournalMismatch;
-use super::api::{Event, MissionStatus};
+use super::api::{Alarm, Event, MissionStatus};
 use super::clients::conversation::{self, Conversation};
 use super::context::Context;
 use super::missions::lineup::Lineup;
@@ -40,6 +40,11 @@ struct Contents {
     paused_robots: BTreeSet<AgentId>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     held: BTreeSet<AgentId>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    alarms: Vec<Alarm>,
+    /// The overdue attempts, each with since when.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    overdue: BTreeMap<String, Tick>,
     /// The plan of earlier records is void.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     start_over: bool,
@@ -68,6 +73,8 @@ pub fn standstill_record(robots: u16) -> String {
         off_duty: (0..robots).map(AgentId).collect(),
         paused_robots: BTreeSet::new(),
         held: BTreeSet::new(),
+        alarms: Vec::new(),
+        overdue: BTreeMap::new(),
         start_over: true,
         paused: None,
         events: Vec::new(),
@@ -137,6 +144,9 @@ impl Journal {
             off_duty: self.off_duty.clone(),
             paused_robots: self.paused_robots.clone(),
             held: self.held.clone(),
+            // Their changes come with events, and so are written at once.
+            alarms: cx.robots.alarms.clone(),
+            overdue: cx.robots.overdue.clone(),
             start_over: false,
             paused: Some(missions.is_paused()),
             events: if whole { missions.events.snapshot() } else { events },
@@ -163,6 +173,7 @@ impl Journal {
         let mut core = None;
         let mut is_paused = false;
         let mut latest = Tick(0);
+        let mut alarms = Vec::new();
         for record in records {
             self.bytes += record.len();
             let contents = match serde_json::from_str(record).map_err(|e| JournalMismatch(e.to_string()))? {
@@ -183,10 +194,12 @@ impl Journal {
             is_paused = contents.paused.unwrap_or(is_paused);
             self.leaving = contents.leaving;
             self.off_duty = contents.off_duty;
-            // A `start_over` record does not know the pauses, so those of earlier records stay in force.
+            // A `start_over` record does not know the pauses and alarms, so those of earlier records stay in force.
             if !contents.start_over {
                 self.paused_robots = contents.paused_robots;
                 self.held = contents.held;
+                alarms = contents.alarms;
+                cx.robots.overdue = contents.overdue;
             }
             if let Some(closures) = contents.closures {
                 self.closures = closures;
@@ -212,6 +225,8 @@ impl Journal {
             // Robots may hold calls for bids of this epoch.
             cx.epochs.spend(&cx.core);
         }
+        cx.robots.restore_alarms(&alarms);
+        cx.core.restore_overdue(cx.robots.overdue.clone());
         Ok(latest)
     }
 }

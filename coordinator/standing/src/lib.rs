@@ -19,6 +19,7 @@
 //! A signature tells what a function may change. It takes the parts that it changes by `&mut`, and what it reads by `&`:
 //! single parts, or `&Context` for several. It returns the rest, such as `Commands`, for its caller to carry out.
 
+mod alarm;
 mod api;
 mod chores;
 mod clients;
@@ -50,8 +51,9 @@ use lamma_protocol::internal::{ApiObject, Entry, Input, Output, released_methods
 use lamma_protocol::{JobId, Machine, Tick};
 
 pub use api::{
-    Answer, Event, EventKind, HoldState, MissionEntry, MissionStatus, Notice, Objective, Pause, Rejection,
-    Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Stay, Submission, Ticket,
+    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, MissionEntry, MissionStatus, Notice, Objective,
+    Pause, Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Stay,
+    Submission, Ticket,
 };
 use chores::{IdleRobots, Tidying};
 use clients::Clients;
@@ -308,10 +310,11 @@ impl Standing {
         }
         self.planning.rounds.note_restrictions(cx);
         self.circumstances
-            .watch(&cx.core, &cx.robots, missions, &mut cx.generation)
+            .watch(&cx.core, &cx.vocabulary, &cx.robots, missions, &mut cx.generation)
             .carry_out(&mut cx.core, &mut cx.epochs);
         self.dispatching.set_downs.look(&cx.core, &cx.vocabulary, missions);
         self.idle_robots.look(cx, missions);
+        self.dispatching.watch_batteries(cx);
         if cx.stopping.is_none() {
             self.tidying.look(&cx.core, missions, cx.generation);
         }

@@ -128,14 +128,19 @@ robot
     let rules = status.rules.iter().map(|rule| {
         json!({"id": rule.id, "text": rule.instruction.as_deref().or(rule.constraint.as_deref()).map(beginning)})
     });
-    json!({
+    let mut overview = json!({
         "paused": status.paused,
         "missions_by_state": counted(status.missions.iter().map(|mission| mission.state.to_string())),
         "missions": first(missions.into_iter().map(mission).collect(), LISTED),
         "robots_by_state": counted(status.robots.iter().map(|robot| robot.state.to_string())),
         "robots": first(robots.collect(), LISTED),
         "rules": first(rules.collect(), LISTED),
-    })
+    });
+    if !status.alarms.is_empty() {
+        overview["alarms"] =
+            json!(first(status.alarms.iter().map(|it| json!(beginning(&it.reason))).collect(), LISTED));
+    }
+    overview
 }
 
 fn counted(states: impl Iterator<Item = String>) -> BTreeMap<String, usize> {

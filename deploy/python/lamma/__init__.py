@@ -12,6 +12,7 @@ from ._site import write_world
 from ._socket import LammaError
 from ._study import Study, study
 from ._team import (
+    Alarm,
     Event,
     LeftFact,
     Metrics,
@@ -29,6 +30,7 @@ from ._team import (
 __version__ = "0.1.9"
 
 __all__ = [
+    "Alarm",
     "Assignment",
     "Deviation",
     "Event",

@@ -139,6 +139,15 @@ class Metrics:
 
 
 @dataclass(frozen=True)
+class Alarm:
+    """Trouble that needs a person. The `cause` "charger" has the charger's step as its `subject`, and "stranded" has the robot."""
+
+    cause: str
+    subject: str
+    reason: str
+
+
+@dataclass(frozen=True)
 class Status:
     """The open and recently finished missions, and the robots."""
 
@@ -148,11 +157,15 @@ class Status:
     rules: list[Rule] = field(default_factory=list)
     metrics: Metrics | None = None
     rounds: str | None = None
+    alarms: list[Alarm] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
 class Event:
-    """A change. The `type` "mission" has `id`, `state` and `reason`; "team" has `paused`; "overdue" has `robot`, `step` and `attempt`."""
+    """A change. The `type` "mission" has `id`, `state` and `reason`; "team" has `paused`; "overdue" has `robot`, `step` and `attempt`.
+
+    "alarm" has the keys of an `Alarm`, and `active`, which is false once the alarm has ended.
+    """
 
     cursor: int
     type: str
@@ -166,6 +179,9 @@ class Event:
     robot: str | None = None
     step: str | None = None
     attempt: str | None = None
+    cause: str | None = None
+    subject: str | None = None
+    active: bool | None = None
 
 
 class Team:
@@ -388,6 +404,7 @@ class Team:
             [Rule(**_known(rule, Rule)) for rule in answer.get("rules", [])],
             _metrics(answer["metrics"]) if "metrics" in answer else None,
             answer.get("rounds"),
+            [Alarm(**_known(alarm, Alarm)) for alarm in answer.get("alarms", [])],
         )
 
     def _ask(self, kind: str, **fields: object) -> Any:

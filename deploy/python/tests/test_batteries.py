@@ -65,6 +65,19 @@ class InClinic(InFolder):
 
 
 class Batteries(InClinic):
+    def test_every_client_hears_of_a_stranded_tug_and_of_its_rescue(self):
+        self.start({"tug1": ("ward", 100)}, {"cart1": "store"}, settings="")
+        self.team.observe("(= (charge tug1) 1)")
+        (alarm,) = eventually(lambda: self.team.status().alarms)
+        self.assertEqual((alarm.cause, alarm.subject), ("stranded", "tug1"))
+        for printed in (self.cli("status"), lamma("top", self.team.run_dir, "--once").stdout):
+            self.assertIn(f"alarm: {alarm.reason}", printed)
+        self.team.observe("(= (charge tug1) 100)")
+        eventually(lambda: not self.team.status().alarms)
+        events = [json.loads(line) for line in self.cli("events", "--format", "json").splitlines()]
+        self.assertEqual([(it["type"], it["subject"], it["active"]) for it in events], [("alarm", "tug1", True), ("alarm", "tug1", False)])
+        self.assertIn(alarm.reason, self.cli("events"))
+
     def test_a_rule_about_charge_raises_the_reserve(self):
         self.start({"tug1": ("park1", 100)}, {"cart1": "store"}, settings="")
         self.team.add_rule("Every tug's charge must stay above 20")

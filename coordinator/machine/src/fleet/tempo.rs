@@ -83,6 +83,8 @@ pub struct Tempo {
     pub declared_rate: Option<f64>,
     /// The multiples of the usual time that each robot's latest steps took.
     ratios: BTreeMap<AgentId, VecDeque<f64>>,
+    /// The attempts that were overdue before this process started, each with since when.
+    pub overdue_before: BTreeMap<String, Tick>,
     /// A robot has become slower.
     pub has_news: bool,
 }
@@ -104,6 +106,7 @@ impl Tempo {
                 }
             }
         });
+        ended.retain(|(attempt, _)| !self.overdue_before.contains_key(&attempt.id));
         for (attempt, took_us) in &ended {
             self.ended(attempt, *took_us);
         }
@@ -115,7 +118,7 @@ impl Tempo {
             // A robot's first attempt is the one that runs, so a step is timed from the end of the one before.
             let new = || Running {
                 attempt: attempt.clone(),
-                since: now,
+                since: self.overdue_before.get(&attempt.id).copied().unwrap_or(now),
                 allowed_us: 0.0,
                 queued: 0.0,
                 held_since: None,
@@ -198,9 +201,9 @@ impl Tempo {
         let all = self.running.values().filter(|running| running.held_since.is_none());
         let all = all.map(move |running| (running, running.elapsed_us(now)));
         let delayed = all.filter(|(Running { attempt, .. }, elapsed)| {
-            *elapsed > GRACE_US
-                && *elapsed
-                    > GRACE_US + OVERDUE * self.pace(attempt.agent) * self.rate(attempt) * units(attempt)
+            let allowed = || OVERDUE * self.pace(attempt.agent) * self.rate(attempt) * units(attempt);
+            *elapsed > GRACE_US && *elapsed > GRACE_US + allowed()
+                || self.overdue_before.contains_key(&attempt.id)
         });
         delayed.collect()
     }

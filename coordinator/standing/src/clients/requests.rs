@@ -182,7 +182,8 @@ impl Clients {
         add_gauges(cx, dispatching.plan(), &agents, &mut robots);
         let metrics = id.is_none().then(|| self.meter.metrics(&cx.core, missions));
         let rounds = dispatching.why_rounds(&cx.core, missions).filter(|_| id.is_none());
-        Ok(Answer { missions: listed, robots, metrics, rounds, ..list_rules(&cx.core, missions) })
+        let alarms = cx.robots.alarms.clone();
+        Ok(Answer { missions: listed, robots, metrics, rounds, alarms, ..list_rules(&cx.core, missions) })
     }
 
     /// The language model has read an instruction.

@@ -112,7 +112,7 @@ fn robot_status(
     } else if robots.paused.contains(&agent) {
         (RobotState::Paused, None)
     } else if roster.off_duty.contains(&agent) {
-        (RobotState::OffDuty, robots.ranges.stranded.get(&agent).cloned())
+        (RobotState::OffDuty, robots.ranges.why_stranded(agent).map(String::from))
     } else if let Some(why) = roster.unavailable.get(&agent) {
         (RobotState::OffDuty, Some(format!("its executor is not available: {why}")))
     } else if let Some(mission) = roster.halted.get(&agent).and_then(|_| missions.keeping(agent)) {
@@ -123,8 +123,8 @@ fn robot_status(
         (RobotState::Resting, Some(why.into()))
     } else if step.is_some() {
         (RobotState::Busy, chore_of(missions, agent))
-    } else if let Some(why) = robots.ranges.stranded.get(&agent) {
-        (RobotState::Stranded, Some(why.clone()))
+    } else if let Some(why) = robots.ranges.why_stranded(agent) {
+        (RobotState::Stranded, Some(why.into()))
     } else if let Some(waiting) = waiting_state(&Name::new(&name), &load, held_up) {
         waiting
     } else {
@@ -135,8 +135,8 @@ fn robot_status(
             .map(|setback| format!("no plan was found for its idle job: {}", setback.why));
         (RobotState::Idle, chore_of(missions, agent).or(setback))
     };
-    let overdue_since =
-        attempt.and_then(|attempt| cx.unavailable.since(&Outage::Hung(ground_act(&attempt.act))));
+    let hung = attempt.filter(|attempt| cx.unavailable.lists(&Outage::Hung(ground_act(&attempt.act))));
+    let overdue_since = hung.and_then(|attempt| robots.overdue.get(&attempt.id).copied());
     let (hold, of_hold) = hold_status(&cx.core, &cx.robots, agent).unzip();
     RobotStatus {
         name,

@@ -107,7 +107,7 @@ impl Dispatching {
     }
 
     /// The survey, unless the map, the robots or the rules have changed.
-    fn current_survey(&self, core: &ServiceView) -> Option<Arc<Survey>> {
+    pub(super) fn current_survey(&self, core: &ServiceView) -> Option<Arc<Survey>> {
         let plan = self.plan.as_ref().filter(|plan| !plan.is_outdated)?;
         let members = &core.team().members;
         let available = core.roster().available().into_iter().map(|member| (member, &members[member].name));

@@ -8,6 +8,7 @@
 //! PDDL, and a *whole plan* is a planner's plan for one mission, travel included. A *disturbance* is a change of the
 //! world outside the plan, such as an observation.
 
+mod batteries;
 mod deferral;
 mod endings;
 mod enquiries;
@@ -41,6 +42,7 @@ use super::outbox::Outbox;
 use super::pacing::Pacing;
 use super::progress::Progress;
 use super::unavailable::{Closures, Unavailable};
+use batteries::BatteryWatch;
 use enquiries::Enquiries;
 use goal_record::GoalRecord;
 use invariants::Invariants;
@@ -74,6 +76,7 @@ pub(super) struct Dispatching {
     invariants: Invariants,
     goal_record: GoalRecord,
     pub set_downs: SetDowns,
+    batteries: BatteryWatch,
     /// The missions that nothing holds back, the most urgent first.
     eligible: Vec<Key>,
     /// A mission may lack jobs, or the survey may be out of date.
@@ -124,10 +127,20 @@ impl Dispatching {
     pub fn is_wanted(&self, core: &ServiceView, missions: &Missions) -> bool {
         let awaits_charger =
             |it: &Mission| culprits(it).iter().any(|outage| matches!(outage, Outage::Charger(_)));
+        let has_recharges =
+            self.batteries.is_due || self.plan.as_ref().is_some_and(RollingPlan::has_recharges);
         let has_work = missions.open().any(|it| it.is_active() || awaits_charger(it))
             || self.set_downs.is_due(core, missions)
-            || self.plan.as_ref().is_some_and(RollingPlan::has_recharges);
-        has_work && !core.roster().available().is_empty() && self.why_rounds(core, missions).is_none()
+            || has_recharges;
+        // A team whose missions need rounds still has the dispatcher see to its batteries between them.
+        let only_recharges = || {
+            has_recharges
+                && !missions.open().any(Mission::is_active)
+                && self.enquiries.refusal(core).is_none()
+        };
+        has_work
+            && !core.roster().available().is_empty()
+            && (self.why_rounds(core, missions).is_none() || only_recharges())
     }
 
     /// What keeps the dispatcher from the missions that are active now.
@@ -248,6 +261,9 @@ impl Dispatching {
             self.hand_out_steps(cx, missions, &committed);
             for key in self.plan.iter_mut().flat_map(|plan| std::mem::take(&mut plan.interrupted)) {
                 missions.edit(key, |mission| mission.has_set_down = true);
+            }
+            if self.follow_batteries(&cx.core, &mut cx.robots) {
+                cx.list_outages(missions);
             }
         }
         self.end_spent_missions(cx, missions);

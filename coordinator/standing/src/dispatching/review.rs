@@ -85,7 +85,7 @@ impl Dispatching {
                         await_chargers(cx, missions, self.plan(), key);
                     }
                 }
-                (Outlook::CutOff(outage @ Outage::Busy(_)), _) => {
+                (Outlook::CutOff(outage @ (Outage::Busy(_) | Outage::Robot(_))), _) => {
                     self.renew_bids(key);
                     obstruct(cx, missions, key, vec![outage]);
                 }

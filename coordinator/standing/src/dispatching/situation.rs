@@ -86,6 +86,7 @@ fn availability(cx: &Context, missions: &Missions, plan: &RollingPlan) -> Vec<Av
         let agent = AgentId(member as u16);
         all[member].duty = if cx.robots.leaving.contains(&agent) { Duty::Leaving } else { Duty::Working };
         all[member].pace = tempo.pace(agent);
+        all[member].ceiling = cx.robots.ceilings.of(agent, now);
     }
     for channel in cx.core.roster().available_channels() {
         all[channel].duty = Duty::Working;

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use lamma_machine::machine::service::ServiceView;
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::WorldState;
 use lamma_protocol::AgentId;
 use lamma_rolling::Outage;
@@ -16,6 +17,7 @@ use crate::epochs::Cause;
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Mission, Missions, Phase, Reason};
 use crate::robots::Robots;
+use crate::vocabulary::Vocabulary;
 
 #[derive(Clone, Debug, PartialEq)]
 struct Snapshot {
@@ -31,7 +33,7 @@ struct Snapshot {
 pub(crate) struct Circumstances {
     snapshot: Option<Snapshot>,
     generation: u64,
-    /// The world state at the last change, while a charger is out of order.
+    /// The world state at the last change, while a charger is out of order or a mission has no plan in a world with batteries.
     state: Option<WorldState>,
 }
 
@@ -39,6 +41,7 @@ impl Circumstances {
     pub fn watch(
         &mut self,
         core: &ServiceView,
+        vocabulary: &Vocabulary,
         robots: &Robots,
         missions: &mut Missions,
         generation: &mut u64,
@@ -63,11 +66,21 @@ impl Circumstances {
                 .snapshot
                 .take()
                 .is_some_and(|it| Snapshot { disturbances: present.disturbances, ..it } == present);
-        let is_needed = !robots.chargers.is_empty();
+        let lacks_plan = |it: &Mission| {
+            it.phase().is_halted() || it.is_being_planned() || matches!(it.phase(), Phase::Checking(_))
+        };
+        let is_needed = !robots.chargers.is_empty()
+            || !vocabulary.structure.consumables.is_empty() && missions.submitted().any(lacks_plan);
         let state = is_needed.then(|| core.view().world_state(core.team())).flatten();
         let is_world_as_before = is_only_disturbed && state.is_some() && state == self.state;
+        let states = self.state.as_ref().zip(state.as_ref()).filter(|_| is_only_disturbed);
+        let is_only_drained = states.is_some_and(|(before, now)| has_only_drained(vocabulary, before, now));
         self.state = state;
         self.snapshot = Some(present);
+        // Robots that stand report less charge all the time, and that gives no mission a plan.
+        if is_only_drained {
+            return commands;
+        }
         *generation += 1;
         self.generation = *generation;
         if has_other_team {
@@ -81,6 +94,17 @@ impl Circumstances {
         commands.append(tell_missions(core, missions, is_world_as_before));
         commands
     }
+}
+
+/// Whether some batteries hold less in the second state, and nothing else differs.
+fn has_only_drained(vocabulary: &Vocabulary, before: &WorldState, now: &WorldState) -> bool {
+    let mut changed =
+        now.values.iter().filter(|(term, value)| before.values.get(term) != Some(value)).peekable();
+    let has_fallen = |(term, value): (&GroundAtom, &f64)| {
+        let sign = vocabulary.structure.consumables.sign(&term.predicate);
+        sign.zip(before.values.get(term)).is_some_and(|(sign, old)| sign * (value - old) < 0.0)
+    };
+    changed.peek().is_some() && changed.all(has_fallen) && before.facts == now.facts
 }
 
 fn awaits_chargers(mission: &Mission) -> bool {
@@ -118,10 +142,16 @@ mod tests {
     #[test]
     fn any_change_begins_a_generation_but_only_other_robots_need_an_epoch() {
         let (mut core, _) = yard(&[]);
+        let vocabulary = Vocabulary::of(&core.team().domain);
         let (mut circumstances, mut generation) = (Circumstances::default(), 0);
         let mut watch = |core: &ServiceView| {
-            let commands =
-                circumstances.watch(core, &Robots::default(), &mut Missions::default(), &mut generation);
+            let commands = circumstances.watch(
+                core,
+                &vocabulary,
+                &Robots::default(),
+                &mut Missions::default(),
+                &mut generation,
+            );
             (generation, commands.requests_epoch(Cause::Team))
         };
         assert_eq!([watch(&core), watch(&core)], [(1, false); 2]);

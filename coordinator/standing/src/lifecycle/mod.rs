@@ -5,6 +5,7 @@ pub(super) mod circumstances;
 pub(super) mod endings;
 pub(super) mod extent;
 pub(super) mod followers;
+mod full_batteries;
 pub(super) mod goals;
 pub(super) mod loads;
 pub(super) mod outages;

@@ -37,6 +37,7 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
     }
     cx.list_outages(missions);
     tell_of_overdue_steps(&cx.core, &mut cx.robots, missions);
+    cx.robots.follow_alarms(&cx.core).into_iter().for_each(|event| missions.events.push(event));
     for key in missions.keys(|it| !culprits(it).iter().all(|outage| cx.unavailable.lists(outage))) {
         missions.apply(key, Event::Released);
     }
@@ -61,10 +62,12 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
 }
 
 fn tell_of_overdue_steps(core: &ServiceView, robots: &mut Robots, missions: &mut Missions) {
-    robots.overdue.retain(|id| core.view().status().attempts.iter().any(|attempt| attempt.id == *id));
-    for attempt in
-        core.tempo().overdue(core.now()).filter(|attempt| robots.overdue.insert(attempt.id.clone()))
-    {
+    robots.overdue.retain(|id, _| core.view().status().attempts.iter().any(|attempt| attempt.id == *id));
+    for attempt in core.tempo().overdue(core.now()) {
+        if robots.overdue.contains_key(&attempt.id) {
+            continue;
+        }
+        robots.overdue.insert(attempt.id.clone(), core.now());
         let (robot, step) = (core.name_of(attempt.agent), core.team().describe(&attempt.act));
         missions.events.push(EventKind::Overdue { robot, step, attempt: attempt.id.clone() });
     }

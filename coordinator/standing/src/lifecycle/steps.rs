@@ -20,6 +20,7 @@ use lamma_rolling::{FailingStep, Outage, RollingPlan};
 
 use super::endings::fail;
 use super::followers::bind_followers;
+use super::full_batteries::{full_level, give_up_on_charge};
 use super::stays::note_worker;
 use super::tidying::book;
 use super::verdicts::obstruct;
@@ -47,6 +48,9 @@ pub(crate) fn follow(
         cx.robots.errors.succeeded(agent, &act);
         if !cx.robots.chargers.is_empty() {
             cx.robots.chargers.succeeded(&ground_act(&act));
+        }
+        if plan.is_some_and(|plan| plan.is_refill(&Name::new(&act.action))) {
+            cx.robots.ranges.set(agent, None);
         }
         note_success(&mut cx.core, &cx.unavailable, &mut cx.streaks, &act);
     }
@@ -225,19 +229,34 @@ fn follow_failures(cx: &mut Context, missions: &mut Missions, plan: Option<&Roll
         if !cx.robots.failures.is_new(attempt.agent, &attempt.id) {
             continue;
         }
+        let mut owners = cx.progress.owners(attempt.epoch, attempt.agent, attempt.step);
+        owners.extend(missions.keys(|mission| mission.attempts.contains(&attempt.id)));
+        if let Some((plan, level)) =
+            plan.and_then(|plan| Some((plan, full_level(cx, plan, &attempt, &reason)?)))
+        {
+            cx.robots.ceilings.note(attempt.agent, level, cx.core.now());
+            cx.core.note_success(&attempt.act);
+            cx.core.forget_failures(|act| *act == attempt.act);
+            cx.core.forget_replans();
+            cx.epochs.request(&mut cx.core, Cause::Outcome);
+            give_up_on_charge(cx, missions, plan, attempt.agent, &owners);
+            // A planner knows nothing of the ceiling, and might ask for the same step for ever.
+            owners.retain(|key| missions.is(*key, |it| !it.is_withdrawing()));
+            charge(&cx.core, &cx.vocabulary, &mut cx.unavailable, missions, &owners, &attempt.act, &reason);
+            continue;
+        }
         if !attempt.stop {
             cx.robots.errors.failed(attempt.agent, &attempt.act, &reason);
         }
         let act = ground_act(&attempt.act);
         if !attempt.stop && cx.progress.is_dispatched() && plan.is_some_and(|plan| plan.is_charging(&act)) {
             cx.robots.chargers.failed(&act, cx.core.now());
+            cx.robots.ceilings.forget(attempt.agent);
             cx.core.forget_replans();
             cx.epochs.request(&mut cx.core, Cause::Outcome);
             cx.list_outages(missions);
             continue;
         }
-        let mut owners = cx.progress.owners(attempt.epoch, attempt.agent, attempt.step);
-        owners.extend(missions.keys(|mission| mission.attempts.contains(&attempt.id)));
         // Any robot may take a failing step that one mission is trying again, so the failure counts for that mission.
         // Otherwise a robot that takes the step to refill would fail at it without end.
         owners.extend(cx.unavailable.mission_trying(&act));

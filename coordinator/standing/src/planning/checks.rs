@@ -175,10 +175,7 @@ impl Checks {
     /// Takes the result of a robot's check: the reason why it is stranded, or `None`.
     pub fn range_checked(&mut self, robots: &mut Robots, stranded: Option<String>) {
         let Some(Subject::Robot(agent)) = self.running.take() else { return };
-        match stranded {
-            Some(why) => robots.ranges.stranded.insert(agent, why),
-            None => robots.ranges.stranded.remove(&agent),
-        };
+        robots.ranges.set(agent, stranded);
     }
 }
 

@@ -28,7 +28,7 @@ struct Health {
     is_asked_for: bool,
 }
 
-/// It is not journalled: a restart gives every charger another try.
+/// Only its dead chargers outlast a restart, which gives each of them another try.
 #[derive(Debug, Default)]
 pub(crate) struct Chargers(BTreeMap<FailingStep, Health>);
 
@@ -48,6 +48,17 @@ impl Chargers {
     pub fn keeps_failing(&mut self, step: &FailingStep) {
         let health = self.0.entry(FailingStep { actor: None, ..step.clone() }).or_default();
         health.failures = health.failures.max(DEAD_AFTER);
+    }
+
+    /// A charger was dead before a restart.
+    pub fn restore(&mut self, step: FailingStep) {
+        let health =
+            Health { failures: DEAD_AFTER, failed_at: Tick(0), is_dispatched: true, is_asked_for: true };
+        self.0.insert(step, health);
+    }
+
+    pub fn retain(&mut self, exists: impl Fn(&FailingStep) -> bool) {
+        self.0.retain(|step, _| exists(step));
     }
 
     pub fn succeeded(&mut self, act: &GroundAct) {

@@ -44,6 +44,15 @@ impl Errors {
         self.by_step.iter().find(|(own, _)| is_it(own)).map(|(_, error)| error.as_str())
     }
 
+    /// Says that a step keeps failing, with its last error.
+    pub fn words_for(&self, failing: &FailingStep) -> String {
+        let step = Act::new(&failing.action, failing.actor.iter().chain(&failing.args));
+        match self.of_step(failing) {
+            Some(error) => format!("{step} keeps failing (\"{error}\")"),
+            None => format!("{step} keeps failing"),
+        }
+    }
+
     pub fn of_robot(&self, agent: AgentId) -> Option<&(Act, String)> {
         self.by_robot.get(&agent)
     }

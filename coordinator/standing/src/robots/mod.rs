@@ -1,17 +1,21 @@
 //! What a standing team knows of its robots beyond the roster: who is leaving, paused, resting or stranded.
 
+mod alarms;
+mod ceilings;
 mod chargers;
 mod errors;
 mod failures;
 pub(super) mod range;
 mod ranges;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_machine::machine::service::Members;
-use lamma_protocol::AgentId;
+use lamma_protocol::{AgentId, Tick};
 
+use crate::api::Alarm;
 use crate::missions::{Mission, Missions};
+use ceilings::Ceilings;
 use chargers::Chargers;
 use errors::Errors;
 use failures::Failures;
@@ -28,10 +32,13 @@ pub(super) struct Robots {
     pub held: BTreeSet<AgentId>,
     pub failures: Failures,
     pub errors: Errors,
-    /// The overdue attempts that an event has told of.
-    pub overdue: BTreeSet<String>,
+    /// The overdue attempts that an event has told of, each with since when it is overdue.
+    pub overdue: BTreeMap<String, Tick>,
     pub ranges: Ranges,
     pub chargers: Chargers,
+    pub ceilings: Ceilings,
+    /// The active ones, oldest first.
+    pub alarms: Vec<Alarm>,
 }
 
 impl Robots {
@@ -39,6 +46,7 @@ impl Robots {
     pub fn pardon(&mut self, agent: AgentId) {
         self.leaving.remove(&agent);
         self.failures.pardon(agent);
+        self.ceilings.forget(agent);
     }
 
     /// The robots that get no steps: those that are paused, or stay for a mission.

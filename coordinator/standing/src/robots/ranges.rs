@@ -1,7 +1,8 @@
 //! Which of a standing team's robots are *stranded*, with too little charge or fuel to reach a place to refill that
 //! works, and whose range has to be checked for that.
 //!
-//! `chores::idle` notes the robots without work. `planning::checks` checks them, and stores the result here.
+//! `chores::idle` notes the robots without work. `planning::checks` checks them, and stores the result here. The
+//! dispatcher adds those that are *flat*: by its map they reach no charger at all, whether they have work or not.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,12 +26,54 @@ pub(crate) struct Ranges {
     moved: BTreeSet<AgentId>,
     /// Robots that have stayed in a new situation.
     pub unchecked: BTreeSet<AgentId>,
-    pub stranded: BTreeMap<AgentId, String>,
+    /// Those that a check has found stranded, and those that are flat, each with the reason.
+    stranded: BTreeMap<AgentId, String>,
+    flat: BTreeMap<AgentId, String>,
+    /// Those that have been seen to reach a charger since they were last stranded.
+    in_range: BTreeSet<AgentId>,
     /// What all ranges were last checked with: the refills that do not work, and the ids of the rules.
     limits: (BTreeSet<FailingStep>, Vec<String>),
 }
 
 impl Ranges {
+    /// The stranded robots, each with the reason.
+    pub fn stranded(&self) -> impl Iterator<Item = (AgentId, &str)> {
+        let flat = self.flat.iter().filter(|(agent, _)| !self.stranded.contains_key(agent));
+        self.stranded.iter().chain(flat).map(|(agent, why)| (*agent, why.as_str()))
+    }
+
+    pub fn why_stranded(&self, agent: AgentId) -> Option<&str> {
+        self.stranded.get(&agent).or(self.flat.get(&agent)).map(String::as_str)
+    }
+
+    pub fn is_in_range(&self, agent: AgentId) -> bool {
+        self.in_range.contains(&agent)
+    }
+
+    /// Takes the reason why a robot is stranded, or that it is not.
+    pub fn set(&mut self, agent: AgentId, stranded: Option<String>) {
+        if let Some(why) = stranded {
+            self.stranded.insert(agent, why);
+            self.in_range.remove(&agent);
+        } else {
+            self.stranded.remove(&agent);
+            self.in_range.insert(agent);
+        }
+    }
+
+    /// Takes the flat robots among those that the dispatcher `knows`. Says whether they are other ones than before.
+    pub fn set_flat(&mut self, flat: BTreeMap<AgentId, String>, knows: impl Fn(AgentId) -> bool) -> bool {
+        let before = std::mem::replace(&mut self.flat, flat);
+        for &agent in before.keys().filter(|&&agent| knows(agent)) {
+            if !self.flat.contains_key(&agent) {
+                self.set(agent, None);
+                self.situations.remove(&agent);
+            }
+        }
+        self.in_range.retain(|agent| !self.flat.contains_key(agent));
+        before.keys().ne(self.flat.keys())
+    }
+
     pub fn forget(&mut self, agent: AgentId) {
         self.situations.remove(&agent);
         self.moved.remove(&agent);

@@ -75,7 +75,8 @@ impl Sources<'_> {
         let is_robot = |agent: &AgentId| !channels.contains(agent);
         let off_duty = roster.off_duty.iter().chain(roster.unavailable.keys()).copied();
         outages.extend(off_duty.filter(is_robot).map(Outage::OffDuty));
-        let kept = roster.in_doubt.iter().chain(self.robots.ranges.stranded.keys()).copied();
+        let kept =
+            roster.in_doubt.iter().copied().chain(self.robots.ranges.stranded().map(|(agent, _)| agent));
         outages.extend(roster.lost().into_iter().chain(kept).filter(is_robot).map(Outage::Robot));
         outages
     }
@@ -119,13 +120,7 @@ impl Sources<'_> {
             Outage::InDoubt(act) => format!("{} is in doubt", step(act)),
             Outage::Held(act) => format!("{} is held", step(act)),
             Outage::Busy(act) => format!("{} has not ended", step(act)),
-            Outage::Failing(failing) | Outage::Charger(failing) => {
-                let step = Act::new(&failing.action, failing.actor.iter().chain(&failing.args));
-                match self.robots.errors.of_step(failing) {
-                    Some(error) => format!("{step} keeps failing (\"{error}\")"),
-                    None => format!("{step} keeps failing"),
-                }
-            }
+            Outage::Failing(step) | Outage::Charger(step) => self.robots.errors.words_for(step),
             Outage::Equipment => {
                 let first = AgentId(core.team().channels().next().unwrap_or_default() as u16);
                 match (roster.unavailable.get(&first), roster.lost_reason(first)) {
@@ -150,7 +145,10 @@ impl Sources<'_> {
                 None => format!("{} is paused", core.name_of(*agent)),
             },
             Outage::OffDuty(agent) => format!("{} is off duty", core.name_of(*agent)),
-            Outage::Robot(agent) => format!("{} takes no steps", core.name_of(*agent)),
+            Outage::Robot(agent) => match self.robots.ranges.why_stranded(*agent) {
+                Some(why) => format!("{} is stranded ({why})", core.name_of(*agent)),
+                None => format!("{} takes no steps", core.name_of(*agent)),
+            },
             Outage::Closed(literal) => {
                 let is_of =
                     |name: &Name, kind: &Name| core.interpreter().objects_of(kind).any(|it| it == name);

@@ -8,7 +8,7 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::standing::internal::fresh_rule_id;
 use lamma_team::standing::{
-    Answer, Client, ClientError, HoldState, Metrics, MissionStatus, Objective, Pause, Request, Resume,
+    Alarm, Answer, Client, ClientError, HoldState, Metrics, MissionStatus, Objective, Pause, Request, Resume,
     RobotState, RobotStatus, RuleStatus, RuleText, State, Submission, TeamDir, Times, fresh_id,
 };
 use lamma_team::text::plain;
@@ -298,6 +298,10 @@ pub(super) fn details_of(robot: &RobotStatus) -> Vec<String> {
     details.into_iter().flatten().map(|detail| plain(&detail)).collect()
 }
 
+pub(super) fn describe_alarm(alarm: &Alarm) -> String {
+    format!("alarm: {}", plain(&alarm.reason))
+}
+
 fn advice_if_overdue(robot: &RobotStatus) -> Option<String> {
     let (_, (step, attempt)) = robot.overdue_ms.zip(robot.step.as_ref().zip(robot.attempt.as_ref()))?;
     Some(plain(&format!(
@@ -332,6 +336,7 @@ fn print(answer: &Answer) {
         let details = Vec::from_iter(step.chain(details_of(robot)));
         say(format!("{:width$}  {:10}  {}", robot.name, robot.state, details.join("; ")).trim_end());
     }
+    answer.alarms.iter().map(describe_alarm).for_each(say);
     answer.robots.iter().filter_map(advice_if_overdue).for_each(say);
     if let Some(metrics) = answer.metrics.as_ref().filter(|_| !answer.missions.is_empty()) {
         say(format_args!("\n{}", describe_metrics(metrics)));

@@ -11,11 +11,11 @@ use lamma_report::look::reader::Reader;
 use lamma_report::look::team::{Member, State, Team};
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_team::standing::{Client, Request, RobotStatus, TeamDir};
+use lamma_team::standing::{Alarm, Answer, Client, Request, RobotState, RobotStatus, TeamDir};
 use lamma_team::text::plain;
 use rustix::termios::tcgetwinsize;
 
-use super::client::details_of;
+use super::client::{describe_alarm, details_of};
 use crate::cli::{Format, TopArgs};
 
 const HEAD: Style = Style::new().bold();
@@ -30,6 +30,8 @@ struct Shown<'a> {
     team: &'a Team,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     robots: &'a [RobotStatus],
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    alarms: &'a [Alarm],
 }
 
 /// Looks at the run until it is over, or once.
@@ -52,8 +54,7 @@ pub fn top(args: &TopArgs) -> Result<u8, Failure> {
             .as_mut()
             .filter(|_| !over)
             .and_then(|client| client.call(&Request::Status { id: None }).ok());
-        let robots = status.map(|status| status.robots).unwrap_or_default();
-        if !show(&team, &robots, args.format, &mut height) || over || args.once {
+        if !show(&team, &status.unwrap_or_default(), args.format, &mut height) || over || args.once {
             return Ok(exit::SUCCESS);
         }
         std::thread::sleep(Duration::from_secs_f64(args.every));
@@ -67,14 +68,15 @@ fn since(unix_us: u64) -> f64 {
 }
 
 /// Prints the run as it is, on a terminal over what was there; false if nobody reads.
-fn show(team: &Team, robots: &[RobotStatus], format: Format, height: &mut usize) -> bool {
+fn show(team: &Team, status: &Answer, format: Format, height: &mut usize) -> bool {
     let mut out = anstream::stdout();
     if format == Format::Json {
-        let json = serde_json::to_string(&Shown { team, robots }).unwrap_or_default();
+        let json = serde_json::to_string(&Shown { team, robots: &status.robots, alarms: &status.alarms })
+            .unwrap_or_default();
         return writeln!(out, "{json}").is_ok();
     }
     let size = std::io::stdout().is_terminal().then(|| tcgetwinsize(rustix::stdio::stdout()).ok()).flatten();
-    let mut lines = table(team, robots, size.map_or(usize::MAX, |size| usize::from(size.ws_col).max(40)));
+    let mut lines = table(team, status, size.map_or(usize::MAX, |size| usize::from(size.ws_col).max(40)));
     let Some(size) = size else {
         lines.push(String::new());
         return writeln!(out, "{}", lines.join("\n")).is_ok();
@@ -95,7 +97,7 @@ fn show(team: &Team, robots: &[RobotStatus], format: Format, height: &mut usize)
 }
 
 /// The table, its lines cut to the width.
-fn table(team: &Team, robots: &[RobotStatus], width: usize) -> Vec<String> {
+fn table(team: &Team, status: &Answer, width: usize) -> Vec<String> {
     let cut = |text: &str, width: usize| -> String {
         if text.chars().count() <= width {
             text.into()
@@ -111,20 +113,22 @@ fn table(team: &Team, robots: &[RobotStatus], width: usize) -> Vec<String> {
         "{:names$}  {:8}  {:>7}  {:>5}  {:>8}  {:>8}  {:>8}  {}",
         "ROBOT", "STATE", "STEP", "CPU", "MEMORY", "MESSAGES", "RESTARTS", "DOING OR WAITING FOR"
     );
-    let mut lines = vec![
-        format!("{HEAD}{}{HEAD:#}", cut(&head, width)),
-        cut(&team.task, width),
-        format!("{DIM}{}{DIM:#}", cut(&columns, width)),
-    ];
+    let mut lines = vec![format!("{HEAD}{}{HEAD:#}", cut(&head, width)), cut(&team.task, width)];
+    lines.extend(status.alarms.iter().map(|it| format!("{BAD}{}{BAD:#}", cut(&describe_alarm(it), width))));
+    lines.push(format!("{DIM}{}{DIM:#}", cut(&columns, width)));
     let mut seen = Vec::new();
-    let statuses = BTreeMap::from_iter(robots.iter().map(|robot| (&robot.name, robot)));
+    let statuses = BTreeMap::from_iter(status.robots.iter().map(|robot| (&robot.name, robot)));
     for member in &team.members {
         // Robots that share a process share what it uses.
         let shared = member.pid.is_some() && seen.contains(&member.pid);
         seen.push(member.pid);
-        let details = statuses.get(&member.name).map(|robot| details_of(robot)).unwrap_or_default();
-        let text = cut(&row(member, details, names, shared), width);
+        let robot = statuses.get(&member.name);
+        let is_stranded = robot.is_some_and(|robot| robot.state == RobotState::Stranded);
+        let state = if is_stranded { "stranded" } else { member.state.name() };
+        let details = robot.map(|robot| details_of(robot)).unwrap_or_default();
+        let text = cut(&row(member, state, details, names, shared), width);
         let style = match member.state {
+            _ if is_stranded => BAD,
             State::Acting | State::Planning => BUSY,
             State::Lost => BAD,
             _ => Style::new(),
@@ -135,7 +139,7 @@ fn table(team: &Team, robots: &[RobotStatus], width: usize) -> Vec<String> {
     lines
 }
 
-fn row(member: &Member, mut details: Vec<String>, names: usize, shared: bool) -> String {
+fn row(member: &Member, state: &str, mut details: Vec<String>, names: usize, shared: bool) -> String {
     details.splice(..0, (!member.what.is_empty()).then(|| plain(&member.what)));
     let step = if member.steps > 0 { format!("{}/{}", member.step, member.steps) } else { "-".into() };
     let used =
@@ -145,7 +149,7 @@ fn row(member: &Member, mut details: Vec<String>, names: usize, shared: bool) ->
     format!(
         "{:names$}  {:8}  {step:>7}  {cpu:>5}  {memory:>8}  {:>8}  {:>8}  {}",
         member.name,
-        member.state.name(),
+        state,
         member.messages,
         member.restarts,
         details.join("; ")

@@ -34,8 +34,9 @@ pub use coordinator::coordinate;
 pub use coordinator::coordinate_typed;
 pub use folder::TeamDir;
 pub use lamma_coordinator::standing::{
-    Answer, Event, EventKind, HoldState, Metrics, MissionStatus, Objective, Pause, Rejection, Request,
-    Resume, RobotState, RobotStatus, RuleStatus, RuleText, Shares, State, Stay, Submission, Times,
+    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, Metrics, MissionStatus, Objective, Pause,
+    Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, Shares, State, Stay,
+    Submission, Times,
 };
 pub use supervisor::{start, supervise};
 pub use wire::fresh_id;

@@ -5,6 +5,7 @@
 
 mod achievements;
 mod batteries;
+mod charging;
 mod continuity;
 mod corridors;
 mod deferring;

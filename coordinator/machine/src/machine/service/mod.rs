@@ -256,6 +256,11 @@ impl Service {
         self.state.core.fleet.tempo.declared_rate = unit.map(|unit| (unit.as_secs_f64() * 1e6).max(1.0));
     }
 
+    /// Names the attempts that were overdue before a restart, each with since when.
+    pub fn restore_overdue(&mut self, attempts: std::collections::BTreeMap<String, Tick>) {
+        self.state.core.fleet.tempo.overdue_before = attempts;
+    }
+
     pub fn set_resting(&mut self, resting: BTreeSet<AgentId>) {
         self.state.core.fleet.roster.resting = resting;
     }
