@@ -14,6 +14,7 @@ class Logging extends vda.AgvController {
     this.statuses ??= new Map();
     if (changes.agvPosition) log({ x: changes.agvPosition.x, y: changes.agvPosition.y, map: changes.agvPosition.mapId });
     if (changes.lastNodeId) log({ node: changes.lastNodeId });
+    if (settings.adapter?.standbyDrain && changes.batteryState) log({ charge: changes.batteryState.batteryCharge });
     for (const { actionId, actionType, actionStatus } of changes.actionStates ?? []) {
       if (actionType !== "stateRequest" && this.statuses.get(actionId) !== actionStatus) {
         this.statuses.set(actionId, actionStatus);
@@ -66,5 +67,5 @@ class Braking extends vda.VirtualAgvAdapter {
   }
 }
 
-const plain = settings.changes_maps ? Departing : vda.VirtualAgvAdapter;
+const plain = settings.changes_maps ? Departing : settings.adapter?.standbyDrain ? Obliging : vda.VirtualAgvAdapter;
 start(settings, Logging, settings.acceleration ? Braking : settings.loaded ? Loaded : plain);

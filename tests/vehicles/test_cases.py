@@ -1,5 +1,6 @@
 """`--executor vda5050:…` on a small world: the version 3.0, vehicles that are not as expected, mistakes, and TLS."""
 
+import itertools
 import json
 import re
 import shlex
@@ -135,6 +136,25 @@ class Teams(Case):
         team, c1 = self.charging_by_the_idle_rule()
         self.assertEqual(team.submit(goal="(stands c1 north)").wait(120).state, "done")
         self.assertEqual(c1.did[:4], ["startCharging", "stopCharging", "siding1-Gate 1", "Main lane"])
+
+    def test_vehicles_outlast_an_idle_period_of_several_battery_lives(self):
+        rig = self.rig()
+        # A battery lasts for 12 s of standing, and charges in 1 s.
+        adapter = {"standbyDrain": 1_000, "fullBatteryChargeTime": 1 / 120}
+        rig.start_vehicles(fleet.vehicles_of(rig.world), time_lapse=30, adapter=adapter)
+        team = rig.up()
+        self.assertEqual(team.submit(goal="(stands c1 north)").wait(120).state, "done")
+
+        def charges(serial):
+            return [entry["charge"] for entry in rig.log(serial) if "charge" in entry]
+
+        def used(serial):
+            return sum(max(0, before - after) for before, after in itertools.pairwise(charges(serial)))
+
+        serials = ("c1", "0042")
+        eventually("two battery lives", lambda: all(used(serial) > 200 or min(charges(serial)) == 0 for serial in serials))
+        self.assertGreater(min(min(charges(serial)) for serial in serials), 0)
+        self.assertEqual(team.submit(goal="(lies crate1 south)").wait(120).state, "done")
 
     def test_a_vehicle_that_cannot_stop_charging_gets_its_orders(self):
         rig = self.rig()

@@ -3,7 +3,11 @@
 "use strict";
 const vda = require("vda-5050-lib");
 
-// The library's vehicle takes only its own few actions and parameters, and stays on one map. This one fits any layout.
+// The percentage of its battery that a vehicle uses in an hour of standing, unless the option `standbyDrain` says otherwise.
+const STANDBY_DRAIN = 2;
+
+// The library's vehicle takes only its own few actions and parameters, stays on one map, and stands for free. This one fits
+// any layout.
 class Obliging extends vda.VirtualAgvAdapter {
   // It would list its loads only from its first pick on.
   attach(context) {
@@ -22,6 +26,16 @@ class Obliging extends vda.VirtualAgvAdapter {
   traverseEdge(context) {
     this.vehicleState.position.mapId = context.endNode.nodePosition.mapId;
     super.traverseEdge(context);
+  }
+
+  _advanceBatteryCharge(tick, tickInterval, seconds) {
+    super._advanceBatteryCharge(tick, tickInterval, seconds);
+    const { batteryState, isDriving } = this._vehicleState;
+    if (isDriving || batteryState.charging) return;
+    const before = batteryState.batteryCharge;
+    batteryState.batteryCharge = Math.max(0, before - (this.options.standbyDrain ?? STANDBY_DRAIN) * seconds / 3600);
+    // It reports each full percent at once.
+    this.controller.updateBatteryState(batteryState, Math.ceil(before) > Math.ceil(batteryState.batteryCharge));
   }
 }
 
