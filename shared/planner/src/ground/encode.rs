@@ -150,6 +150,7 @@ impl Encoder<'_> {
         let conditions = ground.operators.iter().map(|o| o.precondition);
         let conditions = conditions
             .chain(ground.conditional.iter().map(|e| e.condition))
+            .chain(ground.numbers.effects.iter().map(|e| e.condition))
             .chain(ground.rules.iter().map(|r| r.body))
             .chain([ground.goal]);
         for stretch in conditions {

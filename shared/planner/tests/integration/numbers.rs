@@ -174,3 +174,13 @@ fn the_proof_after_a_search_needs_time_left() {
     assert_eq!(within(None), Outcome::Unsolvable(Unsolvable::OnAPart));
     assert!(matches!(within(Some(std::time::Duration::ZERO)), Outcome::GaveUp(_)));
 }
+
+#[test]
+fn an_effect_on_a_number_may_depend_on_the_absence_of_one_of_several_exclusive_facts() {
+    let domain = "(:requirements :adl :numeric-fluents) (:constants a b c) (:predicates (at ?p) (lane ?a ?b)) (:functions (charge))
+        (:action go :parameters (?a ?b) :precondition (and (at ?a) (lane ?a ?b))
+          :effect (and (not (at ?a)) (at ?b) (when (not (at a)) (decrease (charge) 5))))";
+    let problem =
+        "(:init (at a) (lane a b) (lane b c) (lane c a) (= (charge) 6)) (:goal (and (at c) (> (charge) 0)))";
+    assert_eq!(cheapest(domain, problem).acts.len(), 2);
+}
