@@ -217,6 +217,23 @@ fn a_robot_without_work_recharges_while_it_can_still_make_way() {
 }
 
 #[test]
+fn a_robot_keeps_to_its_charger_when_a_detour_brings_it_nearer_to_another() {
+    let end_after_a_start_at = |start: Place| {
+        let reserves = (0..12).map(|place| f64::from(place.min(11 - place))).collect();
+        let battery = Battery { chargers: vec![Some(0), Some(11)], reserves, range: 80.0, duration: 3.0 };
+        let mut simulation = Simulation::new(grid_with(&["............"], Some(battery)), &[start]);
+        (simulation.site.full_charge, simulation.site.robots[0].charge, simulation.horizon) = (80.0, 12.0, 1);
+        simulation.tick();
+        simulation.open_epoch();
+        simulation.site.robots[0].place = 7;
+        simulation.dispatcher.locate(&[Some(7)]);
+        simulation.run_until(1e3);
+        simulation.site.robots[0].place
+    };
+    assert_eq!([5, 8].map(end_after_a_start_at), [0, 11]);
+}
+
+#[test]
 fn a_job_that_is_longer_than_a_battery_gets_a_recharge_on_the_way() {
     let reserves = Vec::from_iter((0..12_u32).map(|place| f64::from(place.abs_diff(6))));
     let battery = Battery { chargers: vec![Some(6)], reserves, range: 14.0, duration: 3.0 };

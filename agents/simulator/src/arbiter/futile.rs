@@ -11,6 +11,9 @@ use super::Arbiter;
 use crate::observation::Observation;
 use crate::open_step::OpenStep;
 
+/// A smaller share of a planned gain is a remainder of rounding.
+const ROUNDING: f64 = 1e-9;
+
 /// Whether an observation may undo a step. Most reports confirm it, and are not worth a copy of the state.
 fn may_undo(open: &OpenStep, observation: &Observation, undo: &Observation) -> bool {
     let is_contradicted = |(target, how): &(Target, Use)| match (target, how) {
@@ -53,6 +56,18 @@ impl Arbiter {
         }
         let (mut before, mut planned) = (self.state.clone(), self.state.clone());
         undo.apply(&mut before);
+        // Continuous effects have been applied for a part of its time.
+        let done = (open.begun.reached - open.begun.start).units() / open.duration();
+        let running = [(&open.action, open.duration())];
+        let flow = open
+            .action
+            .is_continuous()
+            .then(|| self.timed.advance(&mut self.state.clone(), &running, open.duration()));
+        for (term, value) in flow.and_then(Result::ok).unwrap_or_default().values {
+            let whole = value - self.state.values.get(&term)?;
+            *before.values.get_mut(&term)? -= done * whole;
+            *planned.values.get_mut(&term)? += (1.0 - done) * whole;
+        }
         self.timed.force(&mut planned, &open.action, open.last_moment(), open.duration()).ok()?;
         self.variables().complete(&mut observation, &planned.facts).ok()?;
         let mut real: WorldState = planned.clone();
@@ -71,7 +86,7 @@ impl Arbiter {
             is_own,
         );
         let has_gained = |term: &&GroundAtom| {
-            gain(&real, term).zip(gain(&planned, term)).is_some_and(|(a, b)| a * b > 0.0)
+            gain(&real, term).zip(gain(&planned, term)).is_some_and(|(a, b)| a / b > ROUNDING)
         };
         Some(!numbers.is_empty() && !numbers.iter().any(has_gained))
     }

@@ -25,11 +25,16 @@ impl RollingPlan {
         }
     }
 
+    /// Whether an action only prepares a refill, or undoes that.
+    pub fn is_docking(&self, action: &Name) -> bool {
+        self.site.map().roles.docking.actions.contains(action)
+    }
+
     /// Whether a step recharges a moving robot at a place of the map, or docks it there.
     pub fn is_charging(&self, act: &GroundAct) -> bool {
         let step = FailingStep::by_anyone(act);
         // A docking step that names only its robot says nothing about a charger.
-        let docks = self.site.map().roles.docking.actions.contains(&act.action) && !step.args.is_empty();
+        let docks = self.is_docking(&act.action) && !step.args.is_empty();
         (self.is_refill(&act.action) || docks)
             && self.has_map()
             && !self.site.chargers_where(|it| step.is(it)).is_empty()

@@ -1,7 +1,7 @@
 //! A refill that adds nothing to a nearly full battery. Neither the charger nor the robot has failed, but a mission that asks
 //! for more charge cannot be done.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
@@ -14,6 +14,7 @@ use lamma_rolling::RollingPlan;
 use super::endings::fail;
 use crate::context::Context;
 use crate::missions::{Key, Mission, Missions};
+use crate::progress::PlannedStep;
 
 /// The level of the robot's battery, if a failed attempt is such a refill.
 pub(super) fn full_level(cx: &Context, plan: &RollingPlan, attempt: &Attempt, reason: &str) -> Option<f64> {
@@ -21,6 +22,34 @@ pub(super) fn full_level(cx: &Context, plan: &RollingPlan, attempt: &Attempt, re
     let state = is_refill.then(|| cx.core.world_state())??;
     let ceiling = cx.robots.ceilings.of(attempt.agent, cx.now());
     plan.full_level(attempt.agent.index(), &state, ceiling, reason.ends_with(FUTILE))
+}
+
+/// Takes note of the steps that have ended, each with its missions. A robot that uses charge while it stands gains a little by
+/// every refill. Its battery is full all the same if two recharges in a row lead no higher.
+pub(super) fn follow_refills(
+    cx: &mut Context,
+    missions: &mut Missions,
+    plan: &RollingPlan,
+    ended: &[(AgentId, PlannedStep)],
+) {
+    let is_refill = |step: &PlannedStep| plan.is_refill(&Name::new(&step.act.action));
+    let mut refilled = BTreeMap::new();
+    for (agent, step) in ended {
+        if is_refill(step) {
+            refilled.insert(*agent, &step.owners);
+        } else if !plan.is_docking(&Name::new(&step.act.action)) {
+            refilled.remove(agent);
+            cx.robots.ceilings.reached.remove(agent);
+        }
+    }
+    refilled.retain(|agent, owners| !owners.is_empty() && !cx.progress.rest(*agent).iter().any(is_refill));
+    let Some(state) = refilled.first_key_value().and_then(|_| cx.core.world_state()) else { return };
+    for (agent, owners) in refilled {
+        let Some(level) = plan.full_level(agent.index(), &state, None, false) else { continue };
+        if cx.robots.ceilings.reached.insert(agent, level).is_some_and(|before| level <= before) {
+            give_up_on_charge(cx, missions, plan, agent, owners);
+        }
+    }
 }
 
 /// Fails those of some missions whose goals ask for more charge than the robot has.

@@ -20,7 +20,7 @@ use lamma_rolling::{FailingStep, Outage, RollingPlan};
 
 use super::endings::fail;
 use super::followers::bind_followers;
-use super::full_batteries::{full_level, give_up_on_charge};
+use super::full_batteries::{follow_refills, full_level, give_up_on_charge};
 use super::stays::note_worker;
 use super::tidying::book;
 use super::verdicts::obstruct;
@@ -42,7 +42,11 @@ pub(crate) fn follow(
     outbox: &mut Outbox,
     plan: Option<&RollingPlan>,
 ) {
-    for (agent, act) in follow_ended_steps(&cx.core, &mut cx.progress, missions, outbox) {
+    let ended = follow_ended_steps(&cx.core, &mut cx.progress, missions, outbox);
+    if let Some(plan) = plan {
+        follow_refills(cx, missions, plan, &ended);
+    }
+    for (agent, PlannedStep { act, .. }) in ended {
         cx.progress.steps_ended += 1;
         cx.robots.failures.succeeded(agent, &act);
         cx.robots.errors.succeeded(agent, &act);
@@ -67,7 +71,7 @@ fn follow_ended_steps(
     progress: &mut Progress,
     missions: &mut Missions,
     outbox: &mut Outbox,
-) -> Vec<(AgentId, Act)> {
+) -> Vec<(AgentId, PlannedStep)> {
     let mut ended = Vec::new();
     let epoch = progress.epoch();
     for agent in progress.members() {
@@ -89,7 +93,7 @@ fn follow_ended_steps(
             credit(core, progress, missions, &step, agent);
             bind_followers(core, missions, &step);
             book(core, missions, (&step.act, step.owners.iter().copied()), Ledger::note_done);
-            ended.push((agent, step.act));
+            ended.push((agent, step));
         }
         for index in before.map_or(0, |before| before + 1)..=done {
             let step = progress.nth(agent, index).and_then(|step| {

@@ -8,21 +8,26 @@ use lamma_protocol::{AgentId, Tick};
 /// For so long a robot is not sent to recharge beyond its ceiling. The cause may pass, as a hot pack cools down.
 const MEMORY_MS: u64 = 3_600_000;
 
-/// Each level with when it was found. It is not journalled: a restart costs each such robot one more try.
+/// It is not journalled: a restart costs each such robot one more try.
 #[derive(Debug, Default)]
-pub(crate) struct Ceilings(BTreeMap<AgentId, (f64, Tick)>);
+pub(crate) struct Ceilings {
+    /// Each level with when it was found.
+    found: BTreeMap<AgentId, (f64, Tick)>,
+    /// The level that each robot's last recharge has led to, until it does something else.
+    pub reached: BTreeMap<AgentId, f64>,
+}
 
 impl Ceilings {
     pub fn note(&mut self, agent: AgentId, level: f64, now: Tick) {
-        self.0.insert(agent, (level, now));
+        self.found.insert(agent, (level, now));
     }
 
     pub fn forget(&mut self, agent: AgentId) {
-        self.0.remove(&agent);
+        self.found.remove(&agent);
     }
 
     pub fn of(&self, agent: AgentId, now: Tick) -> Option<f64> {
-        self.0.get(&agent).filter(|(_, since)| now < since.after_ms(MEMORY_MS)).map(|(level, _)| *level)
+        self.found.get(&agent).filter(|(_, since)| now < since.after_ms(MEMORY_MS)).map(|(level, _)| *level)
     }
 }
 

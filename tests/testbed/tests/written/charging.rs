@@ -157,6 +157,17 @@ fn a_battery_that_stops_short_of_full_condemns_no_charger() {
 }
 
 #[test]
+fn a_mission_for_a_full_battery_ends_although_each_recharge_makes_up_for_some_drain() {
+    let mut team = floor(&DOCKING, &["west"], &[("p2", 50)]);
+    team.set_observer(|step, _| {
+        vec![format!("(= (battery r1) {})", if step.has("recharge") { 97 } else { 96 })]
+    });
+    team.submit("fill", "Recharge r1");
+    team.until(|team| team.is("fill", State::Failed));
+    assert!(team.reason("fill").contains("takes no more charge") && team.taken("recharge").len() == 2);
+}
+
+#[test]
 fn a_mission_waits_behind_a_stranded_robot_and_an_alarm_tells_of_it() {
     let mut team = floor(&[], &["west"], &[("p1", 100), ("bay", 100)]);
     team.set_observer(|step, state| {

@@ -208,6 +208,11 @@ impl Shift {
             self.ask_for_full_battery()?;
         }
         if has_night {
+            if site.fault == Fault::AllChargersDead {
+                // The tugs may have nothing to spare, and the team's own next try may be half a battery life away.
+                self.team.ask(Request::Join { robot: "tug0".into() }).expect("the tug exists");
+                self.come_to_rest()?;
+            }
             self.pass_night()?;
         }
         // A tug that cannot leave, or is shut in, shows only when it is needed.
