@@ -83,6 +83,9 @@ class Batteries(InClinic):
         self.team.add_rule("Every tug's charge must stay above 20")
         for room in ["ward", "lab"] * 6:
             self.done(f"Bring cart1 to {room}")
+        # With little charge, it would not stay in the lab.
+        self.done("Recharge tug1")
+        self.done("Send tug1 to lab")
         (tug,) = self.team.status().robots
         self.assertEqual((tug.place, tug.reserve), ("lab", 30))
         self.assertRegex(self.cli("status"), r"tug1 +idle +at lab; charge \d+ \(reserve 30\)")
