@@ -4,6 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on says so by panicking")]
 
 mod imports;
+mod listings;
 mod released_forms;
 mod signatures;
 
