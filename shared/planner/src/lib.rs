@@ -55,6 +55,8 @@ pub mod internal {
     pub use crate::timed::footprint::clash;
     pub use crate::timed::halves::cut;
     pub use crate::timed::running::{AfterRunning, Running};
+    pub use crate::timed::spacing::spaced_out;
+    pub use crate::validate::plan_text::WrittenPlan;
     pub use crate::validator::{Invalid, Judgement, PlanSteps, Valid, Validator};
 }
 

@@ -2,7 +2,7 @@
 //!
 //! Only the plain interpreter is asked, never what the search used to find the plan.
 
-mod plan_text;
+pub(crate) mod plan_text;
 
 use std::fmt;
 

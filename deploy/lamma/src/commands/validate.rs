@@ -1,8 +1,7 @@
 //! `lamma validate`: the validator alone.
 
 use lamma_pddl::{Name, Report};
-use lamma_planner::internal::PlanSteps;
-use lamma_planner::{read_plan, read_timed_plan};
+use lamma_planner::internal::{PlanSteps, WrittenPlan};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::pddl_task::{read_source, read_written};
@@ -17,8 +16,8 @@ pub fn validate(args: &ValidateArgs) -> Result<u8, Failure> {
     let (task, warnings) = read_written(&args.domain, &args.problem)?;
     let source = read_source(&args.plan)?;
     let unreadable = |report: Report| Failure::diagnosed(&report, warnings.clone());
-    let steps = read_timed_plan(&source).map_err(unreadable)?;
-    let acts = if steps.is_none() { read_plan(&source).map_err(unreadable)? } else { Vec::new() };
+    let WrittenPlan { acts, timed: steps, note, .. } = WrittenPlan::read(&source).map_err(unreadable)?;
+    note.iter().for_each(|note| eprintln!("note: {note}"));
     let plan = steps.as_deref().map_or(PlanSteps::Sequence(&acts), PlanSteps::Timed);
     let validator = task.validator().map_err(Failure::bad_input)?.tolerance(args.tolerance);
     let verdict = validator.judge(plan).map_err(Failure::bad_input)?.verdict;

@@ -10,9 +10,9 @@ use lamma_pddl::ast::TypedName;
 use lamma_pddl::durative::Moment;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
 use lamma_pddl::{Name, Source};
-use lamma_planner::internal::{PlanSteps, Snapshot};
-use lamma_planner::timed::{Constraints, TimedInterpreter};
-use lamma_planner::{GroundAct, TimedStep, WorldState, read_plan, read_timed_plan};
+use lamma_planner::internal::{Judgement, PlanSteps, Snapshot, Validator, WrittenPlan, spaced_out};
+use lamma_planner::timed::{Constraints, SEPARATION, TimedInterpreter};
+use lamma_planner::{GroundAct, TimedStep, WorldState};
 use lamma_world::parse_goal;
 
 use super::constraints::PreferredGoal;
@@ -29,7 +29,7 @@ const LATEST: f64 = 1e7;
 pub fn attach(spec: &mut RunSpec, file: &Path) -> Result<(), Failure> {
     let source = read_source(file)?;
     let file = PlanFile { name: source.name.to_string(), text: source.text.to_string() };
-    let (_, preferred) = read(spec, &file)?;
+    let (_, preferred) = read(spec, &file, &|note| eprintln!("note: {note}"))?;
     if let WorldSource::Pddl(files) = &mut spec.source {
         files.task = files.task.take().or(preferred.map(|goal| Task::Condition(goal.text())));
     }
@@ -39,19 +39,21 @@ pub fn attach(spec: &mut RunSpec, file: &Path) -> Result<(), Failure> {
 
 /// The run's given plan, if it has one. An experiment may have changed the seed or the team since it was attached.
 pub(crate) fn of_run(spec: &RunSpec) -> Result<Option<GivenPlan>, Failure> {
-    spec.options.given_plan.as_ref().map(|file| Ok(read(spec, file)?.0)).transpose()
+    spec.options.given_plan.as_ref().map(|file| Ok(read(spec, file, &|_| {})?.0)).transpose()
 }
 
-/// The plan, and in a problem with preferences the goal with those that it keeps.
-fn read(spec: &RunSpec, file: &PlanFile) -> Result<(GivenPlan, Option<PreferredGoal>), Failure> {
+/// The plan, and in a problem with preferences the goal with those that it keeps. `note` is told how the plan differs
+/// from the file.
+fn read(
+    spec: &RunSpec,
+    file: &PlanFile,
+    note: &dyn Fn(&str),
+) -> Result<(GivenPlan, Option<PreferredGoal>), Failure> {
     let task = GivenTask::of(spec)?;
     let source = Source::new(file.name.as_str(), file.text.as_str());
-    let unreadable = |report| Failure::diagnosed(&report, Vec::new());
-    let timed = read_timed_plan(&source).map_err(unreadable)?;
-    let acts = match &timed {
-        Some(steps) => steps.iter().map(|step| step.act.clone()).collect(),
-        None => read_plan(&source).map_err(unreadable)?,
-    };
+    let written = WrittenPlan::read(&source).map_err(|report| Failure::diagnosed(&report, Vec::new()))?;
+    let WrittenPlan { acts, mut timed, note: selection, .. } = written;
+    selection.iter().for_each(|selection| note(selection));
     let wrong = |step: Option<usize>, what: String| {
         let before = step.and_then(|step| source.text.get(..acts[step].action.span().start as usize));
         let line = before.map(|text| format!(":{}", text.matches('\n').count() + 1)).unwrap_or_default();
@@ -68,7 +70,19 @@ fn read(spec: &RunSpec, file: &PlanFile) -> Result<(GivenPlan, Option<PreferredG
     }
     let validator = task.written.validator().map_err(Failure::bad_input)?;
     let steps = timed.as_deref().map_or(PlanSteps::Sequence(&acts), PlanSteps::Timed);
-    let judgement = validator.judge(steps).map_err(Failure::bad_input)?;
+    let mut judgement = validator.judge(steps).map_err(Failure::bad_input)?;
+    if let Some(steps) = timed.as_mut()
+        && let Some((moved, anew)) = task.moved_apart(&validator, steps, judgement.verdict.is_ok())?
+    {
+        let shifts = moved.iter().zip(steps.iter()).map(|(new, old)| (new.start - old.start).abs());
+        note(&format!(
+            "dependent steps in {} are less than {SEPARATION} apart, so they were moved apart in the same order \
+             (by at most {:.4})",
+            file.name,
+            shifts.fold(0.0, f64::max)
+        ));
+        (*steps, judgement) = (moved, anew);
+    }
     let valid = judgement.verdict.map_err(|invalid| {
         // Only `lamma validate` has that option.
         let text = invalid.to_string();
@@ -106,6 +120,7 @@ struct GivenTask {
     robots: Vec<TeamAgent>,
     /// For each action, the position of its robot among the written parameters, if it has one.
     actors: BTreeMap<Name, Option<usize>>,
+    on_lost: Option<Name>,
 }
 
 impl GivenTask {
@@ -150,7 +165,28 @@ impl GivenTask {
             }
         }
         let written = WrittenTask { domain, problem, timing, constraints: spec.source.task_constraints()? };
-        Ok(GivenTask { written, robots, actors })
+        Ok(GivenTask { written, robots, actors, on_lost: user_world.and_then(|world| world.on_lost) })
+    }
+
+    /// The plan with room between its dependent steps, and the judgement on it. `None` if it needs no more room.
+    fn moved_apart(
+        &self,
+        validator: &Validator<'_>,
+        steps: &[TimedStep],
+        is_valid: bool,
+    ) -> Result<Option<(Vec<TimedStep>, Judgement)>, Failure> {
+        let WrittenTask { domain, problem, timing, .. } = &self.written;
+        let timed = TimedInterpreter::new(domain, &problem.objects, timing).map_err(Failure::bad_input)?;
+        // The validator's tolerance lets a step start just before the end that it needs, but the simulator does not.
+        let least_gap = if is_valid { 0.0 } else { SEPARATION };
+        let mut last = None;
+        for moved in spaced_out(&timed, validator.start().state, steps, least_gap) {
+            let judgement = validator.judge(PlanSteps::Timed(&moved)).map_err(Failure::bad_input)?;
+            if last.insert((moved, judgement)).1.verdict.is_ok() {
+                break;
+            }
+        }
+        Ok(last.filter(|(_, judgement)| !is_valid || judgement.verdict.is_ok()))
     }
 
     /// A step of a valid plan that starts during another of its robot, if that is among those `driven` by an executor.
@@ -207,6 +243,14 @@ impl GivenTask {
             let actor = position.map(|position| act.args.remove(position));
             match actor.as_ref().map(|name| (name, robots.get(name))) {
                 Some((name, None)) => return Err((*at, format!("{name} is not a robot in the team"))),
+                Some(_)
+                    if self.on_lost.as_ref() == Some(action)
+                        && !self.robots.iter().any(|it| it.actions.contains(action)) =>
+                {
+                    let why = "this is the world's `on_lost` action, which no plan may use: give your planner the \
+                               domain that `lamma show --world DIR --domain` prints";
+                    return Err((*at, why.into()));
+                }
                 Some((name, Some(robot))) if !robot.actions.contains(action) => {
                     return Err((*at, format!("{name} cannot perform the action `{action}`")));
                 }

@@ -56,7 +56,7 @@ pub(crate) struct Progress<'a> {
 /// An event and its time in millionths.
 type Due = (i64, Event);
 
-fn millionths(time: f64) -> i64 {
+pub(super) fn millionths(time: f64) -> i64 {
     (time * 1e6).round() as i64
 }
 

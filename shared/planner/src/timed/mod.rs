@@ -15,6 +15,7 @@ mod planner;
 mod pool;
 pub(crate) mod running;
 mod schedule;
+pub(crate) mod spacing;
 mod validate;
 mod verdict;
 

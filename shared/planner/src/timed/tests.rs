@@ -142,3 +142,37 @@ fn acts_one_after_the_other_are_done_as_early_as_they_can_be() {
     assert_eq!(starts, expected.map(|(name, start)| (name.to_owned(), start)));
     assert!(validate_timed(&domain, &problem, &steps).expect("a meaningful task").is_valid());
 }
+
+/// The starts of the first valid plan with more room.
+fn moved_apart(domain: &str, problem: &str, plan: &str) -> Option<Vec<f64>> {
+    let (domain, problem) = task(domain, problem);
+    let steps = read_timed_plan(&Source::new("plan", plan)).expect("a plan").expect("times");
+    let timing = lamma_pddl::Timing::new(domain.durative.clone(), Vec::new());
+    let timed = TimedInterpreter::new(&domain.domain, &problem.objects, &timing).expect("a domain");
+    let start = timed.interpreter().initial(&problem.init).expect("a state");
+    let is_valid = |steps: &Vec<_>| validate_timed(&domain, &problem, steps).is_ok_and(|it| it.is_valid());
+    let moved = spacing::spaced_out(&timed, &start, &steps, SEPARATION).into_iter().find(is_valid)?;
+    Some(moved.iter().map(|step| step.start).collect())
+}
+
+#[test]
+fn crowded_steps_are_moved_apart_in_their_order() {
+    let domain = "(:predicates (a) (b) (c) (lit))
+        (:durative-action first :parameters () :duration (= ?duration (/ 10 3)) :condition () :effect (at end (a)))
+        (:durative-action second :parameters () :duration (= ?duration 2)
+          :condition (at start (a)) :effect (at end (b)))
+        (:durative-action shine :parameters () :duration (= ?duration 3) :condition (at end (b))
+          :effect (and (at start (lit)) (at end (not (lit)))))
+        (:action look :parameters () :precondition (lit) :effect (c))";
+    let starts = |plan: &str| moved_apart(domain, "(:init) (:goal (b))", plan);
+    assert_eq!(starts("0.0003: (first) [3.3333] 3.3339: (second) [2]"), Some(vec![0.0, 3.335]));
+    // No gap, and a start that is rounded to just before the end.
+    assert_eq!(starts("0: (first) [3.333] 3.333: (second) [2]"), Some(vec![0.0, 3.334]));
+    assert_eq!(starts("0: (first) 3.3333: (second)"), Some(vec![0.0, 3.335]));
+    // An end that must wait moves its start, and what follows that start.
+    let enclosing = "0: (first) [3.3333] 3.3335: (second) [2] 2.3337: (shine) [3] 2.3339: (look)";
+    assert_eq!(starts(enclosing), Some(vec![0.0, 3.335, 2.336, 2.337]));
+    // The order is never changed, and a plan with room is left alone.
+    assert_eq!(starts("0: (first) [3.3333] 3.3: (second) [2]"), None);
+    assert_eq!(starts("0: (first) [3.3333] 4: (second) [2]"), None);
+}
