@@ -1,5 +1,5 @@
 (define (domain site)
-  (:requirements :typing :durative-actions :numeric-fluents :conditional-effects)
+  (:requirements :typing :durative-actions :numeric-fluents)
   (:types robot place box)
   (:predicates
     (charger ?p - place)
@@ -12,15 +12,6 @@
   (:functions
     (charge ?r - robot)
     (travel-time ?from ?to - place))
-
-  (:action clear-away
-    :parameters (?r - robot)
-    :effect (and
-      (forall (?b - box ?p - place)
-        (when (and (carries ?r ?b) (robot-at ?r ?p))
-          (and (not (carries ?r ?b)) (empty ?r) (box-at ?b ?p))))
-      (forall (?p - place)
-        (when (robot-at ?r ?p) (and (not (robot-at ?r ?p)) (free ?p))))))
 
   (:action load
     :parameters (?r - robot ?b - box ?p - place)

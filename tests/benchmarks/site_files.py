@@ -5,7 +5,6 @@ import argparse
 import json
 import math
 import random
-import re
 import resource
 import shlex
 import statistics
@@ -94,12 +93,8 @@ def makespan(lamma: program.Lamma, world: Path) -> float | None:
 
 
 def is_solved_by_lpg(lamma: program.Lamma, lpg: str, world: Path) -> bool:
-    """Whether LPG reads the world and finds a plan, without the action for a lost robot."""
-    domain = (world / "domain.pddl").read_text()
-    # The last action also has the parenthesis that closes the domain.
-    lost = re.compile(r"\(:action drop-load.*?\n(?=\n|\Z)", re.DOTALL)
-    (world / "lpg.pddl").write_text(lost.sub(lambda it: ")" * (it[0].count(")") - it[0].count("(")), domain))
-    command = [lpg, "-o", "lpg.pddl", "-f", "problem.pddl", "-n", "1", "-seed", "1", "-cputime", "5", "-out", "lpg"]
+    """Whether LPG reads the world and finds a plan."""
+    command = [lpg, "-o", "domain.pddl", "-f", "problem.pddl", "-n", "1", "-seed", "1", "-cputime", "5", "-out", "lpg"]
     subprocess.run(command, cwd=world, capture_output=True, timeout=60, check=False)
     return any(world.glob("lpg*.SOL"))
 
@@ -140,7 +135,7 @@ def large(lamma: program.Lamma, args: argparse.Namespace) -> int:
         with tempfile.TemporaryDirectory() as name:
             before = cpu_of_children()
             world = write_world(lamma, site, Path(name))
-            cpu_s, size = cpu_of_children() - before, sum(file.stat().st_size for file in world.iterdir())
+            cpu_s, size = cpu_of_children() - before, sum(file.stat().st_size for file in world.rglob("*.*"))
         print(json.dumps({"robots": robots, "places": places, "jobs": jobs, "CPU, s": round(cpu_s, 2), "kB": size // 1000}))
     if args.plan is not None:
         with tempfile.TemporaryDirectory() as name:

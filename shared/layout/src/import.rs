@@ -5,7 +5,7 @@ use std::path::Path;
 
 use lamma_world::WorldError;
 use lamma_world::internal::{
-    Deliveries, Disconnected, Map, Place, parse_map, printable, read_map_text, write_new,
+    Deliveries, Disconnected, Map, Place, domain_files, parse_map, printable, read_map_text, write_new,
 };
 
 use crate::error::{LayoutError, Result};
@@ -76,7 +76,14 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
         Content::Site(site) => {
             let draft = draft(*site, options).map_err(invalid)?;
             let mut files = vec![("world.toml".to_owned(), draft.settings().map_err(invalid)?)];
-            files.extend(draft.domains());
+            match &draft.domains()[..] {
+                [(_, whole)] => {
+                    files.extend(
+                        domain_files(folder, whole).into_iter().map(|(name, text)| (name.into(), text)),
+                    );
+                }
+                several => files.extend_from_slice(several),
+            }
             files.push(("problem.pddl".to_owned(), draft.problem()));
             write_new(
                 folder,

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use lamma_world::WorldError;
+use lamma_world::internal::ON_LOST_FILE;
 
 use crate::error::Result;
 
@@ -19,9 +20,16 @@ pub(crate) fn write_generated(folder: &Path, files: &[(&str, String)]) -> Result
             return Err(WorldError::Invalid { path, message: message.into() });
         }
     }
-    std::fs::create_dir_all(folder).map_err(|source| WorldError::Io { path: folder.to_owned(), source })?;
+    // A site that no longer has anything to carry has no action for a lost robot. If it has, the file is written again.
+    let lost = folder.join(ON_LOST_FILE);
+    if std::fs::read_to_string(&lost).is_ok_and(|text| is_unedited(ON_LOST_FILE, &text)) {
+        std::fs::remove_file(&lost).map_err(|source| WorldError::Io { path: lost, source })?;
+    }
     for (name, body) in files {
         let path = folder.join(name);
+        let parent = path.parent().unwrap_or(folder);
+        std::fs::create_dir_all(parent)
+            .map_err(|source| WorldError::Io { path: parent.to_owned(), source })?;
         let text = format!("{}\n{body}", first_line(name, body));
         std::fs::write(&path, text).map_err(|source| WorldError::Io { path, source })?;
     }

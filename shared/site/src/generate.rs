@@ -46,7 +46,7 @@ pub fn csv_files(file: &Path) -> Result<Vec<PathBuf>, WorldError> {
 
 fn generate_from(file: &Path, text: &str, folder: &Path) -> Result<Generated, WorldError> {
     let (site, network) = check(parse(file, text)?)?;
-    write_generated(folder, &files(&site, &network))?;
+    write_generated(folder, &files(&site, &network, folder))?;
     let notes = notes(&site, &network).iter().map(|note| printable(note)).collect();
     Ok(Generated { places: site.places.len(), robots: site.robots.len(), jobs: site.jobs.len(), notes })
 }

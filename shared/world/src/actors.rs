@@ -102,7 +102,9 @@ impl<'a> Roster<'a> {
                 }
                 skills[skill].is_common |= file.owner.is_none();
                 let is_on_lost = on_lost.is_some_and(|name| action.name == name) && action.params.len() == 1;
-                if is_on_lost || removes_robot(action, &file.timed.domain.actions) {
+                // The moves may be in the common domain, which is the first file.
+                let removes = |moves: &DomainFile| removes_robot(action, &moves.timed.domain.actions);
+                if is_on_lost || removes(file) || removes(&files[0]) {
                     continue;
                 }
                 for &(robot, specificity) in owners.iter().filter(|o| actor.is_none_or(|at| fills(o.0, at))) {

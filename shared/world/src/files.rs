@@ -40,6 +40,9 @@ pub(crate) struct Files {
 
 impl Files {
     pub fn of_folder(folder: &Path) -> Result<Self, WorldError> {
+        if folder.is_file() {
+            return Err(WorldError::invalid(folder, advice_on_file(folder)));
+        }
         let entries = entries(folder)?;
         let named =
             |name: &str| entries.iter().find(|p| p.file_name().is_some_and(|n| n.eq_ignore_ascii_case(name)));
@@ -89,6 +92,23 @@ impl Files {
             settings: Settings::default(),
             settings_path: domain_path.to_owned(),
         })
+    }
+}
+
+/// What to do if a file is named in place of a world's folder.
+fn advice_on_file(file: &Path) -> String {
+    let is_site =
+        file.extension().is_some_and(|it| it.eq_ignore_ascii_case("toml") || it.eq_ignore_ascii_case("json"))
+            && !file.file_name().is_some_and(|name| name.eq_ignore_ascii_case("world.toml"));
+    if is_site {
+        let file = file.display();
+        format!(
+            "this is a file, but a world is a folder. If it is a site file, generate its world with `lamma new --site \
+             {file} --world DIR`, and then pass --world DIR"
+        )
+    } else {
+        "this is a file, but a world is a folder: pass the folder that contains domain.pddl and problem.pddl"
+            .into()
     }
 }
 

@@ -205,6 +205,12 @@ def new_world(robots: int, seed: int, *options: str) -> tuple[Site, list[Expr]]:
         command = [os.environ["LAMMA"], "new", f"--world={scratch}/w", f"--robots={robots}", f"--seed={seed}", *options]
         subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
         text, problem, settings = (Path(scratch, "w", name).read_text() for name in FILES)
+        lost = Path(scratch, "w/robots/robot.pddl")
+        if lost.exists():
+            # A site has one domain, so that a wording can rewrite it.
+            own = lost.read_text()
+            text = text.replace("(:requirements", "(:requirements :conditional-effects").rstrip().removesuffix(")")
+            text += "\n  " + own[own.index("(:action") :]
     parts = {p[0]: p[1:] for p in parse(problem)[0][1:]}
     site = Site(text, settings, name=parts[":domain"][0])
     for names, kind in re.findall(r"(.+?) - (\S+)", " ".join(parts[":objects"])):

@@ -84,7 +84,7 @@ impl FrozenTask {
             ]),
             FrozenTask::World(world, robots, goals) => {
                 let folder = Path::new(".lamma/suite-2").join(self.name());
-                world.write(&folder, robots, goals, 0)?;
+                world.write_frozen(&folder, robots, goals, 0)?;
                 Ok(vec![format!("--world={}", folder.display())])
             }
         }
@@ -143,7 +143,7 @@ mod tests {
         let sum = |task: &FrozenTask| {
             let FrozenTask::World(world, robots, goals) = *task else { return None };
             let folder = tempfile::tempdir().unwrap();
-            world.write(folder.path(), robots, goals, 0).unwrap();
+            world.write_frozen(folder.path(), robots, goals, 0).unwrap();
             Some(checksum(folder.path()))
         };
         assert_eq!(

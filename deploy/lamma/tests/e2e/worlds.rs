@@ -84,7 +84,6 @@ fn show_names_the_goals_that_nobody_can_reach() {
 #[test]
 fn domains_that_disagree_are_both_pointed_at() {
     let folder = shipped("disagree", "warehouse", 4, 4);
-    std::fs::create_dir(folder.0.join("w/robots")).unwrap();
     let own = "(define (domain warehouse) (:types robot) (:predicates (tote-at ?r - robot))
         (:action beep :parameters (?r - robot) :effect (tote-at ?r)))";
     folder.file("w/robots/r1.pddl", own);

@@ -7,6 +7,9 @@ mod work;
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
+use std::path::Path;
+
+use lamma_world::internal::domain_files;
 
 use self::pddl::Pddl;
 use self::symbols::Symbols;
@@ -21,7 +24,7 @@ pub(crate) fn used_tools(site: &Site) -> BTreeSet<usize> {
 }
 
 /// The name and the text of each file.
-pub(crate) fn files(site: &Site, network: &Network) -> [(&'static str, String); 3] {
+pub(crate) fn files(site: &Site, network: &Network, folder: &Path) -> Vec<(&'static str, String)> {
     let (mut pddl, mut symbols) = (Pddl::default(), Symbols::of(site));
     pddl.require(&[":typing", ":durative-actions", ":fluents"]);
     travel::write_travel(&mut pddl, site, network);
@@ -44,11 +47,12 @@ pub(crate) fn files(site: &Site, network: &Network) -> [(&'static str, String); 
     if !tools.is_empty() {
         objects.push(("no-tool".into(), "tool".into()));
     }
-    [
-        ("domain.pddl", pddl.domain(&symbols.types, &objects)),
+    let mut files = domain_files(folder, &pddl.domain(&symbols.types, &objects));
+    files.extend([
         ("problem.pddl", pddl.problem(&objects, &goal(site, &symbols))),
         ("world.toml", settings(site, labels.iter().map(|(label, _)| *label))),
-    ]
+    ]);
+    files
 }
 
 fn goal(site: &Site, symbols: &Symbols) -> Vec<String> {

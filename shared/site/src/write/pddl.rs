@@ -91,7 +91,10 @@ impl Pddl {
 
     /// `types` and `objects` pair each name with its type.
     pub fn domain(&self, types: &[(String, String)], objects: &[(String, String)]) -> String {
-        let requirements = Vec::from_iter(self.requirements.iter().copied()).join(" ");
+        let mut requirements = Vec::from_iter(self.requirements.iter().copied());
+        // As the last one, it leaves the domain together with the action for a lost robot.
+        requirements.sort_by_key(|requirement| *requirement == ":conditional-effects");
+        let requirements = requirements.join(" ");
         let mut text =
             String::from("; What the robots can do. Distances are in metres, and times are in seconds.\n");
         let _ = write!(

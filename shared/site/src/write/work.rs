@@ -8,8 +8,7 @@ use super::travel::stays;
 use crate::site::{Job, Location, Site, Verb};
 
 pub(super) const ON_LOST: &str = "drop-load";
-const DROP_LOAD: &str = "  ; The simulator applies this action to a lost robot, and lamma never plans with it (see on_lost in world.toml).
-  ; Delete it before you give this domain to another planner.
+const DROP_LOAD: &str = "  ; The simulator applies this action to a lost robot (see on_lost in world.toml).
   (:action drop-load
     :parameters (?r - robot)
     :effect (and

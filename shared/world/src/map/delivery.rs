@@ -5,6 +5,7 @@ use std::path::Path;
 use super::graph::{Map, Travel};
 use crate::error::WorldError;
 use crate::generator::{Generator, MAX_JOBS, MAX_ROBOTS, write_new};
+use crate::on_lost_file::domain_files;
 
 const STEP_DOMAIN: &str = include_str!("../../data/traffic/domain.pddl");
 const TIMED_DOMAIN: &str = include_str!("../../data/traffic/timed.pddl");
@@ -35,7 +36,9 @@ impl Deliveries {
             return Err(WorldError::invalid(folder, message));
         }
         let (settings, (domain, problem)) = (settings(map), self.texts(map));
-        write_new(folder, &[("world.toml", &settings), ("domain.pddl", domain), ("problem.pddl", &problem)])
+        let mut files = domain_files(folder, domain);
+        files.extend([("world.toml", settings), ("problem.pddl", problem)]);
+        write_new(folder, &Vec::from_iter(files.iter().map(|(name, text)| (*name, text.as_str()))))
     }
 
     /// The domain and the problem.
