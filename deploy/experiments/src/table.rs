@@ -1,6 +1,7 @@
 //! The table type of all experiments, rendered as text, Markdown, LaTeX or HTML, and the writer of their CSV files.
 
 mod latex;
+mod narrow;
 
 use std::fmt::Write;
 use std::ops::Range;
@@ -9,6 +10,7 @@ use lamma_plot::internal::escaped as markup;
 use serde_json::Value;
 
 use self::latex::escaped;
+pub(crate) use self::narrow::wrapped;
 
 /// LaTeX that typesets box 0, which holds the table, shrunk to the line's width if it is wider.
 const FIT: &str = "\\ifdefined\\resizebox\\ifdim\\wd0>\\linewidth\\sbox0{\\resizebox{\\linewidth}{!}{\\usebox0}}\\fi\\fi\\usebox0\n";

@@ -5,6 +5,7 @@ use std::io::{IsTerminal, Write};
 use std::os::fd::AsFd;
 
 use anstream::adapter::strip_str;
+use lamma_experiments::table::Table;
 
 /// The width of a line where there is no terminal.
 const COLUMNS: usize = 100;
@@ -21,6 +22,16 @@ pub fn say_fitted(text: &str) {
     if std::io::stdout().is_terminal() { say(fitted(text, columns())) } else { say(text) }
 }
 
+/// A table for standard output. On a terminal, it is fitted to the width.
+pub fn table_text(table: &Table) -> String {
+    terminal_columns().map_or_else(|| table.text(), |width| table.text_within(width))
+}
+
+/// The width of standard output, if that is a terminal.
+pub fn terminal_columns() -> Option<usize> {
+    std::io::stdout().is_terminal().then(columns)
+}
+
 /// The text with its lines broken to a width.
 pub fn fitted(text: &str, width: usize) -> String {
     Vec::from_iter(text.split('\n').map(|line| broken(line, width))).join("\n")
@@ -28,6 +39,9 @@ pub fn fitted(text: &str, width: usize) -> String {
 
 /// Breaks a line, which may have colours, at spaces. A word that is too long, such as a path, stays whole.
 fn broken(line: &str, width: usize) -> String {
+    if strip_str(line).to_string().chars().count() <= width {
+        return line.into();
+    }
     let (mut out, mut column) = (String::new(), 0);
     for word in line.split_inclusive(' ') {
         let length = strip_str(word.trim_end()).to_string().chars().count();

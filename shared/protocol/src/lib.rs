@@ -35,6 +35,7 @@ pub mod message;
 mod monitor;
 mod pace;
 mod payload;
+mod plural;
 mod prohibition;
 pub mod record;
 pub mod repeat;
@@ -73,6 +74,7 @@ pub mod internal {
     pub use crate::monitor::{InstanceRecord, MonitorRecord};
     pub use crate::pace::Pace;
     pub use crate::payload::{AddedRobot, Object, ObjectChanges, ObjectEdit, OperatorInput, Packet, Payload};
+    pub use crate::plural::counted;
     pub use crate::prohibition::{Argument, Prohibition};
     pub use crate::released_methods;
     pub use crate::retime::{Moment, ScheduledStep, ScheduledSteps, StepId, retime};

@@ -88,6 +88,17 @@ impl Note {
         Note { kind: None, text: text.into() }
     }
 
+    /// The note as a line of a run's output.
+    #[doc(hidden)]
+    pub fn in_words(&self) -> String {
+        match (self.kind, self.text.strip_suffix(" taken")) {
+            (Some(Assumption::OpenChoice), Some(chosen)) => {
+                format!("the instruction leaves a choice, and lamma chose {chosen}")
+            }
+            _ => format!("assumption: {self}"),
+        }
+    }
+
     /// See [`Assumption::narrows`].
     pub fn narrows(&self) -> bool {
         self.kind.is_some_and(Assumption::narrows)

@@ -12,11 +12,13 @@ use lamma_coordinator::result::Deviation;
 use lamma_team::error::Failure;
 use lamma_team::team::supervise::Interrupts;
 use lamma_team::text::plain;
+use rustix::termios::tcgetwinsize;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::deviations::{self, ATTEMPTS, RunRecord};
 use crate::result_log::ResultLog;
+use crate::table::wrapped;
 
 /// The most pieces that are under way at once.
 const MOST_JOBS: usize = 64;
@@ -211,10 +213,8 @@ struct Progress {
 impl Progress {
     fn new(stored: usize, total: usize) -> Progress {
         let (stored, total) = (stored as u64, total as u64);
-        let bar = ProgressBar::new(total).with_position(stored);
-        if let Ok(style) = ProgressStyle::with_template("{bar:30} {pos}/{len} {elapsed} {prefix} {msg}") {
-            bar.set_style(style);
-        }
+        let style = progress_style("{elapsed} {prefix} {msg}");
+        let bar = ProgressBar::new(total).with_position(stored).with_style(style);
         Progress { bar, began: Instant::now(), stored, total }
     }
 
@@ -229,9 +229,20 @@ impl Progress {
             eprintln!("{}  [{done}/{}, {left}]", line.trim_end(), self.total);
         } else {
             self.bar.set_prefix(left);
-            self.bar.println(line);
+            let width = tcgetwinsize(std::io::stderr()).map_or(0, |size| usize::from(size.ws_col));
+            if (1..line.chars().count()).contains(&width) {
+                self.bar.println(wrapped(line, width).join("\n"));
+            } else {
+                self.bar.println(line);
+            }
         }
     }
+}
+
+/// The progress bar of all commands, with `details` after its count. The bar takes the room that they leave.
+pub fn progress_style(details: &str) -> ProgressStyle {
+    let style = ProgressStyle::with_template(&format!("{{wide_bar}} {{pos}}/{{len}} {details}"));
+    style.unwrap_or_else(|_| ProgressStyle::default_bar())
 }
 
 /// Writes a line to standard error. A log on a full disk loses it.

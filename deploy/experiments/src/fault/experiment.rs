@@ -12,6 +12,7 @@ use std::sync::Mutex;
 use lamma_coordinator::Recovery;
 use lamma_coordinator::result::Deviation;
 use lamma_domains::seed::Seed;
+use lamma_protocol::internal::counted;
 use lamma_team::error::Failure;
 use lamma_team::fault::grammar::{Fault, Mishap, Point, Trigger};
 use lamma_team::fault::internal::Injection;
@@ -229,9 +230,9 @@ impl Plan {
         let Batch { done, interrupted } =
             runner::each(&place.log, "clean", &names, place.jobs, run, |i, twin| match twin {
                 Ok(twin) => format!(
-                    "{:<28} clean: {} steps, makespan {}",
+                    "{:<28} clean: {}, makespan {}",
                     names[i],
-                    twin.course.of("the team"),
+                    counted(twin.course.of("the team"), "step"),
                     twin.makespan
                 ),
                 Err(failure) => format!("{:<28} clean: {}", names[i], failure.text),

@@ -271,19 +271,18 @@ pub fn tables(rows: &[Row<'_>]) -> Vec<Table> {
             ms(|t| t.useful),
         ]
     };
-    let costs =
-        Table {
-            title: "Cost of recovery: median / 95th percentile".into(),
-            heads: vec!["fault", "slowdown", "twice", "moved", "detect ms", "replan ms", "resume ms"],
-            rows: rows.iter().map(cost).collect(),
-            notes: vec![
-            "slowdown: makespan relative to the clean run; twice: repeated steps; moved: sub-tasks that \
-             were reassigned to another robot".into(),
+    let costs = Table {
+        title: "Cost of recovery: median / 95th percentile".into(),
+        heads: vec!["fault", "slowdown", "repeated", "reassigned", "detect ms", "replan ms", "resume ms"],
+        rows: rows.iter().map(cost).collect(),
+        notes: vec![
+            "slowdown: makespan relative to the clean run; repeated: steps done again; reassigned: sub-tasks \
+             that went to another robot".into(),
             "detect: time since the fault; replan: time since detection; resume: time from the fault to the \
              first step of the new plan".into(),
         ],
-            ..Table::default()
-        };
+        ..Table::default()
+    };
     vec![
         verdicts,
         Totals::table("fault", rows.iter().map(|row| (row.label.clone(), row.totals(), row.whole))),

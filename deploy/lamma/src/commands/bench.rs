@@ -20,6 +20,7 @@ use lamma_experiments::bench::variant::Configuration;
 use lamma_experiments::bench::{paper, published, references};
 use lamma_experiments::internal::{each_run, measured};
 use lamma_experiments::result_log::{ResultLog, partial};
+use lamma_protocol::internal::counted;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::json;
@@ -33,7 +34,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{BenchArgs, CombinerArg, Format};
 use crate::doctor;
-use crate::out::say;
+use crate::out::{say, table_text};
 use crate::request;
 use crate::request::run::{check_lm, own_methods};
 
@@ -254,7 +255,7 @@ fn report(
                 vec![paper::failures(&all), paper::deviations(&all).table()]
             };
             for table in tables.iter().filter(|table| !table.rows.is_empty()) {
-                say(format_args!("\n{}", table.text().trim_end()));
+                say(format_args!("\n{}", table_text(table).trim_end()));
             }
             if suite.imported || suite.has_the_papers_categories() {
                 say(published::text().trim_end());
@@ -262,7 +263,8 @@ fn report(
             suite.unread.iter().for_each(say);
             let n: usize = runs.iter().map(|(_, f)| f.len()).sum();
             say(format_args!(
-                "{n} tasks in {seconds:.1} s; seed {}; goals checked against the simulator's state",
+                "{} in {seconds:.1} s; seed {}; goals checked against the simulator's state",
+                counted(n, "task"),
                 args.common.seed
             ));
         }

@@ -15,6 +15,7 @@ use lamma_experiments::internal::{adopt_orphans, each_run, measured};
 use lamma_experiments::result_log::{partial, write_file};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
+use lamma_protocol::internal::counted;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::json;
@@ -218,7 +219,8 @@ fn report(
                 Some(seconds) => format!("including up to {seconds} s to shorten the makespan"),
             };
             say(format_args!(
-                "{n} tasks {what} in {seconds:.1} s; time limit {limit} s per task, {effort}; plans validated"
+                "{} {what} in {seconds:.1} s; time limit {limit} s per task, {effort}; plans validated",
+                counted(n, "task")
             ));
             let by = |origin| {
                 finished.iter().filter(|f| f.is_solved() && f.json["plan"]["origin"] == origin).count()

@@ -12,7 +12,7 @@ use lamma_team::exit;
 use serde_json::{Map, Value, json};
 
 use crate::cli::{CompareArgs, Format};
-use crate::out::say;
+use crate::out::{say, table_text};
 
 /// Results, with the `--allocator` and `--planner` options that they were made with.
 struct Folder<'a> {
@@ -101,7 +101,7 @@ pub fn compare(args: &CompareArgs) -> Result<u8, Failure> {
         value
     };
     match args.format {
-        Format::Text => tables.iter().for_each(|table| say(table.text())),
+        Format::Text => tables.iter().for_each(|table| say(table_text(table))),
         Format::Json if all.is_empty() => say(completed(faults::json(&contenders))),
         Format::Json => {
             let row = |(r, table): (&Results, Value)| json!({ "name": r.name, "model": r.value["model"], "table": table });

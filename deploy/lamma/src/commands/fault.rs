@@ -15,19 +15,22 @@ use lamma_experiments::fault::verdict::Verdict;
 use lamma_experiments::internal::rounded;
 use lamma_experiments::result_log::{Earlier, ResultLog, world_identity};
 use lamma_experiments::table::Table;
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::internal::{counted, shell_word};
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::inject::evidence::Evidence;
 use serde_json::{Value, json};
 
 use crate::cli::{CampaignArgs, FaultArgs, FaultCommand, Format, RankArgs, ReplayArgs, SuiteArgs};
-use crate::out::say;
+use crate::console::is_verbose;
+use crate::out::{say, say_fitted, table_text, terminal_columns};
 use crate::request::ranking::Request;
 use crate::request::{campaign, suite};
 
 /// The most runs that are listed one by one. Of more, only those that went wrong are listed.
 const LISTED: usize = 60;
+/// For this many runs, the list says all that a person at a terminal needs.
+const FEW: usize = 10;
 
 /// Carries out `lamma fault` or one of its subcommands, and returns the exit code.
 pub fn fault(args: &FaultArgs) -> Result<u8, Failure> {
@@ -170,10 +173,16 @@ fn carry_out(program: Program, options: &Options<'_>) -> Result<u8, Failure> {
             say(json);
         }
         Format::Text => {
-            let tables = std::iter::once(listing(&experiment)).chain(output.tables()?);
-            tables.filter(|table| !table.rows.is_empty()).for_each(|table| say(table.text()));
+            let is_brief =
+                complete && experiment.runs().count() <= FEW && terminal_columns().is_some() && !is_verbose();
+            let summaries = if is_brief { Vec::new() } else { output.tables()? };
+            let tables = std::iter::once(listing(&experiment)).chain(summaries);
+            tables.filter(|table| !table.rows.is_empty()).for_each(|table| say(table_text(&table)));
+            if is_brief {
+                say_fitted("the scores and recovery times are in tables.txt; pass -v to print them");
+            }
             unread.iter().for_each(say);
-            say(last_line(
+            say_fitted(&last_line(
                 &experiment,
                 start.elapsed().as_secs_f64(),
                 options.out.unwrap_or(place.log.folder()),
@@ -189,13 +198,14 @@ fn carry_out(program: Program, options: &Options<'_>) -> Result<u8, Failure> {
 }
 
 fn last_line(experiment: &Experiment, seconds: f64, out: &Path) -> String {
-    let (runs, clean) = (experiment.runs().count(), experiment.pairs.len());
+    let (runs, clean) =
+        (counted(experiment.runs().count(), "run"), counted(experiment.pairs.len(), "fault-free run"));
     let aside = match experiment.pairs.iter().filter(|pair| pair.twin.is_err()).count() {
         0 => String::new(),
         n => format!(" ({n} of which failed, so no faults were injected into those tasks)"),
     };
     format!(
-        "{runs} runs with faults and {clean} fault-free runs{aside} in {seconds:.1} s; \
+        "{runs} with faults and {clean}{aside} in {seconds:.1} s; \
         results in {}",
         out.display()
     )
@@ -277,9 +287,10 @@ fn dry_run(mut program: Program, options: &Options<'_>) -> Result<u8, Failure> {
         })),
         Format::Text => {
             say(format_args!(
-                "{runs} runs with faults and {} fault-free runs, estimated to take {} when \
+                "{} with faults and {}, estimated to take {} when \
                  running {} at a time",
-                pairs.len() * seeds.len(),
+                counted(runs, "run"),
+                counted(pairs.len() * seeds.len(), "fault-free run"),
                 rounded(Duration::from_secs_f64(seconds)),
                 place.jobs
             ));
@@ -303,9 +314,9 @@ fn replay(args: &ReplayArgs) -> Result<u8, Failure> {
         serde_json::from_str(&text).map_err(|e| Failure::bad_input(format!("{}: {e}", file.display())))?;
     let cases = results["cases"].as_array().map(Vec::as_slice).unwrap_or_default();
     let case = cases.iter().find(|case| case["run"] == args.run).ok_or_else(|| {
-        let many = cases.len();
+        let many = counted(cases.len(), "run");
         Failure::bad_input(format!(
-            "{} contains {many} runs, so there is no run {}",
+            "{} contains {many}, so there is no run {}",
             args.folder.display(),
             args.run
         ))

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use lamma_layout::internal::{DEFAULT_ROBOTS, Options, import};
-use lamma_protocol::internal::shell_word;
+use lamma_protocol::internal::{counted, shell_word};
 use lamma_site::internal::{Generated, generate, generate_solar_farm};
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -76,9 +76,8 @@ fn describe(world: &Generated) -> String {
     for note in &world.notes {
         say(format_args!("note: {note}"));
     }
-    let count = |count: usize, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
-    let (places, robots) = (count(world.places, "place"), count(world.robots, "robot"));
-    format!("a world with {places}, {robots} and {}", count(world.jobs, "job"))
+    let (places, robots) = (counted(world.places, "place"), counted(world.robots, "robot"));
+    format!("a world with {places}, {robots} and {}", counted(world.jobs, "job"))
 }
 
 /// The questions that a chat model is asked, each in a file.

@@ -12,7 +12,7 @@ use lamma_team::exit;
 use serde_json::json;
 
 use crate::cli::Format;
-use crate::out::say;
+use crate::out::{say, table_text};
 use crate::request::ranking::Request;
 
 const CAMPAIGN: &str = "ranked-campaign.toml";
@@ -56,7 +56,7 @@ pub fn rank(
             say(json);
         }
         Format::Text => {
-            ranking.tables().iter().for_each(|table| say(table.text()));
+            ranking.tables().iter().for_each(|table| say(table_text(table)));
             say(format_args!(
                 "in {:.1} s; {}",
                 start.elapsed().as_secs_f64(),

@@ -12,6 +12,8 @@ use lamma_experiments::result_log::{
     Earlier, ResultLog, fresh_run_folder, partial, world_identity, write_file,
 };
 use lamma_experiments::scale::{Level, Sizes, mission, run, svg};
+use lamma_experiments::table::Table;
+use lamma_protocol::internal::counted;
 use lamma_report::internal::Replay;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
@@ -20,12 +22,26 @@ use serde_json::{Value, json};
 
 use super::fault::command_line;
 use crate::cli::{Format, ScaleArgs};
-use crate::out::say;
+use crate::out::{say, say_fitted, table_text};
 use crate::request;
 
 const TRANSPORT: &str = "transport benchmark: this measures only messaging, with a dummy coordinator; pass a task to measure the whole system";
 
-const HEADER: &str = "robots  procs  start s  plan s   act s  private KiB/robot   barrier us    (p99)  actions/s  total s   cpu s  left";
+const TRANSPORT_HEADS: [&str; 13] = [
+    "robots",
+    "procs",
+    "start s",
+    "plan s",
+    "act s",
+    "private KiB/robot",
+    "max",
+    "barrier us",
+    "p99",
+    "actions/s",
+    "total s",
+    "cpu s",
+    "left",
+];
 
 /// Measures each size, prints the table and writes the plot; 0 if all came to their end and left nothing.
 pub fn scale(args: &ScaleArgs) -> Result<u8, Failure> {
@@ -119,7 +135,7 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
         "benchmark": "mission", "task": task, "partial": notice.is_some(), "planned": names.len(),
         "options": args.run_options(), "levels": levels, "samples": samples,
     });
-    finish(args, &log, results, &table.text(), &mission::svg(&samples, notice.is_some()))?;
+    finish(args, &log, results, &table_text(&table), &mission::svg(&samples, notice.is_some()))?;
     Ok(match samples.iter().find(|run| run.outcome != OutcomeKind::Success) {
         _ if notice.is_some() => exit::GAVE_UP,
         _ if samples.iter().any(|run| run.disturbance().is_some()) => exit::FAULT,
@@ -174,16 +190,19 @@ fn transport(args: &ScaleArgs) -> Result<u8, Failure> {
         run(&sizes, &folder)
     };
     let batch = batch::each(&log, "level", &names, 1, work, |_, level| {
-        format!("{} robots: {:.2} s", level.agents, level.total_s)
+        format!("{}: {:.2} s", counted(level.agents, "robot"), level.total_s)
     })?;
     let levels: Vec<Level> = batch.done.into_iter().map(|(_, level)| level).collect();
     let notice = partial(levels.len(), names.len());
-    let lines = std::iter::once(HEADER.into())
-        .chain(levels.iter().map(row))
-        .chain([TRANSPORT.into()])
-        .chain(notice.clone());
+    let table = Table {
+        title: TRANSPORT.into(),
+        heads: TRANSPORT_HEADS.into(),
+        rows: levels.iter().map(row).collect(),
+        notes: notice.iter().cloned().collect(),
+        ..Table::default()
+    };
     let results = json!({ "benchmark": "transport", "partial": notice.is_some(), "planned": names.len(), "levels": levels });
-    finish(args, &log, results, &lines.collect::<Vec<String>>().join("\n"), &svg(&levels))?;
+    finish(args, &log, results, &table_text(&table), &svg(&levels))?;
     Ok(exit::of_batch(levels.iter().any(|l| l.processes_left + l.files_left > 0), notice.is_some()))
 }
 
@@ -209,35 +228,33 @@ fn finish(
         log.complete()?;
     }
     match args.format {
-        Format::Text => say(format_args!(
-            "{}\nplot in {}; logs in {}",
-            text.trim_end(),
-            args.plot.display(),
-            log.folder().display()
-        )),
+        Format::Text => {
+            say(text.trim_end());
+            say_fitted(&format!("plot in {}; logs in {}", args.plot.display(), log.folder().display()));
+        }
         Format::Json => say(results),
     }
     Ok(())
 }
 
-fn row(level: &Level) -> String {
+fn row(level: &Level) -> Vec<String> {
     let left = match (level.processes_left, level.files_left) {
         (0, 0) => "none".to_owned(),
         (processes, files) => format!("{processes} processes, {files} files"),
     };
-    format!(
-        "{:>6}  {:>5}  {:>7.2}  {:>6.2}  {:>6.2}  {:>8.0} (max {:>5.0})  {:>10.0} {:>8.0}  {:>9.0}  {:>7.2}  {:>6.2}  {left}",
-        level.agents,
-        level.processes,
-        level.start_s,
-        level.plan_s,
-        level.act_s,
-        level.private_kib.p50,
-        level.private_kib.max,
-        level.barrier_us.p50,
-        level.barrier_us.p99,
-        level.actions_per_s,
-        level.total_s,
-        level.cpu_s,
-    )
+    vec![
+        level.agents.to_string(),
+        level.processes.to_string(),
+        format!("{:.2}", level.start_s),
+        format!("{:.2}", level.plan_s),
+        format!("{:.2}", level.act_s),
+        format!("{:.0}", level.private_kib.p50),
+        format!("{:.0}", level.private_kib.max),
+        format!("{:.0}", level.barrier_us.p50),
+        format!("{:.0}", level.barrier_us.p99),
+        format!("{:.0}", level.actions_per_s),
+        format!("{:.2}", level.total_s),
+        format!("{:.2}", level.cpu_s),
+        left,
+    ]
 }

@@ -12,7 +12,7 @@ use lamma_team::exit;
 use serde_json::json;
 
 use crate::cli::{Format, ShowArgs};
-use crate::out::{columns, say, wrap};
+use crate::out::{columns, say, terminal_columns, wrap};
 
 const HEAD: Style = Style::new().bold();
 
@@ -114,7 +114,12 @@ pub(super) fn rows<N: AsRef<str>>(table: impl IntoIterator<Item = (N, Vec<String
     let table: Vec<(N, Vec<String>)> = table.into_iter().collect();
     let width = table.iter().map(|(name, _)| name.as_ref().chars().count()).max().unwrap_or(0) + 4;
     let line = |(name, things): &(N, Vec<String>)| {
-        let list = wrap(things, ", ", columns().saturating_sub(width));
+        let room = columns().saturating_sub(width);
+        let mut list = wrap(things, ", ", room);
+        if terminal_columns().is_some() {
+            let words = |line: &String| Vec::from_iter(line.split(' ').map(String::from));
+            list = list.iter().flat_map(|line| wrap(&words(line), " ", room + 1)).collect();
+        }
         let first = format!("  {:1$}", name.as_ref(), width - 2);
         let heads = std::iter::once(first).chain(std::iter::repeat(" ".repeat(width)));
         heads.zip(list).map(|(head, list)| head + &list).collect::<Vec<_>>()

@@ -11,6 +11,7 @@ use lamma_coordinator::internal::{Inspection, inspect};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom, Init, Term};
 use lamma_pddl::multi_agent::own_name;
+use lamma_protocol::internal::counted;
 use lamma_roles::Roles;
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -101,12 +102,12 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
         }));
         return Ok(exit::SUCCESS);
     }
-    let robots = count(all.len(), "robot");
-    let objects = count(task.objects.len() + task.domain.constants.len(), "object");
+    let robots = counted(all.len(), "robot");
+    let objects = counted(task.objects.len() + task.domain.constants.len(), "object");
     say(format_args!(
         "{name}: {robots} (type {}), {objects}, {}",
         types.join(", "),
-        count(goals.len(), "goal")
+        counted(goals.len(), "goal")
     ));
     for Group { names, actions, achieves, needs_others_for } in groups {
         let needs = needs_others_for.unwrap_or_default();
@@ -160,10 +161,6 @@ fn is_open_to(world: &World, action: &Action, robot: &Name) -> bool {
         }
         _ => true,
     })
-}
-
-fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
 fn texts(items: impl IntoIterator<Item = impl ToString>) -> Vec<String> {

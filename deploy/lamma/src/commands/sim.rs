@@ -6,7 +6,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
+use lamma_experiments::internal::progress_style;
+use lamma_protocol::internal::counted;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::team::supervise::Interrupts;
@@ -143,8 +145,7 @@ fn threads(jobs: Option<u16>) -> usize {
 
 /// Does the work with a progress bar, which the work advances through the counter.
 fn watched<T>(runs: u64, work: impl FnOnce(&AtomicU64) -> T) -> T {
-    let style = ProgressStyle::with_template("{bar:40} {pos}/{len} schedules, {eta} left");
-    let bar = ProgressBar::new(runs).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
+    let bar = ProgressBar::new(runs).with_style(progress_style("schedules, {eta} left"));
     let (done, over) = (AtomicU64::new(0), AtomicBool::new(false));
     std::thread::scope(|scope| {
         scope.spawn(|| {
@@ -178,7 +179,7 @@ fn as_json(args: &SimArgs, findings: &Findings, seconds: f64) -> serde_json::Val
 }
 
 fn print(args: &SimArgs, Findings { violations, text, runs, .. }: &Findings, seconds: f64) {
-    say(format_args!("{runs} schedules in {seconds:.1} s: {text}"));
+    say(format_args!("{} in {seconds:.1} s: {text}", counted(runs, "schedule")));
     for (seed, what) in violations.iter().take(LISTED) {
         say(format_args!("seed {seed}: {what}\n  to reproduce: {}", again(args, *seed)));
     }

@@ -8,7 +8,7 @@ use lamma_team::text::plain;
 use serde_json::json;
 
 use crate::cli::{Format, RunArgs, StudyArgs};
-use crate::out::say;
+use crate::out::{say, say_fitted, table_text};
 use crate::request::campaign::METHOD_OPTIONS;
 
 /// Runs the study, or a shard of it, and prints the answer.
@@ -47,8 +47,8 @@ pub fn study(args: &StudyArgs) -> Result<u8, Failure> {
         }
         Format::Text if summary.answer.is_empty() => say(summary.count()),
         Format::Text => {
-            summary.tables.iter().for_each(|table| say(table.text()));
-            say(&summary.answer);
+            summary.tables.iter().for_each(|table| say(table_text(table)));
+            say_fitted(&summary.answer);
             summary.warnings.iter().for_each(|warning| say(format_args!("warning: {}", plain(warning))));
             say(format_args!("report in {}", out.join("report.html").display()));
         }

@@ -2,6 +2,8 @@
 
 use std::io::IsTerminal;
 
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressFinish};
+use lamma_experiments::internal::progress_style;
 use lamma_protocol::message::{Event, EventKind};
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
@@ -18,22 +20,21 @@ const MOST_GOALS: usize = 12;
 const MOST_FAULTS: usize = 10;
 /// A large run has a note for each goal.
 const MOST_NOTES: usize = 4;
-const BAR_WIDTH: usize = 30;
 
 /// Turns steps into a bar, and limits a large run's notes and faults.
 pub struct Progress {
     lines: Box<dyn Watcher>,
-    /// Whether the bar is redrawn in place. Otherwise only a large run has one, as a line for each quarter.
-    redraws: bool,
+    format: Format,
+    /// The bar on a terminal, while it is the last line.
+    bar: Option<ProgressBar>,
     verbose: bool,
     large: bool,
     faults: usize,
     notes: usize,
-    /// The mark that the bar has reached.
-    shown: Option<usize>,
+    /// Where there is no terminal, a long run prints a line for each quarter of its steps. This is the last one printed.
+    quarter: Option<usize>,
     executing: bool,
-    /// Whether the bar is the last line.
-    is_bar_in_view: bool,
+    has_omitted_notes: bool,
 }
 
 impl Progress {
@@ -43,19 +44,18 @@ impl Progress {
             World::Team(task) => task.goal.conjuncts().len(),
             World::Household(_) => 1,
         };
-        let redraws = format == Format::Json || std::io::stdout().is_terminal();
-
         let large = robots > MOST_ROBOTS || goals > MOST_GOALS;
         Progress {
             lines: lines(format),
-            redraws,
+            format,
+            bar: None,
             verbose: super::is_verbose(),
             large,
             faults: 0,
             notes: 0,
-            shown: None,
+            quarter: None,
             executing: false,
-            is_bar_in_view: false,
+            has_omitted_notes: false,
         }
     }
 
@@ -64,16 +64,36 @@ impl Progress {
         !self.verbose && steps > MOST_STEPS
     }
 
-    fn bar(&mut self, event: &Event, done: usize, total: usize) {
-        let mark = done * if self.redraws { 200 } else { 4 } / total;
-        if self.shown.replace(mark) != Some(mark) || self.redraws && !self.is_bar_in_view {
-            let filled = (done * BAR_WIDTH / total).min(BAR_WIDTH);
-            let text =
-                format!("[{}{}] {done}/{total} steps", "#".repeat(filled), "-".repeat(BAR_WIDTH - filled));
-            let kind = if self.redraws { EventKind::Progress } else { EventKind::Note };
-            self.lines.event(&Event { tick_us: event.tick_us, kind, text });
-            self.is_bar_in_view = true;
+    fn advance(&mut self, event: &Event, done: usize, total: usize) {
+        let target = match self.format {
+            Format::Text if !std::io::stdout().is_terminal() => {
+                let quarter = Some(done * 4 / total.max(1));
+                if self.is_brief(total) && std::mem::replace(&mut self.quarter, quarter) != quarter {
+                    self.print(event, EventKind::Note, format!("{done}/{total} steps"));
+                }
+                return;
+            }
+            Format::Text => ProgressDrawTarget::stdout,
+            Format::Json => ProgressDrawTarget::stderr,
+        };
+        if self.bar.is_none() {
+            // The bar takes the place of the line that shows the phase.
+            self.print(event, EventKind::Progress, String::new());
         }
+        let bar = self.bar.get_or_insert_with(|| {
+            let bar = ProgressBar::with_draw_target(Some(total as u64), target());
+            bar.with_style(progress_style("steps")).with_finish(ProgressFinish::AndClear)
+        });
+        bar.update(|state| {
+            state.set_len(total as u64);
+            state.set_pos(done as u64);
+        });
+    }
+
+    /// Dropping the bar erases it, and the next step draws it again.
+    fn print(&mut self, at: &Event, kind: EventKind, text: String) {
+        self.bar = None;
+        self.lines.event(&Event { tick_us: at.tick_us, kind, text });
     }
 }
 
@@ -82,13 +102,9 @@ impl Watcher for Progress {
         if let EventKind::Step { done, total } = event.kind
             && !self.verbose
         {
-            let is_long = self.is_brief(total as usize);
-            self.large |= is_long;
+            self.large |= self.is_brief(total as usize);
             self.executing = true;
-            if self.redraws || is_long {
-                self.bar(event, done as usize, total as usize);
-            }
-            return;
+            return self.advance(event, done as usize, total as usize);
         }
         let is_shown = match event.kind {
             _ if self.verbose || !self.large => true,
@@ -104,14 +120,20 @@ impl Watcher for Progress {
             EventKind::Phase | EventKind::Progress | EventKind::Step { .. } => true,
         };
         if is_shown {
-            self.is_bar_in_view = false;
+            self.bar = None;
             self.lines.event(event);
+        } else if event.kind == EventKind::Note && !std::mem::replace(&mut self.has_omitted_notes, true) {
+            self.print(
+                event,
+                EventKind::Note,
+                "(further sub-tasks and notes are omitted; pass -v to see them)".into(),
+            );
         }
     }
 
     fn pulse(&mut self) {
         // The bar stays in view while a step takes long.
-        if !self.is_bar_in_view {
+        if self.bar.is_none() {
             self.lines.pulse();
         }
     }

@@ -5,9 +5,11 @@ use std::fmt::Write;
 use anstyle::{AnsiColor, Style};
 use lamma_coordinator::internal::{GIVEN, who_planned};
 use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, Reference, RunResult};
+use lamma_protocol::internal::counted;
 use lamma_team::text::plain;
 
 use super::{is_verbose, question};
+use crate::out::{terminal_columns, wrap};
 
 const GOOD: Style = AnsiColor::Green.on_default().bold();
 const BAD: Style = AnsiColor::Red.on_default().bold();
@@ -130,25 +132,26 @@ fn timeline(out: &mut String, actions: &[ActionResult]) -> std::fmt::Result {
     robots.dedup();
     let name_width = robots.iter().map(|r| r.len()).max().unwrap_or(0);
     let unit_steps = actions.iter().all(|action| action.duration == 1.0 && action.start.fract() == 0.0);
-    let legend = if unit_steps {
-        "`at N` means that the robot waits until time step N"
-    } else {
-        "with start and end times"
-    };
+    let legend =
+        if unit_steps { "`at N`: the robot waits until time step N" } else { "with start and end times" };
     writeln!(out, "\n{HEAD}timeline{HEAD:#} (each robot's steps; {legend})")?;
+    let width = terminal_columns().unwrap_or(usize::MAX).saturating_sub(name_width + 4);
     for robot in robots {
-        write!(out, "  {robot:name_width$}")?;
-        let mut free = 0.0;
+        let (mut steps, mut free) = (Vec::new(), 0.0);
         for (number, action) in (1..).zip(actions.iter().filter(|a| a.robot == robot)) {
-            write!(out, "  {number}:{}({})", action.action, action.args.join(", "))?;
+            let mut step = format!("{number}:{}({})", action.action, action.args.join(", "));
             if !unit_steps {
-                write!(out, " [{}, {}]", thousandths(action.start), thousandths(action.end()))?;
+                write!(step, " [{}, {}]", thousandths(action.start), thousandths(action.end()))?;
             } else if action.start > free {
-                write!(out, " at {}", action.start + 1.0)?;
+                write!(step, " at {}", action.start + 1.0)?;
             }
             free = action.end();
+            steps.push(step);
         }
-        writeln!(out)?;
+        for (name, line) in std::iter::once(robot).chain(std::iter::repeat("")).zip(wrap(&steps, "  ", width))
+        {
+            writeln!(out, "  {name:name_width$}  {line}")?;
+        }
     }
     Ok(())
 }
@@ -184,8 +187,8 @@ fn numbers(out: &mut String, result: &FullResult) -> std::fmt::Result {
     let plan = &result.plan;
     writeln!(
         out,
-        "{HEAD}plan{HEAD:#}     {} steps, makespan {}{}",
-        plan.length,
+        "{HEAD}plan{HEAD:#}     {}, makespan {}{}",
+        counted(plan.length, "step"),
         thousandths(plan.makespan),
         bound(result)
     )?;

@@ -33,6 +33,9 @@ const FAULT: Style = AnsiColor::Yellow.on_default().bold();
 /// Back to the start of the line, and nothing on it.
 const OVER: &str = "\r\x1b[2K";
 
+/// The room for the time before or after a line.
+const TIME_WIDTH: usize = 16;
+
 /// After so long without a word a person wonders whether anything goes on.
 const SILENCE: Duration = Duration::from_secs(1);
 
@@ -40,6 +43,11 @@ impl<W: Write> Lines<W> {
     /// Lines on `out`, which may be a terminal.
     pub fn new(out: W, columns: Option<usize>, verbose: bool) -> Self {
         Lines { out, columns, verbose, passing: false, phase: None }
+    }
+
+    /// Only the last row of a line can be written over, so such a line must not wrap.
+    fn cut(&self, text: &str) -> String {
+        text.chars().take(self.columns.map_or(usize::MAX, |width| width.saturating_sub(TIME_WIDTH))).collect()
     }
 
     /// A line that stays, or on a terminal one that goes when the next comes. A closed pipe is the reader's wish, not
@@ -55,7 +63,9 @@ impl<W: Write> Lines<W> {
 
 impl<W: Write> Watcher for Lines<W> {
     fn event(&mut self, event: &Event) {
+        let passes = event.kind == EventKind::Progress || event.kind == EventKind::Phase && !self.verbose;
         let text = &plain(&event.text);
+        let text = &if passes { self.cut(text) } else { text.clone() };
         let indent = if self.verbose { "  " } else { "" };
         let line = match event.kind {
             EventKind::Phase => format!("{PHASE}{text}{PHASE:#}"),

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use lamma_protocol::internal::{Entry, Line};
+use lamma_protocol::internal::{Entry, Line, counted};
 use lamma_protocol::record::{Begin, Gate};
 use lamma_team::text::plain;
 
@@ -138,7 +138,8 @@ impl Score {
                 }
             }
             Entry::Planned { us, steps, .. } => {
-                let name = steps.map_or("no plan".to_string(), |steps| format!("plans {steps} steps"));
+                let name =
+                    steps.map_or("no plan".to_string(), |steps| format!("plans {}", counted(steps, "step")));
                 self.slice(&line.by, (line.t.saturating_sub(*us), line.t), "planning", &name);
             }
             Entry::Requested { .. } => {

@@ -1,7 +1,7 @@
 //! Each event in a sentence, for `lamma logs` and the exports.
 
 use lamma_coordinator::standing::{MissionStatus, State};
-use lamma_protocol::internal::Entry;
+use lamma_protocol::internal::{Entry, counted};
 use lamma_protocol::record::{Awarded, Change, Injected, Ordered, Task};
 use lamma_team::text::plain;
 
@@ -59,14 +59,14 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
             Level::Debug,
             match order {
                 Ordered::Stand => "was told to stop".to_string(),
-                Ordered::Plan => format!("was told to plan {count} sub-goals"),
-                Ordered::Execute => format!("was told to execute {count} steps"),
+                Ordered::Plan => format!("was told to plan {}", counted(count, "sub-goal")),
+                Ordered::Execute => format!("was told to execute {}", counted(count, "step")),
                 Ordered::Leave => "was told to shut down".to_string(),
             },
         ),
         Entry::Planned { steps, why, us, .. } => {
             let how = match (steps, why) {
-                (Some(steps), _) => format!("planned {steps} steps"),
+                (Some(steps), _) => format!("planned {}", counted(steps, "step")),
                 (None, Some(why)) => format!("found no plan: {why}"),
                 (None, None) => "found no plan".to_string(),
             };
@@ -84,9 +84,14 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
             (Level::Warn, format!("exogenous event: {}{}", event.what, how.unwrap_or_default()))
         }
         Entry::Phase { phase } => (Level::Info, phase.clone()),
-        Entry::Heard { robot, planned, done, .. } => {
-            (Level::Debug, format!("report from {robot}: {planned} sub-goals planned, {done} steps done"))
-        }
+        Entry::Heard { robot, planned, done, .. } => (
+            Level::Debug,
+            format!(
+                "report from {robot}: {} planned, {} done",
+                counted(planned, "sub-goal"),
+                counted(done, "step")
+            ),
+        ),
         Entry::Note { text } => (Level::Info, text.clone()),
         Entry::Lost { robot, why } => (Level::Warn, format!("marks {robot} as lost: {why}")),
         Entry::Fault { text } => (Level::Warn, text.clone()),
@@ -99,9 +104,10 @@ pub(crate) fn sentence(entry: &Entry) -> Option<(Level, String)> {
             let Awarded { subtask, goal, winner, why, .. } = award;
             (Level::Info, format!("  {subtask} {goal} goes to {winner}: {why}"))
         }
-        Entry::Plan(plan) => {
-            (Level::Debug, format!("plan of {} steps, makespan {}", plan.steps.len(), plan.makespan))
-        }
+        Entry::Plan(plan) => (
+            Level::Debug,
+            format!("plan of {}, makespan {}", counted(plan.steps.len(), "step"), plan.makespan),
+        ),
         Entry::Model(model) => {
             (Level::Debug, format!("{} answered in {:.1} ms", model.model, model.us as f64 / 1e3))
         }

@@ -122,7 +122,11 @@ pub(crate) struct Analysis {
 impl Analysis {
     pub fn of(run: &Run) -> Analysis {
         let delays = run.steps.delays(&run.robot_names);
-        let last = ended(run).max_by(|(_, a), (_, b)| a.applied.end.total_cmp(&b.applied.end));
+        // Steps that end together are recorded in any order, which must not decide the critical path.
+        let last = ended(run).max_by(|(_, a), (_, b)| {
+            let by_robot = || (a.id.number, &b.applied.robot).cmp(&(b.id.number, &a.applied.robot));
+            a.applied.end.total_cmp(&b.applied.end).then_with(by_robot)
+        });
         let mut path: Vec<usize> =
             std::iter::successors(last.map(|(index, _)| index), |at| delays[*at].cause).collect();
         path.reverse();
@@ -237,7 +241,8 @@ impl Analysis {
         for step in path.filter(|step| !is_channel(&names[step.id.robot])) {
             *on_path.entry(step.id.robot).or_default() += step.duration();
         }
-        let (robot, _) = on_path.into_iter().max_by(|a, b| a.1.total_cmp(&b.1))?;
+        let (robot, _) =
+            on_path.into_iter().max_by(|a, b| a.1.total_cmp(&b.1).then(names[b.0].cmp(&names[a.0])))?;
         let busy = |time: &RobotTime| (time.working + time.driving) / self.span;
         Some(Bottleneck::Robot {
             name: run.robot_names.all()[robot].clone(),

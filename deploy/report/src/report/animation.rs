@@ -6,7 +6,7 @@ mod work;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use lamma_protocol::internal::is_channel;
+use lamma_protocol::internal::{counted, is_channel};
 
 use crate::replay::deliveries::deliveries;
 use crate::replay::facts::Spans;
@@ -260,7 +260,7 @@ impl Animation<'_> {
         let goals: Vec<Spans> = self.run.facts.goals().map(|(_, open)| open).collect();
         let open = |time: f64| {
             let count = goals.iter().filter(|open| open.contains(time)).count();
-            format!("{robots} robots, {count} of {} goals remaining", goals.len())
+            format!("{}, {count} of {} remaining", counted(robots, "robot"), counted(goals.len(), "goal"))
         };
         self.text(out, &format!(r#"x="{MARGIN}""#), goals.iter().flat_map(Spans::changes).collect(), open)?;
         let robots = || self.run.robot_names.all().iter().zip(&self.run.robots);

@@ -110,7 +110,7 @@ impl Coordinator {
             self.event(EventKind::Note, format!("constraint: {line}"));
         }
         for assumption in &understanding.assumptions {
-            self.event(EventKind::Note, format!("assuming {assumption}"));
+            self.event(EventKind::Note, assumption.in_words());
         }
         self.mission.details.understood.unrequested = self.unrequested(&understanding);
         let already = self.already(&understanding);
@@ -142,7 +142,10 @@ impl Coordinator {
         let lasting = items
             .filter(|item| item.condition != Condition::TRUE && self.reaches(&state, &item.condition))
             .filter(|item| undone.is_disjoint(&self.atoms(&item.condition)))
-            .map(|item| format!("{} already", item.text));
+            .map(|item| match item.text.starts_with('(') {
+                true => format!("{} already holds", item.text),
+                false => format!("{} already", item.text),
+            });
         let on_the_way = on_the_way()
             .filter(|subgoal| !is_open(subgoal) && self.reaches(&state, &subgoal.goal))
             .map(|subgoal| format!("\"{}\" already holds", subgoal.text));

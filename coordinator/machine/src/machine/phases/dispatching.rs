@@ -9,7 +9,7 @@ use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::allocation::Allocation;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
 use lamma_protocol::StepIndex;
-use lamma_protocol::internal::Order;
+use lamma_protocol::internal::{Order, counted};
 use lamma_protocol::message::EventKind;
 
 use crate::machine::Coordinator;
@@ -88,7 +88,7 @@ impl Coordinator {
         let proved = if bound > 0.0 { format!(" (no plan is shorter than {bound})") } else { String::new() };
         self.event(
             EventKind::Note,
-            format!("{} steps, makespan {}{proved}", plan.timeline.len(), plan.makespan),
+            format!("{}, makespan {}{proved}", counted(plan.timeline.len(), "step"), plan.makespan),
         );
         self.book(plan.timeline.iter().map(|step| &step.act), Ledger::expect);
         self.mission.kept.clear();

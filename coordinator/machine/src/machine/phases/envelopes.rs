@@ -9,7 +9,7 @@ use lamma_planner::WorldState;
 use lamma_planner::timed::{TimedAction, TimedInterpreter};
 use lamma_planning::mission::result::DeviationCode;
 use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
-use lamma_protocol::internal::{Step, encloses_steps};
+use lamma_protocol::internal::{Step, counted, encloses_steps};
 use lamma_protocol::message::{Act, EventKind};
 use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
@@ -64,7 +64,10 @@ impl Coordinator {
         let closed = closed.filter(|_| may_replan && !is_ordered);
         let plan = closed.and_then(|(plan, begun)| self.rest_of(&plan, &begun));
         let Some(plan) = plan.filter(|plan| !plan.timeline.is_empty()) else { return self.begin_epoch() };
-        let text = format!("running {} steps first, because the equipment cannot wait", plan.timeline.len());
+        let text = format!(
+            "running {} first, because the equipment cannot wait",
+            counted(plan.timeline.len(), "step")
+        );
         self.event(EventKind::Note, text);
         if self.continuity().is_some() {
             let text = "replanning was delayed until the equipment's time-critical steps had finished";

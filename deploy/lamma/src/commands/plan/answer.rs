@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use lamma_planner::validate::CostKind;
+use lamma_protocol::internal::counted;
 use lamma_team::constrained_task::WrittenTask;
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -86,9 +87,9 @@ impl Answer {
         if self.announce {
             let seconds = self.elapsed_ms() / 1e3;
             eprintln!(
-                "found a plan of cost {} with {} actions after {seconds:.2} s",
+                "found a plan of cost {} with {} after {seconds:.2} s",
                 plan.cost(),
-                plan.len()
+                counted(plan.len(), "action")
             );
         }
         if let Some(path) = &self.plan_file {

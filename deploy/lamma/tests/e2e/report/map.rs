@@ -173,7 +173,7 @@ fn a_large_run_prints_a_bar_and_a_summary_unless_asked_for_its_steps() {
     let folder = shipped("summary", "warehouse", 14, 20);
     let brief = run(&folder, &["--bus", "inproc", "--no-improve"]);
     assert!(brief.lines().count() <= 30 && !brief.contains("drive"), "{brief}");
-    for part in ["[##############################]", "success", "makespan", "of the time", "report.html"] {
+    for part in [" steps\n", "notes are omitted", "success", "makespan", "of the time", "report.html"] {
         assert!(brief.contains(part), "{part}: {brief}");
     }
     assert!(folder.0.join("run/report.html").is_file());

@@ -180,6 +180,7 @@ fn read_backs_are_plain_english() {
             "bo should seal keg 3 within 4 steps, and nobody enters the yard",
             "Seal keg3 with bo within 4 steps. Do not enter yard.",
         ),
+        ("bo must not enter the yard", "Make sure bo does not enter yard."),
         ("send the nearest porter to the taproom", "Send any porter to taproom."),
         ("keg 1 to the hall or the taproom", "Bring keg1 to hall or taproom."),
         ("patrol the taproom and cellar 1", "Go to taproom. Then go to cellar1."),
