@@ -1,7 +1,7 @@
 //! The manual is read in the repository too, so its pages contain their code. A block marked `LANGUAGE from=PATH` is a
 //! copy of that file. After a file has changed, this command updates the copies:
 //!
-//! `LAMMA_REFRESH=1 cargo test -p lamma-tests --test architecture listings`
+//! `LAMMA_REFRESH=1 cargo test -p lamma-tests --test integration listings`
 
 use std::fs;
 
