@@ -36,6 +36,7 @@ mod monitor;
 mod outage;
 mod pace;
 mod payload;
+mod plural;
 mod prohibition;
 pub mod record;
 pub mod repeat;
@@ -75,6 +76,7 @@ pub mod internal {
     pub use crate::outage::{EndedStep, Holdup, OutageCause, Outages};
     pub use crate::pace::Pace;
     pub use crate::payload::{AddedRobot, Object, ObjectChanges, ObjectEdit, OperatorInput, Packet, Payload};
+    pub use crate::plural::counted;
     pub use crate::prohibition::{Argument, Prohibition};
     pub use crate::released_methods;
     pub use crate::retime::{Moment, ScheduledStep, ScheduledSteps, StepId, retime};

@@ -281,19 +281,18 @@ pub(super) fn tables_where(rows: &[Row<'_>], is_priced: &dyn Fn(&Run<'_>) -> boo
             ms(|t| t.useful),
         ]
     };
-    let mut costs =
-        Table {
-            title: "Cost of recovery: median / 95th percentile".into(),
-            heads: vec!["fault", "slowdown", "twice", "moved", "detect ms", "replan ms", "resume ms"],
-            rows: rows.iter().map(cost).collect(),
-            notes: vec![
-            "slowdown: makespan relative to the clean run; twice: repeated steps; moved: sub-tasks that \
-             were reassigned to another robot".into(),
+    let mut costs = Table {
+        title: "Cost of recovery: median / 95th percentile".into(),
+        heads: vec!["fault", "slowdown", "repeated", "reassigned", "detect ms", "replan ms", "resume ms"],
+        rows: rows.iter().map(cost).collect(),
+        notes: vec![
+            "slowdown: makespan relative to the clean run; repeated: steps done again; reassigned: sub-tasks \
+             that went to another robot".into(),
             "detect: time since the fault; replan: time since detection; resume: time from the fault to the \
              first step of the new plan".into(),
         ],
-            ..Table::default()
-        };
+        ..Table::default()
+    };
     if !rows.iter().flat_map(|row| &row.runs).all(is_priced) {
         costs.notes.push("faults on the wall clock have no cost in logical time, and so no slowdown".into());
     }
