@@ -9,7 +9,8 @@ Each world is first run with all of its goals known, which gives the batch plan.
 - failure: one step of the busiest robot fails. The reference is the batch plan, delayed by its longest step.
 - standing: each goal is a mission of a standing team. The ratio compares the number of steps with the batch plan's.
 
-The exit code is 1 if a run does not reach every goal.
+The time limit is high, so that the results do not depend on the host. The exit code is 1 if a run does not reach every
+goal.
 """
 
 import argparse
@@ -139,7 +140,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("worlds", nargs="*", metavar="WORLD", help="a row's name or a folder [default: all sets]")
     parser.add_argument("--modes", nargs="+", choices=MODES, default=list(MODES[:3]), help="[default: not standing]")
-    parser.add_argument("--time-limit", type=int, default=120, metavar="S")
+    parser.add_argument("--time-limit", type=int, default=900, metavar="S", help="[default: 900]")
     parser.add_argument("--jobs", type=int, default=1, metavar="N", help="worlds at once")
     program.add_option(parser)
     args = parser.parse_args()
