@@ -222,7 +222,7 @@ fn a_robot_keeps_to_its_charger_when_a_detour_brings_it_nearer_to_another() {
         let reserves = (0..12).map(|place| f64::from(place.min(11 - place))).collect();
         let battery = Battery { chargers: vec![Some(0), Some(11)], reserves, range: 80.0, duration: 3.0 };
         let mut simulation = Simulation::new(grid_with(&["............"], Some(battery)), &[start]);
-        (simulation.site.full_charge, simulation.site.robots[0].charge, simulation.horizon) = (80.0, 12.0, 1);
+        (simulation.site.full_charge, simulation.site.robots[0].charge, simulation.horizon) = (80.0, 10.0, 1);
         simulation.tick();
         simulation.open_epoch();
         simulation.site.robots[0].place = 7;
