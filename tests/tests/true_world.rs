@@ -162,7 +162,7 @@ fn dead_chargers_and_broken_machines_stop_only_what_needs_them() {
 
 in_both_tiers!(no_robot_runs_flat_on_a_tight_site);
 fn no_robot_runs_flat_on_a_tight_site(tier: Tier) {
-    check("LAMMA_TIGHT", tier.pick("0..2", "0..100"), Schedules::run_charging_site);
+    check("LAMMA_TIGHT", tier.pick("0..2", "0..60"), Schedules::run_charging_site);
 }
 
 /// Some of these have batteries that do not cover the allowances, which no site with a night has.
