@@ -5,6 +5,7 @@
 
 mod achievements;
 mod batteries;
+mod charging;
 mod continuity;
 mod corridors;
 mod deferring;
@@ -20,5 +21,6 @@ mod pddl;
 mod planners;
 mod reasons;
 mod routines;
+mod silences;
 mod time_bounds;
 mod workshops;
