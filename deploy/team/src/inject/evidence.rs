@@ -115,14 +115,14 @@ pub fn gather_typed(spec: &RunSpec, faults: &[Fault], folder: &Path, story: &Run
             Fault::Process(_, Blow::Pause(_), _) => board.confirmation(id),
             Fault::Link(..) | Fault::World(..) | Fault::Model(_) => None,
         };
+        let what =
+            if sequences_steps && is_at_step(spec, fault) { kill_text(&exact) } else { landing.what.clone() };
         let proof = match (fault, seen) {
             (Fault::Link(..), _) => "messages were affected".into(),
             (Fault::Model(_), _) => landing.what.clone(),
-            _ if fault.time().is_some() || sequences_steps && is_at_step(spec, fault) => {
-                format!("{who} {}", kill_text(&exact))
-            }
-            (_, Some(seen)) => format!("{who} {} ({seen})", landing.what),
-            (_, None) => format!("{who} {}", landing.what),
+            _ if fault.time().is_some() => format!("{who} {}", kill_text(&exact)),
+            (_, Some(seen)) => format!("{who} {what} ({seen})"),
+            (_, None) => format!("{who} {what}"),
         };
         Evidence {
             landed: true,
