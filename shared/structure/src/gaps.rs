@@ -122,6 +122,9 @@ fn of_robot(world: &World<'_>, map: &Map, robot: RobotId, function: &Name) -> Op
         let why = format!("{name} also uses up `{}`, and only that is watched", battery.function.predicate);
         return has_it.then_some((why, "model one battery for each robot"));
     }
+    if graph.edges.iter().all(|edge| edge.energy == 0.0) {
+        return None;
+    }
     if let Some((action, missing)) = battery.unmet.as_ref().filter(|_| battery.refills.is_empty()) {
         let missing =
             if missing.holds { missing.atom.to_string() } else { format!("(not {})", missing.atom) };
