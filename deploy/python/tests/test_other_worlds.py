@@ -111,6 +111,8 @@ class Witnesses(InFolder):
         domain = MINE.replace("(empty ?q) (empty ?r))", "(empty ?r))")
         problem = SHIFT.replace("(lies girder e5)", "(lies girder hub) (loose girder)")
         write(domain, problem)
+        # The mine has a separate move for hauling, which uses more charge.
+        Path("site/world.toml").write_text('allow = ["world::no-reserve"]')
         self.assertRegex(self.warning(), r"`lower` .* not restore \(empty \?q\).*\(lower r1 r2 girder hub\).*\(not \(empty r2\)\)")
         write(domain, problem.replace("(pair r1 r2)", ""))
         self.assertEqual(codes("site"), [])

@@ -34,7 +34,15 @@ pub fn gaps(world: &World<'_>, has_idle_rule: bool) -> Vec<Gap> {
     let (consumables, table) = (Consumables::of(world.domain), lamma_roles::Roles::of(world.domain));
     let moves = Vec::from_iter(world.domain.actions.iter().filter(|it| table.moves().contains(&it.name)));
     let used = moves.iter().flat_map(|action| uses(action));
-    let used = used.filter(|it| it.is_checked || consumables.sign(it.function).is_some());
+    // A move that takes all of a number away, and checks nothing, has no battery.
+    let is_reset = |function: &Name| {
+        moves.iter().any(|action| {
+            changes(action, function)
+                .any(|(_, amount)| amount.functions().into_iter().any(|it| it.function == *function))
+        })
+    };
+    let used =
+        used.filter(|it| it.is_checked || consumables.sign(it.function).is_some() && !is_reset(it.function));
     let batteries = BTreeSet::from_iter(used.map(|it| (it.function, it.sign > 0.0)));
     let refilling = |&(function, counts_down): &(&Name, bool)| {
         let raises = if counts_down { AssignOp::Increase } else { AssignOp::Decrease };
