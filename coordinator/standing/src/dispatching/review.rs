@@ -6,13 +6,14 @@
 use std::collections::BTreeMap;
 
 use lamma_machine::machine::service::ServiceView;
+use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::AgentId;
 use lamma_rolling::{Outage, Outlook, Urgency};
 
 use super::{Dispatching, start};
 use crate::context::Context;
-use crate::lifecycle::verdicts::{await_chargers, obstruct};
+use crate::lifecycle::verdicts::{await_chargers, block, obstruct, verdict};
 use crate::missions::admission::{is_starved, rank};
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions, Phase, Reason};
@@ -85,7 +86,13 @@ impl Dispatching {
                         await_chargers(cx, missions, self.plan(), key);
                     }
                 }
-                (Outlook::CutOff(outage @ (Outage::Busy(_) | Outage::Robot(_))), _) => {
+                // A stranded robot needs a person, as one that is off duty does. So clients that wait are answered.
+                (Outlook::CutOff(outage @ Outage::Robot(_)), _) => {
+                    self.renew_bids(key);
+                    let why = cx.unavailable.describe(&[outage]);
+                    block(cx, missions, self.plan(), key, verdict(cx, OutcomeKind::GaveUp, why));
+                }
+                (Outlook::CutOff(outage @ Outage::Busy(_)), _) => {
                     self.renew_bids(key);
                     obstruct(cx, missions, key, vec![outage]);
                 }

@@ -177,6 +177,7 @@ fn a_mission_waits_behind_a_stranded_robot_and_an_alarm_tells_of_it() {
     team.observe(&["(= (battery r2) 1)"]);
     team.submit("order", "(box-at box1 bay)");
     team.wait(40_000);
+    assert!(team.is("order", State::Blocked) && team.mission("order").outcome.is_some());
     assert!(team.steps.len() <= 8 && team.reason("order").contains("r2 is stranded"));
     assert_eq!(team.status().robots[1].state, RobotState::Stranded);
     team.restart_coordinator();
@@ -184,7 +185,7 @@ fn a_mission_waits_behind_a_stranded_robot_and_an_alarm_tells_of_it() {
     assert_eq!(alarms(&mut team), [(AlarmCause::Stranded, "r2".into())]);
 
     team.observe(&["(= (battery r2) 100)"]);
-    team.done(&["order"]);
+    team.done_within(100, &["order"]);
     assert_eq!(alarm_events(&mut team), [("r2".into(), true), ("r2".into(), false)]);
 }
 

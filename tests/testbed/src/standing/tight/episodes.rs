@@ -20,6 +20,8 @@ const DAY_DRAIN: f64 = 0.002;
 const NIGHT_MS: u64 = (1.2 / NIGHT_DRAIN) as u64 * REPORT_MS;
 /// How long the team has to come to rest behind a stranded tug, or with a full one.
 const EPISODE_MS: u64 = 15_000;
+/// How long a blocked order may be without a reason.
+const RETRY_MS: u64 = 2_000;
 /// The id of the mission for a full battery, which a pack may never reach.
 pub(super) const FILL: &str = "fill";
 
@@ -82,6 +84,12 @@ impl Shift {
         self.team.wait(20);
         self.team.submit("behind", &format!("(cart-at cart0 {})", name(room)));
         self.wait(EPISODE_MS).map_err(|(invariant, how)| (invariant, format!("behind {tug}, {how}")))?;
+        // After each change of the world, the order is tried again for a moment.
+        for _ in 0..RETRY_MS / 100 {
+            if self.team.mission("behind").reason.is_none() {
+                self.wait(100)?;
+            }
+        }
         let order = self.team.mission("behind");
         if order.state.is_final() || order.reason.as_ref().is_none_or(|why| !why.contains(&tug)) {
             let how = format!("an order behind the stranded {tug} is {}: {:?}", order.state, order.reason);
