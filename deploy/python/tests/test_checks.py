@@ -82,9 +82,7 @@ class Warnings(InFolder):
             for options in [[], ["--controlled"], ["--fleet=all"]] if is_building else [[]]:
                 made = lamma("new", "--world=imported", "--map", file, *options)
                 self.assertEqual(made.returncode, 0, made)
-                # No lane of the mop's fleet leads to the tower's charger.
-                lacks_charger = file.name == "tower.building.yaml" and options == ["--fleet=all"]
-                self.assertEqual(codes("imported"), ["world::no-reserve"] if lacks_charger else [], (file, options))
+                self.assertEqual(codes("imported"), [], (file, options))
                 shutil.rmtree("imported")
 
 
