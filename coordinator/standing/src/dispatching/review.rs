@@ -89,8 +89,9 @@ impl Dispatching {
                 // A stranded robot needs a person, as one that is off duty does. So clients that wait are answered.
                 (Outlook::CutOff(outage @ Outage::Robot(_)), _) => {
                     self.renew_bids(key);
-                    let why = cx.unavailable.describe(&[outage]);
+                    let why = cx.unavailable.describe(std::slice::from_ref(&outage));
                     block(cx, missions, self.plan(), key, verdict(cx, OutcomeKind::GaveUp, why));
+                    missions.note(key, |mission| mission.escalation.obstacles.extend([outage]));
                 }
                 (Outlook::CutOff(outage @ Outage::Busy(_)), _) => {
                     self.renew_bids(key);

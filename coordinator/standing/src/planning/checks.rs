@@ -159,6 +159,10 @@ impl Checks {
                     block(cx, missions, plan, key, Verdict { why, ..verdict });
                 }
             }
+            // The dispatcher tells at once whether a stranded robot is still in the way. A search would take long, in vain.
+            (Finding::Undecided, Phase::Blocked { .. }) if missions.is(key, is_behind_robot) => {
+                missions.apply(key, Event::Released);
+            }
             // The last search gave up. The next runs beside the other missions, since a round would hold them up just
             // as long.
             (Finding::Undecided, Phase::Blocked { is_proved: false, .. }) if !cx.core.has_own_method() => {
@@ -177,6 +181,10 @@ impl Checks {
         let Some(Subject::Robot(agent)) = self.running.take() else { return };
         robots.ranges.set(agent, stranded);
     }
+}
+
+fn is_behind_robot(mission: &Mission) -> bool {
+    mission.escalation.obstacles.iter().any(|outage| matches!(outage, Outage::Robot(_)))
 }
 
 fn time_limit(core: &ServiceView) -> Duration {

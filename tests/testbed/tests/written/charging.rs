@@ -185,7 +185,7 @@ fn a_mission_waits_behind_a_stranded_robot_and_an_alarm_tells_of_it() {
     assert_eq!(alarms(&mut team), [(AlarmCause::Stranded, "r2".into())]);
 
     team.observe(&["(= (battery r2) 100)"]);
-    team.done_within(100, &["order"]);
+    team.done(&["order"]);
     assert_eq!(alarm_events(&mut team), [("r2".into(), true), ("r2".into(), false)]);
 }
 
