@@ -50,6 +50,7 @@ def parts(lamma: str) -> dict[str, list[Command]]:
         "processes": [benchmark("processes", "1000")],
         "arrivals": [benchmark("couriers"), benchmark("dense-arrivals"), benchmark("repair-cost")],
         "mixed-teams": [benchmark("mixed-teams"), benchmark("mixed-teams-large")],
+        "modes": [benchmark("modes", "--jobs=2")],
         "service": [benchmark("service")],
         "suite-1": [[lamma, "fault", "suite", "1", "--out=suite-1"]],
         "suite-3": [[lamma, "fault", "suite", "3", "--out=suite-3"]],
