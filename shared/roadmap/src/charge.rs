@@ -8,6 +8,7 @@ use crate::graph::{Graph, Place};
 use crate::turn::{Pose, turn_from};
 
 /// The moves of a graph from each pose, reversed.
+#[derive(Debug)]
 pub struct PoseGraph {
     /// The number of nodes for each place, one for each pose. The last node stands for an unknown pose.
     poses: usize,

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 /// A search from some roots.
+#[derive(Debug, Default)]
 pub struct Dijkstra {
     /// By node: the least distance so far; infinite where no way is known.
     pub distances: Vec<f64>,
@@ -80,6 +81,36 @@ impl Dijkstra {
     }
 }
 
+/// Searches that end long before they have reached all nodes. They share their memory, so that none takes time for the rest.
+#[derive(Debug, Default)]
+pub struct LocalSearch {
+    search: Dijkstra,
+    reached: Vec<usize>,
+}
+
+impl LocalSearch {
+    /// Begins a new search among `count` nodes, with the roots at distance 0.
+    pub fn begin(&mut self, count: usize, roots: impl IntoIterator<Item = usize>) {
+        let mut distances = std::mem::take(&mut self.search.distances);
+        self.reached.drain(..).for_each(|node| distances[node] = f64::INFINITY);
+        distances.resize(count, f64::INFINITY);
+        self.search = Dijkstra { distances, ..Dijkstra::default() };
+        roots.into_iter().for_each(|root| self.relax(root, 0.0));
+    }
+
+    /// See [`Dijkstra::settle`].
+    pub fn settle(&mut self) -> Option<(usize, f64)> {
+        self.search.settle()
+    }
+
+    /// Offers a way to a node.
+    pub fn relax(&mut self, node: usize, distance: f64) {
+        if self.search.relax(node, distance) {
+            self.reached.push(node);
+        }
+    }
+}
+
 /// For each of `count` nodes, the distance from the nearest root. `edges` gives a node's neighbours, each with the length
 /// of its edge. A negative length counts as 0.
 pub fn distances<E: Iterator<Item = (usize, f64)>>(
@@ -109,6 +140,16 @@ fn the_nearest_root_counts_and_a_detour_may_be_shorter() {
         distances(6, [0, 4], |node| edges[node].iter().copied()),
         [0.0, 1.0, 1.0, 2.0, 0.0, f64::INFINITY]
     );
+}
+
+#[test]
+fn a_local_search_knows_nothing_of_the_one_before() {
+    let mut search = LocalSearch::default();
+    search.begin(3, [0]);
+    search.relax(1, 1.0);
+    search.begin(3, [2]);
+    search.relax(1, 5.0);
+    assert_eq!(Vec::from_iter(std::iter::from_fn(|| search.settle())), [(2, 0.0), (1, 5.0)]);
 }
 
 #[test]

@@ -3,13 +3,15 @@
 
 mod charge;
 mod dijkstra;
+mod distances;
 pub mod energy;
 mod graph;
 mod random;
 mod turn;
 
 pub use charge::{LeastCharge, PoseGraph};
-pub use dijkstra::{Dijkstra, distances, round_down};
+pub use dijkstra::{Dijkstra, LocalSearch, distances, round_down};
+pub use distances::{Distances, Guide, Segment, Way};
 pub use graph::{Edge, Graph, Place, UNLIMITED, Zone};
 pub use random::Random;
 pub use turn::{ANY_POSE, Pose, Turn, Turns, turn_from};
