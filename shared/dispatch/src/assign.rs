@@ -18,7 +18,7 @@ use crate::floor::Floor;
 use crate::ids::{JobId, Place, RobotId};
 use crate::job::{Purpose, Stop, Tier, Visit};
 use crate::matching::cheapest_matching;
-use crate::nearby::{JobsByPlace, NEAREST, Way};
+use crate::nearby::{JobsByPlace, NEAREST, RobotsByPlace, Way};
 use crate::roadmap::Time;
 use crate::robot::{Duty, Position};
 
@@ -184,7 +184,7 @@ impl Dispatcher {
         true
     }
 
-    /// When and where each robot that can take jobs is free.
+    /// When and where each robot that can take jobs is free, in the order of the robots.
     fn releases(&self) -> Vec<Release> {
         let working = self.all_robots().filter(|id| self.robots[id.0].duty.takes_jobs());
         let release = |id: RobotId| {
@@ -202,13 +202,15 @@ impl Dispatcher {
         let busy = Vec::from_iter(releases.iter().map(|it| it.time).filter(|time| time.is_finite()));
         // If it is passed over, it may have to wait for a whole job of another robot.
         let wait = busy.iter().copied().fold(0.0, Time::max);
-        let robots = Vec::from_iter(releases.iter().map(|it| (it.robot, it.time, it.place)));
+        let robots = RobotsByPlace::new(releases.iter().map(|it| (it.robot, it.time, it.place)));
         let mut late = BTreeSet::new();
         for job in Vec::from_iter(self.jobs.keys().copied()) {
             let entry = &self.jobs[&job];
             let Some(time_left) = entry.job.urgency.time_left else { continue };
             let end = match entry.robot {
-                Some(robot) => releases.iter().find(|it| it.robot == robot).map_or(0.0, |it| it.time),
+                Some(robot) => {
+                    releases.binary_search_by_key(&robot, |it| it.robot).map_or(0.0, |at| releases[at].time)
+                }
                 None => {
                     let is_large = releases.len() >= LARGE_TEAM;
                     let near =
@@ -292,7 +294,7 @@ impl Dispatcher {
                     vacancies -= usize::from(sets_out);
                 }
                 None => {
-                    self.robots[release.robot.0].unable.insert((job, offer.recipe, offer.position));
+                    self.note_unable(release.robot, job, offer.recipe, offer.position);
                     if !self.roadmap.effort.is_exhausted() {
                         self.find_able(floor, release, jobs, releases, job);
                         let is_refused = !self.all_robots().any(|id| self.could_do(floor, id, job));
@@ -320,7 +322,7 @@ impl Dispatcher {
         let priced =
             |row: usize, column: usize| Some(((row, column), cost(&releases[column], jobs[row], None)?));
         if jobs.len() <= releases.len() {
-            let robots = Vec::from_iter(releases.iter().map(|it| (it.robot, it.time, it.place)));
+            let robots = RobotsByPlace::new(releases.iter().map(|it| (it.robot, it.time, it.place)));
             for (row, &job) in jobs.iter().enumerate().filter(|(_, job)| admit(Search::RobotsFor(**job))) {
                 pairs.extend(
                     self.robots_near(job, &robots).into_iter().filter_map(|column| priced(row, column)),
@@ -393,7 +395,7 @@ impl Dispatcher {
                 if self.agenda_with(floor, release.robot, job, offer).is_some() {
                     break;
                 }
-                self.robots[release.robot.0].unable.insert((job, offer.recipe, offer.position));
+                self.note_unable(release.robot, job, offer.recipe, offer.position);
             }
         }
     }
@@ -429,7 +431,7 @@ impl Dispatcher {
         self.offer_at(release, job, is_late, None)
     }
 
-    /// The best way for a robot to do a job. The distance from its release to one place may be `known`, which spares a table.
+    /// The best way for a robot to do a job. The distance from its release to one place may be `known`, which spares a search.
     fn offer_at(&self, release: &Release, job: JobId, is_late: bool, known: Option<Way>) -> Option<Offer> {
         let robot = &self.robots[release.robot.0];
         let entry = self.jobs.get(&job).filter(|entry| entry.allows(release.robot))?;
@@ -470,7 +472,7 @@ impl Dispatcher {
         for stop in stops {
             time += stop.duration;
             if stop.place != place {
-                time += self.roadmap.leg(graph, place, stop.place);
+                time += self.roadmap.distance(graph, place, stop.place);
             }
             place = stop.place.or(place);
         }

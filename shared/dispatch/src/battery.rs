@@ -238,22 +238,30 @@ impl Dispatcher {
         let distance = |from, to| self.roadmap.distance(robot.graph, from, to);
         let detour =
             |&at: &Option<Place>| distance(from, at) + distance(at.or(from), first) - distance(from, first);
-        let least = battery.chargers.iter().map(detour).filter(|time| time.is_finite()).reduce(Time::min);
+        let chargers = self.chargers_near(robot, from, battery.chargers.clone());
+        let least = chargers.iter().map(detour).filter(|time| time.is_finite()).reduce(Time::min);
         (battery.duration + least.unwrap_or(0.0)) * robot.pace
     }
 
     /// Whether a robot that sets out with a full battery gets through some stops, if it may recharge between them.
     fn lasts_with_recharges(&self, robot: &Robot, stops: &[Stop]) -> bool {
+        let reliable = || {
+            let chargers = self.battery(robot).into_iter().flat_map(|it| it.chargers.iter().flatten());
+            Vec::from_iter(chargers.copied().filter(|&it| self.roadmap.closed.is_reliable(it)))
+        };
+        // Most jobs need none, which spares the ways to and from every charger.
+        self.lasts_with(robot, stops, &[]) || self.lasts_with(robot, stops, &reliable())
+    }
+
+    fn lasts_with(&self, robot: &Robot, stops: &[Stop], chargers: &[Place]) -> bool {
         let (reserves, range) = (self.bare_reserves(robot), self.range(robot));
         let energy = |from, to| self.roadmap.energy(robot.graph, from, to);
-        let chargers = self.battery(robot).into_iter().flat_map(|it| it.chargers.iter().flatten());
-        let chargers = Vec::from_iter(chargers.filter(|&&it| self.roadmap.closed.is_reliable(it)));
         let mut place = stops.iter().find_map(|stop| stop.place);
         let mut charge = range - reserves.on_arrival(place);
         for stop in stops {
             let next = stop.place.or(place);
             let mut best = charge - energy(place, next);
-            for &&charger in &chargers {
+            for &charger in chargers {
                 if next != place && covers(charge, energy(place, Some(charger))) {
                     best = best.max(range - energy(Some(charger), next));
                 }

@@ -5,9 +5,9 @@
 //! is the jobs that are matched together: those of one priority, split by whether they are pressed for time. A
 //! *setback* is a refused step for a job, or a search that finds no route for it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_roadmap::{ANY_POSE, Dijkstra, Random};
+use lamma_roadmap::{ANY_POSE, Random};
 
 use crate::assignment::{Assignment, Scope};
 use crate::effort::{Allowance, TRIAL};
@@ -118,7 +118,7 @@ impl Dispatcher {
             assigned_at: 0,
             reassigned_at: 0,
             changes: Changes::Any,
-            allowance: Allowance::PER_CALL,
+            allowance: Allowance::of_team(graphs.len()),
             assignment: None,
             interrupted: None,
             is_at_standstill: false,
@@ -181,6 +181,9 @@ impl Dispatcher {
     pub fn set_duty(&mut self, robot: RobotId, duty: Duty, pace: f64) {
         let robot = &mut self.robots[robot.0];
         if (robot.duty, robot.pace) != (duty, pace) {
+            if robot.duty.moves() != duty.moves() {
+                self.traffic.invalidate_times();
+            }
             robot.duty = duty;
             robot.pace = pace;
             self.note_change();
@@ -200,6 +203,7 @@ impl Dispatcher {
         }
         if self.roadmap.close(closures) {
             self.jobs.values_mut().for_each(|entry| entry.setbacks = 0);
+            self.traffic.invalidate_times();
             self.try_again();
         }
     }
@@ -218,6 +222,7 @@ impl Dispatcher {
             has_begun: begun.is_some(),
             is_at_risk: false,
             is_refused: false,
+            refused_by: BTreeSet::new(),
             setbacks: 0,
             moves: 0,
             wasted_moves: 0,
@@ -253,7 +258,9 @@ impl Dispatcher {
             self.robots[robot.0].drop_job(id);
             self.note_local_change();
         }
-        self.robots.iter_mut().for_each(|robot| robot.unable.retain(|(job, ..)| *job != id));
+        for robot in &entry.refused_by {
+            self.robots[robot.0].unable.retain(|(job, ..)| *job != id);
+        }
         Some(entry)
     }
 
@@ -327,7 +334,7 @@ impl Dispatcher {
         if assignment.is_none() && !self.needs_routing() {
             return;
         }
-        self.charge(&mut allowance.routing, |own, _| own.retime(floor));
+        self.charge(&mut allowance.routing, |own, _| own.update_times(floor));
         if let Some(mut assignment) = assignment {
             if self.charge(&mut allowance.matching, |own, left| own.assign(floor, &mut assignment, left)) {
                 self.assignment = Some(assignment);
@@ -409,9 +416,17 @@ impl Dispatcher {
     pub(crate) fn give_back(&mut self, id: RobotId, visit: &Visit) {
         let is_new = self.jobs.get(&visit.job).is_some_and(|entry| !entry.has_begun);
         if let (Purpose::Stop { recipe, .. }, true) = (visit.purpose, is_new) {
-            let positions = [Position::First, Position::Last];
-            self.robots[id.0].unable.extend(positions.map(|position| (visit.job, recipe, position)));
+            for position in [Position::First, Position::Last] {
+                self.note_unable(id, visit.job, recipe, position);
+            }
             self.note_change();
+        }
+    }
+
+    pub(crate) fn note_unable(&mut self, robot: RobotId, job: JobId, recipe: usize, position: Position) {
+        self.robots[robot.0].unable.insert((job, recipe, position));
+        if let Some(entry) = self.jobs.get_mut(&job) {
+            entry.refused_by.insert(robot);
         }
     }
 
@@ -489,14 +504,11 @@ impl Dispatcher {
     /// The places that a robot can get to, the nearest first, up to so many.
     pub fn places_near(&self, id: RobotId, most: usize) -> Vec<Place> {
         let robot = &self.robots[id.0];
-        let mut search = Dijkstra::new(self.roadmap.places(), robot.place);
         let mut places = Vec::new();
-        while let Some((place, time)) = search.settle().filter(|_| places.len() < most) {
-            places.push(place);
-            for link in self.roadmap.moves(robot.graph, place) {
-                search.relax(link.to, time + link.duration);
-            }
-        }
+        self.roadmap.explore_from(robot.graph, robot.place, |place, _| {
+            places.extend((places.len() < most).then_some(place));
+            places.len() < most
+        });
         places
     }
 

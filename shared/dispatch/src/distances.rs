@@ -1,38 +1,94 @@
-//! Distances on the roadmap. Only those to the targets that are in use are kept, since a table of all would not fit into memory.
+//! Distances on the roadmap, by graph, with its present closures or without them.
 
-use std::cmp::Reverse;
-use std::collections::{BTreeSet, BinaryHeap, VecDeque};
+use std::collections::BTreeSet;
 use std::sync::{Arc, MutexGuard, PoisonError};
 
-use lamma_roadmap::{Dijkstra, Place};
+use lamma_roadmap::{Distances, Guide, LocalSearch, Place, Segment};
 
-use crate::distance_tables::{Distances, Entrance, Table, Ways};
-use crate::effort::{ITEM, TABLE_ENTRY};
+use crate::effort::TABLE_ENTRY;
 use crate::roadmap::{Closures, Link, LinkId, Roadmap, Time};
 
-/// The most entries in all tables that are kept: half a GiB, or the targets of some hundred robots on the largest map.
-const CACHED_ENTRIES: usize = 1 << 26;
-/// A table is dropped instead of repaired if that would look at more than one of so many places.
-const PLACES_PER_REPAIR: usize = 8;
+/// Whether the closures count.
+#[derive(Clone, Copy, PartialEq)]
+enum When {
+    Now,
+    Open,
+}
+
+/// What the roadmap's searches keep.
+#[derive(Debug, Default)]
+pub(crate) struct Cache {
+    /// By graph and [`When`], from when they are first asked for.
+    distances: Vec<[Option<Distances>; 2]>,
+    local: LocalSearch,
+}
 
 impl Roadmap {
-    pub(crate) fn cache(&self) -> MutexGuard<'_, Distances> {
-        self.distances.lock().unwrap_or_else(PoisonError::into_inner)
+    fn cache(&self) -> MutexGuard<'_, Cache> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn with_ways<T>(&self, key: (usize, Place, bool), read: impl FnOnce(&Ways) -> T) -> T {
-        let Distances { ways, uses, .. } = &mut *self.cache();
-        *uses += 1;
-        if ways.len() * self.places() > CACHED_ENTRIES && !ways.contains_key(&key) {
-            let mut times = Vec::from_iter(ways.values().map(|it| it.used_at));
-            let oldest_kept = *times.select_nth_unstable(ways.len() / 4).1;
-            ways.retain(|_, it| it.used_at >= oldest_kept);
+    fn ask<T>(&self, graph: usize, when: When, question: impl FnOnce(&mut Distances) -> T) -> T {
+        let all = &mut self.cache().distances;
+        all.resize_with(self.graphs.len(), Default::default);
+        let distances = all[graph][when as usize].get_or_insert_with(|| self.new_distances(graph, when));
+        let answer = question(distances);
+        self.count_work(distances);
+        answer
+    }
+
+    fn count_work(&self, distances: &mut Distances) {
+        match distances.take_work() {
+            0 => {}
+            work => self.effort.add(TABLE_ENTRY * work),
         }
-        let (graph, to, is_closed) = key;
-        let own =
-            ways.entry(key).or_insert_with(|| self.search(graph, to, is_closed.then_some(&self.closed)));
-        own.used_at = *uses;
-        read(own)
+    }
+
+    fn new_distances(&self, graph: usize, when: When) -> Distances {
+        let own = &self.graphs[graph];
+        let segment = |&Link { id, from, to, duration, energy, .. }: &Link| Segment {
+            id,
+            from,
+            to,
+            length: duration,
+            energy,
+        };
+        let moves = own.moves.edges.iter().flatten().map(segment);
+        let mut distances = Distances::new(self.places(), moves).one_of(self.graphs.len());
+        if when == When::Now {
+            if own.battery.is_some() {
+                distances = distances.counting_energy(&own.moves.turns);
+            }
+            self.apply_closures(&mut distances, &self.origins_of_changes(&Closures::default()));
+        }
+        distances
+    }
+
+    /// The places whose moves may have closed or opened since there were these closures.
+    fn origins_of_changes(&self, before: &Closures) -> Vec<Place> {
+        let places = before.places.symmetric_difference(&self.closed.places);
+        let links = before.links.symmetric_difference(&self.closed.links);
+        places.flat_map(|&place| self.neighbours(place)).copied().chain(links.map(|link| link.from)).collect()
+    }
+
+    fn apply_closures(&self, distances: &mut Distances, origins: &[Place]) {
+        distances.close(origins, |&Segment { from, to, id, .. }| self.closed.bars(LinkId { from, to, id }));
+        self.count_work(distances);
+    }
+
+    /// Brings the distances into line with new closures.
+    pub(crate) fn repair_distances(&self, before: &Closures) {
+        let origins = self.origins_of_changes(before);
+        for distances in self.cache().distances.iter_mut().flat_map(|own| &mut own[When::Now as usize]) {
+            self.apply_closures(distances, &origins);
+        }
+    }
+
+    /// Forgets the distances to places that are of no interest any more.
+    pub(crate) fn keep_distances(&mut self, targets: &BTreeSet<Place>) {
+        for distances in self.cache().distances.iter_mut().flatten().flatten() {
+            distances.retain(|place| targets.contains(&place));
+        }
     }
 
     /// The time from one place to another without traffic. Without a target it is 0.
@@ -40,39 +96,8 @@ impl Roadmap {
         match (from, to) {
             (_, None) => 0.0,
             (None, Some(_)) => Time::INFINITY,
-            (Some(from), Some(to)) => self.with_ways((graph, to, true), |ways| ways.times[from]),
+            (Some(from), Some(to)) => self.ask(graph, When::Now, |it| it.way(from, to).length),
         }
-    }
-
-    /// The time between two stops of a job. It is asked for as long as the job waits, so it is kept apart from the tables.
-    pub(crate) fn leg(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> Time {
-        let Some(key) = to.zip(from).map(|(to, from)| (graph, to, from)) else {
-            return self.distance(graph, from, to);
-        };
-        let known = self.cache().legs.get(&key).copied();
-        known.unwrap_or_else(|| {
-            let time = self.distance(graph, from, to);
-            self.cache().legs.insert(key, time);
-            time
-        })
-    }
-
-    /// Whether the distance is finite. On most maps that needs no table.
-    pub(crate) fn connects(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> bool {
-        let is_sure = from.zip(to).filter(|(_, to)| !self.is_closed(*to)).is_some_and(|(from, to)| {
-            let connected = &mut self.cache().connected;
-            let part = connected.entry(graph).or_insert_with(|| self.part_around(graph, to));
-            part[from] && part[to]
-        });
-        is_sure || self.distance(graph, from, to).is_finite()
-    }
-
-    /// By place: whether there are ways from it to this one, and back.
-    fn part_around(&self, graph: usize, centre: Place) -> Vec<bool> {
-        let moves = |place| self.moves(graph, place).map(|link| (link.to, link.duration));
-        let outward = lamma_roadmap::distances(self.places(), [centre], moves);
-        let inward = self.search(graph, centre, Some(&self.closed)).times;
-        outward.iter().zip(&*inward).map(|(there, back)| (there + back).is_finite()).collect()
     }
 
     /// What the quickest way uses of the battery of a robot that has one.
@@ -80,168 +105,77 @@ impl Roadmap {
         match (from, to) {
             (_, None) => 0.0,
             (None, Some(_)) => f64::INFINITY,
-            (Some(from), Some(to)) => self.with_ways((graph, to, true), |ways| ways.energies[from]),
+            (Some(from), Some(to)) => self.ask(graph, When::Now, |it| it.way(from, to).energy),
         }
     }
 
-    pub(crate) fn distances(&self, graph: usize, to: Place) -> Table {
-        self.with_ways((graph, to, true), |ways| ways.times.clone())
-    }
-
-    /// By place: the time to a target once all closures are lifted.
-    pub(crate) fn distances_when_open(&self, graph: usize, to: Place) -> Table {
-        self.with_ways((graph, to, false), |ways| ways.times.clone())
-    }
-
-    /// Forgets the distances to places that are of no interest any more.
-    pub(crate) fn keep_distances(&mut self, targets: &BTreeSet<Place>) {
-        let mut cache = self.cache();
-        cache.ways.retain(|(_, target, _), _| targets.contains(target));
-        cache.legs.retain(|(_, to, from), _| targets.contains(to) && targets.contains(from));
-    }
-
-    /// Brings the tables into line with new closures. Without this, one robot that stops would have all of them made anew.
-    pub(crate) fn repair_distances(&self, before: &Closures) {
-        let origins = Vec::from_iter(self.graphs.iter().map(|graph| {
-            let places = before.places.symmetric_difference(&self.closed.places);
-            let entrances = places.flat_map(|&place| &graph.incoming.moves[place]);
-            let links = before.links.symmetric_difference(&self.closed.links);
-            Vec::from_iter(entrances.map(|it| it.from as Place).chain(links.map(|link| link.from)))
-        }));
-        let Distances { ways, legs, connected, .. } = &mut *self.cache();
-        legs.clear();
-        connected.clear();
-        ways.retain(|&(graph, to, is_closed), ways| {
-            !is_closed
-                || !self.graphs[graph].turns_use_energy
-                    && self.repair(graph, to, ways, &origins[graph]).is_some()
-        });
-    }
-
-    /// Repairs a table after moves from the `origins` have closed or opened, by the method of Ramalingam and Reps. `None` if it
-    /// has given up, which leaves the table useless.
-    fn repair(&self, graph: usize, to: Place, ways: &mut Ways, origins: &[Place]) -> Option<()> {
-        let (times, energies) = (Arc::make_mut(&mut ways.times), &mut ways.energies);
-        let entrances = &self.graphs[graph].incoming.moves;
-        let mut left = self.places() / PLACES_PER_REPAIR;
-        let mut spend = || {
-            self.effort.add(ITEM);
-            left = left.checked_sub(1)?;
-            Some(())
-        };
-        // First the places lose their ways that relied on a closed move, and then they take the best that a neighbour has.
-        let (mut suspects, mut changed) = (origins.to_vec(), origins.to_vec());
-        while let Some(place) = suspects.pop() {
-            let is_its_way = |link: &Link| {
-                times[link.to] + link.duration == times[place]
-                    && times[link.to] < times[place]
-                    && (energies.is_empty() || energies[link.to] + link.energy == energies[place])
-            };
-            if place != to && times[place].is_finite() && !self.moves(graph, place).any(is_its_way) {
-                spend()?;
-                times[place] = Time::INFINITY;
-                if let Some(energy) = energies.get_mut(place) {
-                    *energy = f64::INFINITY;
-                }
-                changed.push(place);
-                suspects.extend(entrances[place].iter().map(|it| it.from as Place));
-            }
+    /// Whether the distance is finite. On most maps that needs no search.
+    pub(crate) fn connects(&self, graph: usize, from: Option<Place>, to: Option<Place>) -> bool {
+        match from.zip(to) {
+            Some((from, to)) => self.ask(graph, When::Now, |it| it.connects(from, to)),
+            None => to.is_none(),
         }
-        let mut open = BinaryHeap::from_iter(changed.into_iter().map(|place| Reverse((0, place))));
-        while let Some(Reverse((_, place))) = open.pop() {
-            let time = |link: &Link| times[link.to] + link.duration;
-            let best = self.moves(graph, place).min_by(|a, b| time(a).total_cmp(&time(b)));
-            let Some(link) = best.filter(|link| time(link) < times[place]) else { continue };
-            spend()?;
-            times[place] = time(link);
-            if !energies.is_empty() {
-                energies[place] = energies[link.to] + link.energy;
-            }
-            // The bits of numbers that are not negative are ordered as the numbers are.
-            let key = |it: &Entrance| Reverse(((times[place] + it.duration).to_bits(), it.from as Place));
-            open.extend(entrances[place].iter().map(key));
-        }
-        Some(())
     }
 
-    /// The quickest ways from all places, by a search backwards from the target.
-    fn search(&self, graph: usize, to: Place, closed: Option<&Closures>) -> Ways {
-        self.effort.add(TABLE_ENTRY * self.places());
-        let own = &self.graphs[graph];
-        let closed = closed.filter(|closed| **closed != Closures::default());
-        let mut search = Dijkstra::new(self.places(), [to]);
-        let mut energies = if own.battery.is_some() { search.distances.clone() } else { Vec::new() };
-        let mut queue = VecDeque::from([(to, 0.0)]);
-        while let Some((place, time)) =
-            if own.incoming.is_uniform { queue.pop_front() } else { search.settle() }
-        {
-            for &Entrance { from, id, duration, energy } in &own.incoming.moves[place] {
-                let (from, time) = (from as Place, time + duration);
-                let is_barred = |closed: &Closures| closed.bars(LinkId { from, to: place, id: id as usize });
-                if time >= search.distances[from] || closed.is_some_and(is_barred) {
-                    continue;
-                }
-                if own.incoming.is_uniform {
-                    search.distances[from] = time;
-                    queue.push_back((from, time));
-                } else {
-                    search.relax(from, time);
-                }
-                if let Some(&onward) = energies.get(place) {
-                    energies[from] = onward + energy;
-                }
-            }
-        }
-        if own.turns_use_energy {
-            own.add_turns(&mut energies, to, closed);
-        }
-        Ways { times: search.distances.into(), energies, used_at: 0 }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use lamma_roadmap::Random;
-
-    use super::*;
-    use crate::roadmap::{Battery, Graph};
-
-    #[test]
-    fn a_repaired_table_is_what_a_new_search_finds() {
-        let (side, mut random) = (16, Random::new(1));
-        let pairs = (0..side * side).flat_map(|place| [(place, place + 1), (place, place + side)]);
-        let pairs = pairs.filter(|(_, other)| *other < side * side).flat_map(|(a, b)| [(a, b), (b, a)]);
-        let link = |(id, (from, to))| {
-            let duration = (1 + random.below(2)) as Time;
-            Link { id, from, to, duration, energy: 2.0 * duration, ..Link::default() }
-        };
-        let links = Vec::from_iter(pairs.enumerate().map(link));
-        let battery = Battery { reserves: vec![0.0; side * side], ..Battery::default() };
-        let mut roadmap =
-            Roadmap::new(vec![1; side * side], vec![Graph::new(side * side, &links, Some(battery))]);
-        let mut repaired = 0;
-        for _ in 0..100 {
-            let places = (0..random.below(3)).map(|_| random.below(side * side)).collect();
-            let closed =
-                (0..random.below(3)).map(|_| LinkId::from(&links[random.below(links.len())])).collect();
-            roadmap.close(Closures { places, links: closed, ..Closures::default() });
-            repaired += roadmap.cache().ways.len();
-            for target in [0, 77, 200] {
-                let new = roadmap.search(0, target, Some(&roadmap.closed));
-                let is_same = |own: &Ways| own.times == new.times && own.energies == new.energies;
-                assert!(roadmap.with_ways((0, target, true), is_same));
-            }
-        }
-        assert!(repaired > 150, "{repaired}");
+    /// Whether there is a way once all closures are lifted. False if nothing is closed.
+    pub(crate) fn connects_when_open(&self, graph: usize, from: Place, to: Place) -> bool {
+        self.closed != Closures::default() && self.ask(graph, When::Open, |it| it.connects(from, to))
     }
 
-    #[test]
-    fn places_that_reach_each_other_need_no_table_and_the_others_get_one() {
-        let link = |from, to| Link { from, to, duration: 1.0, ..Link::default() };
-        let links = [link(0, 1), link(1, 2), link(2, 0), link(2, 3)];
-        let roadmap = Roadmap::new(vec![1; 4], vec![Graph::new(4, &links, None)]);
-        assert!(roadmap.connects(0, Some(2), Some(1)) && roadmap.connects(0, Some(1), Some(0)));
-        assert!(roadmap.cache().ways.is_empty());
-        assert!(roadmap.connects(0, Some(0), Some(3)) && !roadmap.connects(0, Some(3), Some(0)));
+    /// By place: the time to a target. On a large map, that takes as long as a hundred single ways.
+    pub(crate) fn distances(&self, graph: usize, to: Place) -> Arc<[Time]> {
+        self.ask(graph, When::Now, |it| it.table(to))
+    }
+
+    /// Lower bounds of the times to a target that are good enough for a search from a place.
+    pub(crate) fn guide(&self, graph: usize, from: Place, to: Place) -> Guide {
+        self.ask(graph, When::Now, |it| it.guide(from, to))
+    }
+
+    /// Lower bounds of the times to a target, to choose the nearest of many places by. On a small map they are exact.
+    pub(crate) fn bounds(&self, graph: usize, to: Place) -> Guide {
+        self.ask(graph, When::Now, |it| it.bounds(to))
+    }
+
+    /// A shortest way; empty if there is none.
+    pub(crate) fn path(&self, graph: usize, from: Place, to: Place) -> Vec<Link> {
+        let link = |it: Segment| self.moves(graph, it.from).find(|link| (link.id, link.to) == (it.id, it.to));
+        self.ask(graph, When::Now, |it| it.path(from, to)).into_iter().filter_map(link).copied().collect()
+    }
+
+    /// The last closed move on what would be the shortest way. Earlier ones may have a way round them.
+    pub(crate) fn barrier(&self, graph: usize, from: Place, to: Place) -> Option<LinkId> {
+        let way = self.ask(graph, When::Open, |it| it.path(from, to));
+        let mut links = way.into_iter().map(|Segment { from, to, id, .. }| LinkId { from, to, id });
+        links.rfind(|&link| {
+            self.closed.bars(link) && self.distance(graph, Some(link.from), Some(to)).is_infinite()
+        })
+    }
+
+    /// Visits the places around some roots, the nearest first, for as long as `visit` says so. `onward` gives the
+    /// neighbours of a place, each with its distance from there.
+    pub(crate) fn explore<E: Iterator<Item = (Place, Time)>>(
+        &self,
+        roots: impl IntoIterator<Item = Place>,
+        onward: impl Fn(Place) -> E,
+        mut visit: impl FnMut(Place, Time) -> bool,
+    ) {
+        // A visit may ask for distances, so the cache cannot stay locked.
+        let mut search = std::mem::take(&mut self.cache().local);
+        search.begin(self.places(), roots);
+        while let Some((place, time)) = search.settle().filter(|&(place, time)| visit(place, time)) {
+            onward(place).for_each(|(next, duration)| search.relax(next, time + duration));
+        }
+        self.cache().local = search;
+    }
+
+    /// The same along the open moves of a graph.
+    pub(crate) fn explore_from(
+        &self,
+        graph: usize,
+        from: Option<Place>,
+        visit: impl FnMut(Place, Time) -> bool,
+    ) {
+        self.explore(from, |place| self.moves(graph, place).map(|link| (link.to, link.duration)), visit);
     }
 }

@@ -15,6 +15,9 @@ pub(crate) const STATE: usize = 32;
 /// A visit that the floor tries out.
 pub(crate) const TRIAL: usize = 1_024;
 
+/// [`Allowance::PER_CALL`] is for a team of up to so many robots.
+const ROBOTS_PER_ALLOWANCE: usize = 1_000;
+
 /// What is left to one call. With more, a large team needs fewer calls, and its caller answers requests later.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Allowance {
@@ -27,6 +30,14 @@ pub(crate) struct Allowance {
 impl Allowance {
     pub const PER_CALL: Allowance =
         Allowance { matching: 30_000 * STATE, routing: 55_000 * STATE, steps: 1_536 };
+
+    /// Each call also goes through the whole team. So a larger team gets more in each, and needs no more calls for a step
+    /// of all its robots.
+    pub fn of_team(robots: usize) -> Allowance {
+        let (Allowance { matching, routing, steps }, factor) =
+            (Allowance::PER_CALL, robots.div_ceil(ROBOTS_PER_ALLOWANCE).max(1));
+        Allowance { matching: factor * matching, routing: factor * routing, steps: factor * steps }
+    }
 
     pub fn is_used_up(self) -> bool {
         self.matching == 0 || self.routing == 0

@@ -105,6 +105,8 @@ pub(crate) struct Entry {
     pub is_at_risk: bool,
     /// Every robot that may do it has turned out to be unable to.
     pub is_refused: bool,
+    /// The robots that may have it among the jobs that they are unable to do.
+    pub refused_by: BTreeSet<RobotId>,
     /// How often a step for it was refused or no route was found, since its last work.
     pub setbacks: usize,
     /// The moves that have been made for it, and how many of them before it last went to another robot.

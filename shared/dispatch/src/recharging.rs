@@ -5,6 +5,7 @@
 
 use lamma_roadmap::energy::{self, covers};
 
+use crate::chargers::Queues;
 use crate::dispatcher::Dispatcher;
 use crate::floor::Floor;
 use crate::ids::{JobId, Place, RobotId};
@@ -89,24 +90,26 @@ impl Dispatcher {
 
     /// Puts the recharges that are needed at the head of the agendas.
     pub(crate) fn plan_recharging(&mut self, floor: &dyn Floor) {
+        let mut queues = self.queues();
         for id in self.all_robots() {
             // A planner's steps or staff may have recharged it.
             let robot = &self.robots[id.0];
             self.robots[id.0].must_recharge &= robot.charge < energy::ample(self.range(robot));
-            match self.recharge_for(id).filter(|_| floor.may_recharge(id)) {
-                Some(visit) => self.recharge_first(id, visit),
+            match self.recharge_for(&queues, id).filter(|_| floor.may_recharge(id)) {
+                Some(visit) => self.recharge_first(&mut queues, id, visit),
                 None if self.robots[id.0].is_recharging() => {}
                 None => self.robots[id.0].charger = None,
             }
         }
         for (charger, retry) in self.roadmap.closed.doubtful_chargers.clone() {
-            if let Some((id, visit)) = self.trial_of(floor, charger, retry) {
-                self.recharge_first(id, visit);
+            if let Some((id, visit)) = self.trial_of(floor, &queues, charger, retry) {
+                self.recharge_first(&mut queues, id, visit);
             }
         }
     }
 
-    fn recharge_first(&mut self, id: RobotId, visit: Visit) {
+    fn recharge_first(&mut self, queues: &mut Queues, id: RobotId, visit: Visit) {
+        queues.join(visit.stop.place);
         let robot = &mut self.robots[id.0];
         robot.agenda.insert(0, visit);
         robot.charger = visit.stop.place;
@@ -155,7 +158,7 @@ impl Dispatcher {
 
     /// The recharge of a robot that would otherwise fall below its working level before its first job is done. One without a job
     /// goes before standing takes it there, or once it has made way: it could not do so for much longer.
-    fn recharge_for(&self, id: RobotId) -> Option<Visit> {
+    fn recharge_for(&self, queues: &Queues, id: RobotId) -> Option<Visit> {
         let robot = &self.robots[id.0];
         let (battery, job) = self.may_recharge(robot)?;
         let needed = |from| self.needed_for(robot, job, from);
@@ -179,7 +182,8 @@ impl Dispatcher {
             is_of_use(self, robot, way(charger))
                 && !covers(needed(charger.or(robot.place)) - level, shortfall)
         };
-        let is_usable = |charger: &&Option<Place>| charger.is_none_or(|place| self.is_usable(id, place));
+        let is_usable =
+            |charger: &&Option<Place>| charger.is_none_or(|place| self.is_usable(queues, id, place));
         let usable = Vec::from_iter(battery.chargers.iter().filter(is_usable).copied());
         // It keeps to the charger that it has chosen, however the queues at the others change.
         let is_available = |charger: &Option<Place>| {
@@ -190,7 +194,8 @@ impl Dispatcher {
         let place = match chosen.filter(is_available) {
             Some(place) => Some(place).filter(helps)?,
             None => {
-                self.quickest(robot, battery, self.within_reach(robot, &usable).into_iter().filter(helps))?
+                let near = self.within_reach(robot, &self.chargers_near(robot, robot.place, usable));
+                self.quickest(queues, robot, battery, near.into_iter().filter(helps))?
             }
         };
         Some(Visit {
@@ -201,14 +206,14 @@ impl Dispatcher {
     }
 
     /// Whether a robot that needs charge may go to a charger.
-    fn is_usable(&self, id: RobotId, charger: Place) -> bool {
+    fn is_usable(&self, queues: &Queues, id: RobotId, charger: Place) -> bool {
         let (robot, closed) = (&self.robots[id.0], &self.roadmap.closed);
         match closed.doubtful_chargers.get(&charger) {
             _ if closed.chargers.contains(&charger) => false,
             None => true,
             Some(_) if robot.place == Some(charger) => true,
             Some(Retry::InPlace) => false,
-            Some(_) => self.can_go_on_from(robot, charger) && !self.is_claimed(charger),
+            Some(_) => self.can_go_on_from(robot, charger) && queues.at(Some(charger)).coming == 0,
         }
     }
 
@@ -218,18 +223,21 @@ impl Dispatcher {
         self.has_charger(robot) && !self.is_low(robot, charger, robot.charge - way)
     }
 
-    fn is_claimed(&self, charger: Place) -> bool {
-        self.robots.iter().any(|robot| robot.is_recharging() && robot.target() == Some(charger))
-    }
-
     /// The robot that is to find out whether a doubtful charger works again, if missions or robots wait for that. The others
     /// stay where they are, and keep their reserve.
-    fn trial_of(&self, floor: &dyn Floor, charger: Place, retry: Retry) -> Option<(RobotId, Visit)> {
-        if self.is_claimed(charger) || self.roadmap.closed.chargers.contains(&charger) {
+    fn trial_of(
+        &self,
+        floor: &dyn Floor,
+        queues: &Queues,
+        charger: Place,
+        retry: Retry,
+    ) -> Option<(RobotId, Visit)> {
+        let queue = queues.at(Some(charger));
+        if queue.coming > 0 || self.roadmap.closed.chargers.contains(&charger) {
             return None;
         }
         // While a robot tries it, that one counts as full. Another would set out each time, and then turn back.
-        let is_occupied = self.is_occupied(charger);
+        let is_occupied = queue.taken_until.is_some();
         let trial = |id: RobotId| {
             let robot = &self.robots[id.0];
             let (battery, job) =
@@ -301,29 +309,18 @@ impl Dispatcher {
     /// The charger that delays a robot least. Other robots on their way there count.
     fn quickest(
         &self,
+        queues: &Queues,
         robot: &Robot,
         battery: &Battery,
         chargers: impl Iterator<Item = Option<Place>>,
     ) -> Option<Option<Place>> {
         let delay = |place: Option<Place>| {
-            let firsts = self.robots.iter().filter_map(|other| other.agenda.first());
-            let queue = firsts.filter(|it| it.purpose == Purpose::Recharge && it.stop.place == place).count();
+            let queue = queues.at(place);
             let way = self.roadmap.distance(robot.graph, robot.place, place);
-            let taken_for = place.map_or(0.0, |place| self.taken_until(place) - robot.ready - way).max(0.0);
+            let taken_for = queue.taken_until.map_or(0.0, |until| until - robot.ready - way).max(0.0);
             let onward = self.roadmap.distance(robot.graph, place.or(robot.place), robot.target());
-            way + taken_for + queue as Time * battery.duration + onward
+            way + taken_for + queue.coming as Time * battery.duration + onward
         };
         chargers.min_by(|a, b| delay(*a).total_cmp(&delay(*b)))
-    }
-
-    fn is_occupied(&self, place: Place) -> bool {
-        self.robots.iter().filter(|robot| robot.place == Some(place)).count() >= self.roadmap.capacity(place)
-    }
-
-    /// When the committed steps of the robot that fills a place end; 0 if there is room.
-    fn taken_until(&self, place: Place) -> Time {
-        let inside = self.robots.iter().filter(|robot| robot.place == Some(place));
-        let is_occupied = self.is_occupied(place);
-        inside.filter(|_| is_occupied).map(|robot| robot.ready).reduce(Time::min).unwrap_or(0.0)
     }
 }

@@ -7,9 +7,9 @@ use std::sync::Mutex;
 
 pub use lamma_roadmap::Zone;
 use lamma_roadmap::energy::EnergyPolicy;
-use lamma_roadmap::{Place, Pose, PoseGraph, Turn, Turns, UNLIMITED, turn_from};
+use lamma_roadmap::{Place, Pose, Turn, Turns, UNLIMITED, turn_from};
 
-use crate::distance_tables::{Distances, Entrance, Incoming};
+use crate::distances::Cache;
 use crate::effort::Effort;
 use crate::reserves::Reserves;
 
@@ -89,12 +89,10 @@ pub struct Battery {
 /// The moves of some robots.
 #[derive(Debug)]
 pub struct Graph {
-    moves: lamma_roadmap::Graph<Time>,
-    pub(crate) incoming: Incoming,
+    pub(crate) moves: lamma_roadmap::Graph<Time>,
     pub(crate) battery: Option<Battery>,
     /// The median of what its moves use.
     pub(crate) typical_energy: f64,
-    pub(crate) turns_use_energy: bool,
     pub(crate) usual_reserves: Reserves,
     /// While moves or chargers are out: those for the open ways to the reliable chargers.
     pub(crate) present_reserves: Option<Reserves>,
@@ -107,17 +105,12 @@ impl Graph {
     pub fn new(places: usize, links: &[Link], battery: Option<Battery>) -> Graph {
         let moves = lamma_roadmap::Graph::new(places, links.iter().copied());
         let typical_energy = median(links.iter().map(|link| link.energy)).unwrap_or(0.0);
-        let entrance = |&Link { from, to, id, duration, energy, .. }: &Link| {
-            (to, Entrance { from: from as u32, id: id as u32, duration, energy })
-        };
         let usual_reserves =
             Reserves::by_place(battery.as_ref().map(|it| it.reserves.clone()).unwrap_or_default());
         Graph {
-            incoming: Incoming::new(places, links.iter().map(entrance)),
             moves,
             battery,
             typical_energy,
-            turns_use_energy: false,
             usual_reserves,
             present_reserves: None,
             fallback_reserves: None,
@@ -127,11 +120,9 @@ impl Graph {
     /// Adds the turns that robots have to make before the moves. `turns` is indexed by the moves' ids.
     #[must_use]
     pub fn with_turns(mut self, turns: Vec<Turns<Time>>) -> Graph {
-        self.turns_use_energy = turns.iter().flat_map(|it| it.iter().flatten()).any(|turn| turn.energy > 0.0);
+        let turns_use_energy = turns.iter().flat_map(|it| it.iter().flatten()).any(|turn| turn.energy > 0.0);
         self.moves.turns = turns;
-        if self.turns_use_energy
-            && let Some(reserves) = self.reserves_under(&Closures::default())
-        {
+        if turns_use_energy && let Some(reserves) = self.reserves_under(&Closures::default()) {
             self.usual_reserves = reserves;
         }
         self
@@ -161,16 +152,6 @@ impl Graph {
         let mut moves = lamma_roadmap::Graph::new(self.moves.edges.len(), open.copied());
         moves.turns.clone_from(&self.moves.turns);
         moves
-    }
-
-    /// Raises the energy of each place's way to a target to what it takes with its turns.
-    pub(crate) fn add_turns(&self, energies: &mut [f64], to: Place, closed: Option<&Closures>) {
-        let moves = self.moves_without(|link| closed.is_some_and(|closed| closed.bars(link)));
-        let Some(graph) = PoseGraph::new(&moves, moves.edges.len()) else { return };
-        let least = graph.least_charge(to, |_| 0.0);
-        for (place, energy) in energies.iter_mut().enumerate() {
-            *energy = energy.max(least.in_worst_pose(place).map_or(0.0, f64::from));
-        }
     }
 }
 
@@ -229,7 +210,7 @@ pub struct Roadmap {
     pub(crate) closed: Closures,
     pub(crate) policy: EnergyPolicy,
     /// The mutex keeps a coordinator `Sync`.
-    pub(crate) distances: Mutex<Distances>,
+    pub(crate) cache: Mutex<Cache>,
     /// All work on this map, of which its tables are a part.
     pub(crate) effort: Effort,
 }
@@ -270,7 +251,7 @@ impl Roadmap {
             step,
             closed: Closures::default(),
             policy: EnergyPolicy::EXACT,
-            distances: Mutex::default(),
+            cache: Mutex::default(),
             effort: Effort::default(),
         }
     }
@@ -372,39 +353,6 @@ impl Roadmap {
     /// What a robot has to do on the spot before a move, if it can make that from this pose.
     pub(crate) fn turn(&self, graph: usize, link: &Link, pose: Pose) -> Option<Turn<Time>> {
         turn_from(self.graphs[graph].moves.turns_before(link), pose)
-    }
-
-    /// Whether there is a way once all closures are lifted. False if nothing is closed.
-    pub(crate) fn connects_when_open(&self, graph: usize, from: Place, to: Place) -> bool {
-        self.closed != Closures::default() && self.distances_when_open(graph, to)[from].is_finite()
-    }
-
-    /// The last closed move on what would be the shortest way. Earlier ones may have a way round them.
-    pub(crate) fn barrier(&self, graph: usize, from: Place, to: Place) -> Option<LinkId> {
-        let (open, now) = (self.distances_when_open(graph, to), self.distances(graph, to));
-        let next = |place: Place| {
-            let closer =
-                self.graphs[graph].moves.edges[place].iter().filter(|link| open[link.to] < open[place]);
-            let total = |link: &Link| link.duration + open[link.to];
-            closer.min_by(|a, b| total(a).total_cmp(&total(b)))
-        };
-        let way = std::iter::successors(next(from), |link| next(link.to));
-        way.filter(|link| !self.is_open(link) && now[link.from].is_infinite()).last().map(LinkId::from)
-    }
-
-    /// The first move of a shortest way.
-    pub(crate) fn next_move(&self, graph: usize, from: Place, distances: &[Time]) -> Option<&Link> {
-        // Only a move that gets strictly closer counts, so that a path cannot run in a circle.
-        let closer = self.moves(graph, from).filter(|link| distances[link.to] < distances[from]);
-        let total = |link: &Link| link.duration + distances[link.to];
-        closer.min_by(|a, b| total(a).total_cmp(&total(b)))
-    }
-
-    /// A shortest way; empty if there is none.
-    pub(crate) fn path(&self, graph: usize, from: Place, to: Place) -> Vec<Link> {
-        let distances = self.distances(graph, to);
-        let first = self.next_move(graph, from, &distances);
-        std::iter::successors(first, |link| self.next_move(graph, link.to, &distances)).copied().collect()
     }
 }
 

@@ -25,7 +25,7 @@ impl Dispatcher {
         // The robots and resources with a step that is held back. Their later steps have to wait for it.
         let mut is_held = vec![false; self.robots.len()];
         let mut is_awaited = vec![false; self.roadmap.resource_count()];
-        let mut has_worked = false;
+        let (mut has_worked, mut has_slow_step) = (false, false);
         let steps = self.steps_in_order(now + WHILE_DRIVING * window + self.roadmap.longest_turn);
         for (id, step) in
             Vec::from_iter(steps.iter().map(|&(id, at)| (id, self.robots[id.0].route.steps[at])))
@@ -49,7 +49,13 @@ impl Dispatcher {
                 return true;
             }
             match if is_due { self.hand_over(floor, id, step) } else { Err(Refusal::NotYet) } {
-                Ok(()) => {
+                Ok(duration) => {
+                    // The routes that wait for a step which takes far longer than was planned may be better off another way.
+                    let is_slow = duration > step.action.duration() + RETRY * self.roadmap.step;
+                    if is_slow && !std::mem::replace(&mut has_slow_step, true) {
+                        self.robots.iter_mut().for_each(|robot| robot.review_at = 0.0);
+                        self.traffic.routed_at = None;
+                    }
                     has_worked |= step.visit().is_some();
                     // After some work its agenda may be another.
                     is_held[id.0] = step.visit().is_some();
@@ -71,8 +77,8 @@ impl Dispatcher {
         has_worked
     }
 
-    /// Commits the first step of a robot's route.
-    fn hand_over(&mut self, floor: &mut dyn Floor, id: RobotId, step: Step) -> Result<(), Refusal> {
+    /// Commits the first step of a robot's route, and says how long it takes.
+    fn hand_over(&mut self, floor: &mut dyn Floor, id: RobotId, step: Step) -> Result<Time, Refusal> {
         let (duration, before) = match step.action {
             Action::Work(visit) => self.work(floor, id, &visit)?,
             Action::Move(link) => {
@@ -92,11 +98,7 @@ impl Dispatcher {
             }
         };
         let duration = (duration - step.turning / self.robots[id.0].pace).max(0.0);
-        // The routes that wait for a step which takes far longer than was planned may be better off another way.
-        if duration > step.action.duration() + RETRY * self.roadmap.step {
-            self.robots.iter_mut().for_each(|robot| robot.review_at = 0.0);
-            self.traffic.routed_at = None;
-        }
+        self.traffic.reservations.commit(&self.roadmap, id, &step);
         let robot = &mut self.robots[id.0];
         robot.route.steps.remove(0);
         robot.ready = step.end;
@@ -105,14 +107,14 @@ impl Dispatcher {
         self.steps += 1;
         let count = floor.progress(id).committed;
         self.traffic.pending.push(Pending { robot: id, step, duration, count, before });
-        Ok(())
+        Ok(duration)
     }
 
     /// Clears a robot's route. The routes that have relied on it are cut before any further step is committed.
     fn drop_route(&mut self, id: RobotId) {
         self.robots[id.0].route.steps.clear();
         self.robots[id.0].review_at = 0.0;
-        self.traffic.routed_at = None;
+        self.traffic.invalidate_times();
     }
 
     /// Drops a robot's route at a refused step, and keeps the next route from repeating the step.

@@ -51,6 +51,8 @@ pub(crate) struct Traffic {
     pub now: Time,
     /// The value of `now` when the routes were last looked at; `None` if they may no longer fit the agendas or the map.
     pub routed_at: Option<Time>,
+    /// Until when the times of the steps need not be renewed.
+    timed_until: Time,
     /// The states that searches may still expand to improve routes, and the time up to which that has been granted.
     credit: f64,
     credited_at: Time,
@@ -71,6 +73,7 @@ impl Traffic {
         Traffic {
             now: 0.0,
             routed_at: None,
+            timed_until: Time::NEG_INFINITY,
             credit: f64::INFINITY,
             credited_at: 0.0,
             reviewed: None,
@@ -85,6 +88,12 @@ impl Traffic {
     /// Whether robots wait for a route only because a call's effort has run out.
     pub fn is_behind(&self) -> bool {
         self.reviewed.is_some()
+    }
+
+    /// Has all routes checked and timed again before the next search, since some may have become impossible.
+    pub fn invalidate_times(&mut self) {
+        self.routed_at = None;
+        self.timed_until = Time::NEG_INFINITY;
     }
 
     fn count_entry(&mut self, place: Place) {

@@ -5,6 +5,7 @@
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Resource, Roadmap, Time};
 use crate::robot::Robot;
+use crate::route::Step;
 
 /// A span of time that includes its start and excludes its end.
 pub(super) type Interval = (Time, Time);
@@ -73,6 +74,20 @@ impl Reservations {
 
     pub fn note_committed_exit(&mut self, resource: Resource, until: Time) {
         self.all[resource].push(Reservation { robot: None, from: Time::NEG_INFINITY, until, rests: false });
+    }
+
+    /// Takes note that the first step of a robot's route has been committed, so that no later route can go before it.
+    pub fn commit(&mut self, roadmap: &Roadmap, id: RobotId, step: &Step) {
+        let Some(link) = step.link() else { return };
+        for resource in roadmap.taken(link) {
+            self.note_committed_entry(resource, step.start);
+        }
+        for resource in roadmap.released(link) {
+            // A robot's reservations of one resource are in the order of its route.
+            if let Some(first) = self.all[resource].iter_mut().find(|it| it.robot == Some(id)) {
+                (first.robot, first.from) = (None, Time::NEG_INFINITY);
+            }
+        }
     }
 
     pub fn reserve(&mut self, roadmap: &Roadmap, id: RobotId, robot: &Robot) {

@@ -19,8 +19,8 @@ use crate::route::{Action, Route, Step};
 
 /// The most visits in a route. More foresee traffic further ahead, and make each search longer.
 const MOST_GOALS: usize = 3;
-/// In typical moves: how often the times of all routes are renewed. Each renewal goes through every step; a longer
-/// interval leaves the times stale for longer.
+/// In typical moves: how often the routes are looked at. Each look goes through every robot; a longer interval leaves the
+/// times stale for longer.
 const INTERVAL: Time = 0.5;
 /// In typical moves: how often a route is looked at again, and how soon a robot without one tries again. Shorter intervals
 /// use gaps sooner, and cost more searches.
@@ -40,14 +40,14 @@ const CREDIT_PER_MOVE: f64 = 40_000.0;
 const MOST_CREDIT: f64 = 3.0 * CREDIT_PER_MOVE;
 
 impl Dispatcher {
-    /// Retiming goes through every step, so it is not done each time that one ends.
+    /// Routing goes through every robot, so it is not done each time that a step ends.
     pub(crate) fn needs_routing(&self) -> bool {
         let is_old = |time| self.traffic.now >= time + INTERVAL * self.roadmap.step;
         self.traffic.routed_at.is_none_or(is_old) || self.traffic.is_behind() || self.is_quiet()
     }
 
     /// While no step is about to end, waiting brings nothing, and the time does not advance.
-    fn is_quiet(&self) -> bool {
+    pub(super) fn is_quiet(&self) -> bool {
         let soon = self.traffic.now + PATIENCE * self.roadmap.step;
         self.traffic.pending.iter().all(|pending| pending.step.end > soon)
     }

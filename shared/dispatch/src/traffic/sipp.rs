@@ -10,11 +10,10 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 use std::ops::Range;
 
-use lamma_roadmap::Turn;
+use lamma_roadmap::{Guide, Turn};
 
 use super::reservations::Interval;
 use crate::dispatcher::Dispatcher;
-use crate::distance_tables::Table;
 use crate::ids::{Place, Pose, RobotId};
 use crate::job::Visit;
 use crate::roadmap::{Link, Resource, Time};
@@ -82,12 +81,15 @@ struct Node {
     parent: Option<(usize, Step)>,
 }
 
+/// Lower bounds of the distances to the next goal that has a place, and the least cost from there on.
+type Estimate = (Option<Guide>, Time);
+
 struct Search<'a> {
     dispatcher: &'a Dispatcher,
     query: &'a Query<'a>,
     robot: &'a Robot,
-    /// By stage: the distances to the next goal that has a place, and the least cost from there on.
-    estimates: Vec<(Option<Table>, Time)>,
+    /// By stage.
+    estimates: Vec<Estimate>,
     /// By place: a position in `availabilities`, plus 1; 0 until it has been looked at.
     looked_at: Vec<u32>,
     availabilities: Vec<Availability>,
@@ -105,11 +107,24 @@ impl Dispatcher {
     /// The cheapest route that is found within a bounded effort.
     pub(super) fn find_route(&self, query: &Query<'_>) -> Option<Route> {
         let robot = &self.robots[query.robot.0];
+        let estimates =
+            self.estimates(robot, query.goals, |from, to| self.roadmap.guide(robot.open_graph, from, to))?;
+        // By mere bounds, a move may look like a detour and is none. A robot without its margin is refused those.
+        let may_mislead =
+            self.margin(robot) > 0.0 && estimates.iter().flat_map(|it| &it.0).any(|it| !it.is_exact());
+        self.search_route(query, estimates).or_else(|| {
+            may_mislead.then_some(())?;
+            let table = |_, to| Guide::exact(self.roadmap.distances(robot.open_graph, to));
+            self.search_route(query, self.estimates(robot, query.goals, table)?)
+        })
+    }
+
+    fn search_route(&self, query: &Query<'_>, estimates: Vec<Estimate>) -> Option<Route> {
         let search = Search {
             dispatcher: self,
             query,
-            robot,
-            estimates: self.estimates(robot, query.goals),
+            robot: &self.robots[query.robot.0],
+            estimates,
             looked_at: vec![0; self.roadmap.places()],
             availabilities: Vec::with_capacity(USUAL_NODES),
             intervals: Vec::with_capacity(USUAL_NODES),
@@ -121,19 +136,29 @@ impl Dispatcher {
         search.run()
     }
 
-    fn estimates(&self, robot: &Robot, goals: &[Visit]) -> Vec<(Option<Table>, Time)> {
-        let mut estimates: Vec<(Option<Table>, Time)> = vec![(None, 0.0)];
-        for goal in goals.iter().rev() {
-            let (mut table, mut rest) = estimates[estimates.len() - 1].clone();
+    /// By stage; `None` if there is no way to a goal. `guide` is given the two ends of each leg.
+    fn estimates(
+        &self,
+        robot: &Robot,
+        goals: &[Visit],
+        guide: impl Fn(Place, Place) -> Guide,
+    ) -> Option<Vec<Estimate>> {
+        let mut estimates: Vec<Estimate> = vec![(None, 0.0)];
+        let mut onward = 0.0;
+        for (stage, goal) in goals.iter().enumerate().rev() {
+            let (mut bounds, mut rest) = estimates[estimates.len() - 1].clone();
             rest += goal.stop.duration * robot.pace;
             if let Some(place) = goal.stop.place {
-                rest += table.map_or(0.0, |onward| onward[place]) * robot.pace * (1.0 + DRIVING);
-                table = Some(self.roadmap.distances(robot.open_graph, place));
+                let from = goals[..stage].iter().rev().find_map(|it| it.stop.place).or(robot.place)?;
+                rest += onward * robot.pace * (1.0 + DRIVING);
+                onward = Some(self.roadmap.distance(robot.open_graph, Some(from), Some(place)))
+                    .filter(|it| it.is_finite())?;
+                bounds = Some(guide(from, place));
             }
-            estimates.push((table, rest));
+            estimates.push((bounds, rest));
         }
         estimates.reverse();
-        estimates
+        Some(estimates)
     }
 
     /// What it costs that a robot which has had to move comes to rest at a place.
@@ -223,8 +248,8 @@ impl Search<'_> {
     }
 
     fn push(&mut self, node: Node) {
-        let (table, rest) = &self.estimates[node.stage];
-        let way = table.as_ref().map_or(0.0, |table| table[node.place]);
+        let (guide, rest) = &self.estimates[node.stage];
+        let way = guide.as_ref().map_or(0.0, |guide| guide.from(node.place));
         let estimate = node.cost + GREED * (way * self.robot.pace * (1.0 + DRIVING) + rest);
         if estimate.is_finite() && node.time < self.expanded[self.key(&node)] {
             // The bits of numbers that are not negative are ordered as the numbers are.
@@ -246,10 +271,11 @@ impl Search<'_> {
         if node.stage == self.query.goals.len() && dispatcher.is_low(robot, node.place, node.charge) {
             return;
         }
+        let margin = dispatcher.margin(robot);
         for link in dispatcher.roadmap.moves(robot.open_graph, node.place) {
             let way = self.estimates[node.stage].0.as_ref();
-            let is_detour = way.is_none_or(|way| way[link.to] >= way[link.from]);
-            let margin = if is_detour { dispatcher.margin(robot) } else { 0.0 };
+            let is_detour = || way.is_none_or(|way| way.from(link.to) >= way.from(link.from));
+            let margin = if margin > 0.0 && is_detour() { margin } else { 0.0 };
             let Some(turn) = dispatcher.roadmap.turn(robot.graph, link, node.pose) else { continue };
             if robot.may_take(link) && dispatcher.keeps_reserve(robot, node.charge - margin, node.pose, link)
             {

@@ -3,12 +3,17 @@
 //! The same pass cuts the routes that have become impossible, and then those that relied on them. A *resource* is a place,
 //! lane or zone that holds only so many robots. The *floor* is the dispatcher's caller, which knows which steps have ended.
 
-use crate::dispatcher::Dispatcher;
+use crate::dispatcher::{Dispatcher, LARGE_TEAM};
 use crate::effort::ITEM;
 use crate::floor::Floor;
 use crate::ids::{Place, RobotId};
 use crate::roadmap::{Link, Resource, Roadmap, Time};
 use crate::route::Step;
+
+/// In a large team, times are kept for one typical move for each so many planned steps, up to `LONGEST_KEPT` moves. Old times
+/// still give a valid order, but new routes then expect late robots to be on time.
+const STEPS_PER_KEPT_MOVE: usize = 16_384;
+const LONGEST_KEPT: usize = 4;
 
 /// The resources, while the steps are gone through in their order.
 struct Occupancy<'a> {
@@ -71,7 +76,7 @@ impl Dispatcher {
     /// Forgets all steps and routes, since the robots will be elsewhere than they lead.
     pub fn forget_steps(&mut self) {
         self.traffic.pending.clear();
-        self.traffic.routed_at = None;
+        self.traffic.invalidate_times();
         for robot in &mut self.robots {
             robot.route.steps.clear();
             robot.review_at = 0.0;
@@ -107,6 +112,21 @@ impl Dispatcher {
         steps.into_iter().map(|(_, id, index)| (id, index)).collect()
     }
 
+    /// Renews all times if that is due. Otherwise only the robots that stand still learn how late it is.
+    pub(crate) fn update_times(&mut self, floor: &dyn Floor) {
+        if self.traffic.now >= self.traffic.timed_until || self.is_quiet() {
+            return self.retime(floor);
+        }
+        let Dispatcher { roadmap, robots, traffic, .. } = self;
+        for (index, robot) in robots.iter_mut().enumerate() {
+            if robot.route.steps.is_empty() && robot.ready < traffic.now {
+                traffic.reservations.withdraw(roadmap, RobotId(index), robot);
+                robot.ready = traffic.now;
+                traffic.reservations.reserve(roadmap, RobotId(index), robot);
+            }
+        }
+    }
+
     /// Renews the times of all pending and planned steps, and rebuilds the reservations from them.
     pub(crate) fn retime(&mut self, floor: &dyn Floor) {
         let order = self.steps_in_order(Time::INFINITY);
@@ -114,6 +134,9 @@ impl Dispatcher {
         let now = traffic.now;
         roadmap.effort.add(ITEM * (order.len() + traffic.pending.len()));
         traffic.reservations.reset(roadmap);
+        let kept =
+            if robots.len() < LARGE_TEAM { 0 } else { (order.len() / STEPS_PER_KEPT_MOVE).min(LONGEST_KEPT) };
+        traffic.timed_until = now + kept as Time * roadmap.step;
 
         let mut origins = Vec::from_iter(robots.iter().map(|robot| robot.place));
         for pending in traffic.pending.iter().rev() {
