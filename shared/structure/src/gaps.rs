@@ -38,7 +38,7 @@ pub fn gaps(world: &World<'_>, has_idle_rule: bool) -> Vec<Gap> {
     let is_reset = |function: &Name| {
         moves.iter().any(|action| {
             changes(action, function)
-                .any(|(_, amount)| amount.functions().into_iter().any(|it| it.function == *function))
+                .any(|(_, amount)| matches!(amount, NumericExpr::Function(all) if all.function == *function))
         })
     };
     let used =

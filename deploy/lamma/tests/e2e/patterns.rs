@@ -76,7 +76,10 @@ fn show_and_up_say_why_a_battery_has_no_reserve() {
     assert_eq!(warnings(&[]), [""; 0]);
     let occupies = [("(at end (charger-free ?p)) (at end (assign", "(at end (assign")];
     let by_level = [("(decrease (charge ?r) 10)", "(decrease (charge ?r) (/ (charge ?r) 10))")];
-    for (edits, why) in [(&occupies, "changes more than the battery"), (&by_level, "which changes")] {
+    let unchecked = [by_level[0], (" (at start (>= (charge ?r) 10))", "")];
+    let cases: [(&[_], _); 3] =
+        [(&occupies, "changes more than the battery"), (&by_level, "which changes"), (&unchecked, "charge")];
+    for (edits, why) in cases {
         let found = warnings(edits);
         assert!(matches!(&found[..], [only] if only.contains(why)), "{found:?}");
     }
