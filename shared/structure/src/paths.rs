@@ -1,13 +1,14 @@
 //! Best ways on a map: their time, cost and energy, and their edges.
 //!
-//! Each target that is asked for gets a search backwards over the whole graph, whose result is kept as long as the
-//! [`Paths`] are. The search is Dijkstra's algorithm. Where all moves are alike, as on a grid, the totals of a way
-//! follow from its number of moves, and a breadth-first search finds them sooner and in a quarter of the memory. The
-//! edges of a way always come from Dijkstra's algorithm.
+//! Where all moves are alike, as on a grid, the totals of a way follow from its number of moves, which the roadmap's
+//! [`Distances`] give. Otherwise, and for the edges of a way, a target gets a *tree*: a search backwards over the whole graph,
+//! which also breaks ties as the caller prefers, and is kept as long as the [`Paths`] are. On a large map, a tree is made only
+//! for such preferences, or for a target that is asked for often.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_roadmap::Dijkstra;
+use lamma_roadmap::{Dijkstra, Distances, Segment};
 
 use crate::clock::Time;
 use crate::ids::Place;
@@ -21,7 +22,8 @@ const PREFERENCE: f64 = 1e-3;
 /// The chance that a doubtful edge is open. Any value from 0.25 to 0.7 gives about the same makespans.
 const OPEN: f64 = 0.5;
 const NO_EDGE: u32 = u32::MAX;
-const UNREACHED: u32 = u32::MAX;
+/// On a large map, a target gets its tree after so many single searches.
+const MOST_SEARCHES: usize = 32;
 
 /// The sums along a way. It is small, since there is one for each place and target.
 #[derive(Clone, Copy, Debug)]
@@ -33,6 +35,21 @@ pub struct PathTotals {
     /// What it uses of the battery.
     pub energy: f32,
     first: u32,
+}
+
+const NO_MOVE: PathTotals = PathTotals { time: 0, cost: 0.0, energy: 0.0, first: NO_EDGE };
+
+impl PathTotals {
+    fn finite(self) -> Option<PathTotals> {
+        Some(self).filter(|way| way.time < u32::MAX)
+    }
+
+    /// The totals with one more edge before them, summed like `Search::relax`, so that both round alike.
+    fn after(&self, edge: &Edge) -> Option<PathTotals> {
+        let time = u32::try_from(edge.time + edge.preparation + Time::from(self.time)).ok()?;
+        let (cost, energy) = ((edge.cost + f64::from(self.cost)) as f32, edge.energy as f32 + self.energy);
+        PathTotals { time, cost, energy, first: NO_EDGE }.finite()
+    }
 }
 
 /// What a search needs of an edge. Edges themselves are too large to stay in the cache on a dense map.
@@ -76,8 +93,8 @@ pub struct Paths<'a> {
     map: &'a Map,
     criteria: Criteria,
     trees: Trees,
-    /// By graph; `None` if the number of moves does not decide which way is best.
-    uniform: BTreeMap<usize, Option<UniformGraph>>,
+    /// By graph.
+    networks: BTreeMap<usize, Network>,
 }
 
 impl<'a> Paths<'a> {
@@ -88,7 +105,7 @@ impl<'a> Paths<'a> {
             preferences: Vec::new(),
             doubtful: BTreeSet::new(),
         };
-        Paths { map, criteria, trees: Trees::default(), uniform: BTreeMap::new() }
+        Paths { map, criteria, trees: Trees::default(), networks: BTreeMap::new() }
     }
 
     /// Of equally good ways, takes the one whose places have the greatest sum of `values`, each at most 1.
@@ -111,13 +128,28 @@ impl<'a> Paths<'a> {
 
     /// For each place: the way to the target, if there is one.
     pub fn to(&mut self, graph: usize, target: Place) -> impl Fn(Place) -> Option<PathTotals> + '_ {
-        let (map, criteria) = (self.map, &self.criteria);
-        let uniform = self.uniform.entry(graph).or_insert_with(|| UniformGraph::of(map, criteria, graph));
-        let table = match uniform {
-            Some(uniform) => uniform.table(target),
-            None => Table::Tree(self.trees.tree(map, criteria, graph, target)),
+        let Paths { map, criteria, trees, networks } = self;
+        let network = networks.entry(graph).or_insert_with(|| Network::of(map, criteria, graph));
+        let edges = &map.graphs[graph].edges;
+        let source = if network.is_uniform() || network.is_worth_searching(target) {
+            Source::Searches(RefCell::new((network, trees)))
+        } else {
+            Source::Tree(trees.tree(map, criteria, graph, target))
         };
-        move |from: Place| table.way(from)
+        let (map, criteria) = (&**map, &*criteria);
+        move |from: Place| {
+            let (network, trees) = match &source {
+                Source::Tree(tree) => return tree[from.0].finite(),
+                Source::Searches(both) => &mut *both.borrow_mut(),
+            };
+            if network.is_uniform() {
+                return network.counted_way(from, target);
+            }
+            match network.search(from, target) {
+                Some(path) => path.iter().rev().try_fold(NO_MOVE, |rest, it| rest.after(&edges[it.id])),
+                None => trees.tree(map, criteria, graph, target)[from.0].finite(),
+            }
+        }
     }
 
     /// The edges of a way, with their numbers; none if there is no way.
@@ -127,96 +159,86 @@ impl<'a> Paths<'a> {
         from: Place,
         target: Place,
     ) -> impl Iterator<Item = (usize, &'a Edge)> {
-        let edges = &self.map.graphs[graph].edges;
-        let tree = self.trees.tree(self.map, &self.criteria, graph, target);
-        let leaving =
-            move |place: Place| Some((tree[place].first as usize, edges.get(tree[place].first as usize)?));
-        std::iter::successors(leaving(from), move |(_, edge)| leaving(edge.to))
-    }
-}
-
-/// The ways from all places to one target.
-enum Table<'t> {
-    /// By place.
-    Tree(&'t [PathTotals]),
-    /// The number of moves by place, and the totals by number of moves.
-    Counted { moves: &'t [u32], totals: &'t [PathTotals] },
-}
-
-impl Table<'_> {
-    fn way(&self, from: Place) -> Option<PathTotals> {
-        match self {
-            Table::Tree(tree) => Some(tree[from.0]).filter(|way| way.time < u32::MAX),
-            Table::Counted { moves, totals } => totals.get(moves[from.0] as usize).copied(),
-        }
-    }
-}
-
-/// A graph whose edges all have the same time, cost and energy, so that the best way is the one with the fewest moves.
-struct UniformGraph {
-    /// The origins of all edges, by target: those of place `p` are `origins[starts[p]..starts[p + 1]]`.
-    origins: Vec<u32>,
-    starts: Vec<usize>,
-    /// By number of moves: the totals of a way, without its first edge's number.
-    totals: Vec<PathTotals>,
-    /// By target and place: the fewest moves to the target, or `UNREACHED`.
-    moves: BTreeMap<Place, Vec<u32>>,
-}
-
-impl UniformGraph {
-    fn of(map: &Map, criteria: &Criteria, graph: usize) -> Option<UniformGraph> {
-        let Graph { edges, incoming, .. } = &map.graphs[graph];
-        let measure = |edge: &Edge| (edge.time + edge.preparation, edge.cost, edge.energy as f32);
-        let (time, cost, energy) = measure(edges.first()?);
-        let are_alike = edges.iter().all(|edge| measure(edge) == (time, cost, energy));
-        // If moves were free or preferred places added up, a way with more moves could be as good.
-        let is_longer_worse = time > 0 && cost >= 0.0 && cost.is_finite() && criteria.preferences.is_empty();
-        if !are_alike || !is_longer_worse {
-            return None;
-        }
-
-        let (mut origins, mut starts) = (Vec::with_capacity(edges.len()), vec![0]);
-        for numbers in incoming {
-            origins.extend(numbers.iter().map(|&number| edges[number].from.0 as u32));
-            starts.push(origins.len());
-        }
-        // Summed move by move like `Search::relax`, so that both round alike.
-        let one_more = |rest: &PathTotals| {
-            Some(PathTotals {
-                time: u32::try_from(time + Time::from(rest.time)).ok().filter(|sum| *sum < u32::MAX)?,
-                cost: (cost + f64::from(rest.cost)) as f32,
-                energy: energy + rest.energy,
-                first: NO_EDGE,
-            })
-        };
-        let no_move = PathTotals { time: 0, cost: 0.0, energy: 0.0, first: NO_EDGE };
-        let totals = std::iter::successors(Some(no_move), one_more).take(map.places.len()).collect();
-        Some(UniformGraph { origins, starts, totals, moves: BTreeMap::new() })
-    }
-
-    fn table(&mut self, target: Place) -> Table<'_> {
-        let moves =
-            self.moves.entry(target).or_insert_with(|| fewest_moves(&self.origins, &self.starts, target));
-        Table::Counted { moves: moves.as_slice(), totals: &self.totals }
-    }
-}
-
-/// Breadth-first search, backwards from a target, over the lists of a `UniformGraph`.
-fn fewest_moves(origins: &[u32], starts: &[usize], target: Place) -> Vec<u32> {
-    let mut moves = vec![UNREACHED; starts.len() - 1];
-    moves[target.0] = 0;
-    let mut queue = VecDeque::from([target.0]);
-    while let Some(place) = queue.pop_front() {
-        let count = moves[place] + 1;
-        for &origin in &origins[starts[place]..starts[place + 1]] {
-            let origin = origin as usize;
-            if moves[origin] == UNREACHED {
-                moves[origin] = count;
-                queue.push_back(origin);
+        let Paths { map, criteria, trees, networks } = self;
+        let edges = &map.graphs[graph].edges;
+        let network = networks.entry(graph).or_insert_with(|| Network::of(map, criteria, graph));
+        let numbers = match network.search(from, target) {
+            Some(path) => Vec::from_iter(path.iter().map(|it| it.id)),
+            None => {
+                let tree = trees.tree(map, criteria, graph, target);
+                let leaving = |place: Place| Some(tree[place].first as usize).filter(|it| *it < edges.len());
+                std::iter::successors(leaving(from), |&number| leaving(edges[number].to)).collect()
             }
+        };
+        numbers.into_iter().map(move |number| (number, &edges[number]))
+    }
+}
+
+/// Where the ways to one target come from.
+enum Source<'p> {
+    /// By place.
+    Tree(&'p [PathTotals]),
+    Searches(RefCell<(&'p mut Network, &'p mut Trees)>),
+}
+
+/// One graph, for the ways that need no tree.
+struct Network {
+    /// If the best way is the one with the fewest moves, each move has length 1. Otherwise it has its weight.
+    distances: Distances,
+    /// In the first case, by number of moves: the totals of a way.
+    totals: Vec<PathTotals>,
+    /// By target: how many searches it has had. `None` if every target needs its tree.
+    searches: Option<BTreeMap<Place, usize>>,
+}
+
+impl Network {
+    fn of(map: &Map, criteria: &Criteria, graph: usize) -> Network {
+        let (edges, places) = (&map.graphs[graph].edges, map.places.len());
+        let measure = |edge: &Edge| (edge.time + edge.preparation, edge.cost, edge.energy as f32);
+        let usual = edges.first().filter(|first| {
+            let (time, cost, _) = measure(first);
+            // If moves were free or preferred places added up, a way with more moves could be as good.
+            let is_longer_worse =
+                time > 0 && cost >= 0.0 && cost.is_finite() && criteria.preferences.is_empty();
+            is_longer_worse && edges.iter().all(|edge| measure(edge) == measure(first))
+        });
+        let totals =
+            usual.into_iter().flat_map(|edge| std::iter::successors(Some(NO_MOVE), |rest| rest.after(edge)));
+        let weight = |edge: &Edge| edge.cost + criteria.per_tick * measure(edge).0 as f64;
+        let may_search =
+            Distances::is_large(places) && criteria.preferences.is_empty() && criteria.doubtful.is_empty();
+        let segment = |(id, edge): (usize, &Edge)| {
+            let length = if usual.is_some() { 1.0 } else { weight(edge) };
+            Segment { id, from: edge.from.0, to: edge.to.0, length, energy: 0.0 }
+        };
+        let segments = edges.iter().enumerate().filter(|_| usual.is_some() || may_search).map(segment);
+        Network {
+            distances: Distances::new(places, segments).one_of(map.graphs.len()),
+            totals: totals.take(places).collect(),
+            searches: may_search.then(BTreeMap::new),
         }
     }
-    moves
+
+    fn is_uniform(&self) -> bool {
+        !self.totals.is_empty()
+    }
+
+    fn counted_way(&mut self, from: Place, target: Place) -> Option<PathTotals> {
+        // An infinite length becomes the greatest number.
+        self.totals.get(self.distances.way(from.0, target.0).length as usize).copied()
+    }
+
+    fn is_worth_searching(&self, target: Place) -> bool {
+        self.searches.as_ref().is_some_and(|all| all.get(&target).is_none_or(|count| *count < MOST_SEARCHES))
+    }
+
+    /// The moves of a best way. `None` if the tree has to tell, also whether there is one.
+    fn search(&mut self, from: Place, target: Place) -> Option<Vec<Segment>> {
+        self.is_worth_searching(target).then_some(())?;
+        *self.searches.as_mut()?.entry(target).or_default() += 1;
+        let path = self.distances.path(from.0, target.0);
+        (path.last().map_or(from.0, |it| it.to) == target.0).then_some(path)
+    }
 }
 
 /// The results of Dijkstra's algorithm so far.
@@ -401,14 +423,36 @@ mod tests {
             let mut paths = Paths::new(&map, &Objective::default()).doubting([(0, 0), (0, 1)].into());
             let mut trees = Trees::default();
             for target in (0..PLACES).map(Place) {
-                let tree = Table::Tree(trees.tree(&map, &paths.criteria, 0, target));
+                let tree = trees.tree(&map, &paths.criteria, 0, target);
                 let way_from = paths.to(0, target);
                 for from in (0..PLACES).map(Place) {
-                    assert_eq!(way_from(from).map(sums), tree.way(from).map(sums), "seed {seed}");
+                    assert_eq!(way_from(from).map(sums), tree[from].finite().map(sums), "seed {seed}");
                 }
             }
             assert!(paths.trees.known.is_empty());
         }
+    }
+
+    #[test]
+    fn on_a_large_map_a_target_gets_no_tree_until_it_is_asked_for_often() {
+        let (side, mut random) = (80, Random::new(0));
+        let pairs = (0..side * side).flat_map(|place| [(place, place + 1), (place, place + side)]);
+        let lanes = pairs.filter(|(_, other)| *other < side * side).flat_map(|(a, b)| [(a, b), (b, a)]);
+        let mut map = map_of(side * side, &Vec::from_iter(lanes));
+        map.graphs[0].edges.iter_mut().for_each(|edge| edge.preparation = random.below(3) as Time);
+        let (mut paths, mut trees) = (Paths::new(&map, &Objective::default()), Trees::default());
+        for _ in 0..40 {
+            let [from, target] = [(); 2].map(|()| Place(random.below(side * side)));
+            let time = trees.tree(&map, &paths.criteria, 0, target)[from].time;
+            assert_eq!(paths.to(0, target)(from).map(|way| way.time), Some(time));
+            let edges = paths.edges(0, from, target).map(|(_, edge)| edge.time + edge.preparation);
+            assert_eq!(edges.sum::<Time>(), Time::from(time));
+        }
+        assert!(paths.trees.known.is_empty());
+        assert!(
+            (0..50).map(Place).filter_map(paths.to(0, Place(0))).count() == 50
+                && paths.trees.known.len() == 1
+        );
     }
 
     #[test]
