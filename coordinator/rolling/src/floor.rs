@@ -18,13 +18,14 @@ use lamma_planner::interpreter::Change;
 use lamma_planner::timed::Target;
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal};
 use lamma_planning::mission::bans::Ban;
-use lamma_planning::operations::{Errand, FULL, Offer, Stage, like};
+use lamma_planning::operations::{Errand, FULL, Stage, like};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_planning::team::equipment::Channels;
 use lamma_protocol::message::Act;
 use lamma_structure::{Edge, Place, personal, requirements};
 
 use super::charges::Charges;
+use super::jobs::{Begun, Job, Jobs, Partner};
 use super::obstacles::Obstacles;
 use super::outage::{FailingStep, Outage};
 use super::probe::Probe;
@@ -38,57 +39,6 @@ use super::work_log::{Entry, LoggedStage, WorkLog};
 /// The most parameters of an action that takes a load up again. All their combinations are tried.
 const MOST_PARAMETERS: usize = 5;
 
-/// An offer that the dispatcher has.
-#[derive(Debug)]
-pub(super) struct Job {
-    pub mission: u64,
-    pub offer: Offer,
-    /// What its mission forbids.
-    pub bans: Vec<Ban>,
-    /// Its member, its recipe, and how many stages of that are committed.
-    pub begun: Option<Begun>,
-    /// The jobs whose steps have to be committed before the dispatcher gets it.
-    pub after: BTreeSet<JobId>,
-    /// The other moving robot that its first stage needs.
-    pub partner: Option<Partner>,
-}
-
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Partner {
-    /// It is the one that does this job.
-    Coming(JobId),
-    /// This member stands at its place.
-    Waiting(usize),
-}
-
-impl Job {
-    fn may_need(&self, member: usize) -> bool {
-        match self.begun {
-            Some(begun) => begun.member == member,
-            None => self.offer.members.as_ref().is_none_or(|members| members.contains(&member)),
-        }
-    }
-
-    pub fn only_member(&self) -> Option<usize> {
-        self.offer.members.as_ref().filter(|members| members.len() == 1)?.first().copied()
-    }
-
-    /// The member that waits for it to begin.
-    pub fn waiter(&self) -> Option<usize> {
-        match self.partner {
-            Some(Partner::Waiting(member)) if self.begun.is_none() => Some(member),
-            _ => None,
-        }
-    }
-}
-
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Begun {
-    pub member: usize,
-    pub recipe: usize,
-    pub stages: usize,
-}
-
 /// A job as it was before the work of one stage.
 #[derive(Debug)]
 pub(super) enum JobBefore {
@@ -101,9 +51,9 @@ pub(super) struct ProjectedFloor<'a> {
     pub semantics: Semantics<'a>,
     pub site: &'a Site,
     pub projection: &'a mut Projection,
-    pub jobs: &'a mut BTreeMap<JobId, Job>,
-    /// The jobs whose missions forbid something, which each step has to be checked against.
-    pub banning: Vec<JobId>,
+    pub jobs: &'a mut Jobs,
+    /// The jobs whose missions forbid something, each with the member that has begun it.
+    pub banning: BTreeSet<(usize, JobId)>,
     /// The members that cannot be given steps at this moment.
     pub busy: &'a BTreeSet<usize>,
     /// By member.
@@ -174,7 +124,7 @@ impl ProjectedFloor<'_> {
     pub fn channels(&self) -> Channels {
         let is_working =
             |channel: &usize| self.availability.get(*channel).is_some_and(|it| it.duty == Duty::Working);
-        let working = self.semantics.team.channels().filter(is_working);
+        let working = self.projection.channels.iter().copied().filter(is_working);
         let (busy, idle) = working.partition(|&channel| self.availability[channel].busy_for > 0.0);
         Channels { idle, busy, ..Channels::default() }
     }
@@ -186,7 +136,8 @@ impl ProjectedFloor<'_> {
         let position = own.args.iter().position(|arg| arg.as_str().is_empty()).unwrap_or(0);
         *own.args.get_mut(position)? = self.site.name(robot).clone();
         let team = self.semantics.team;
-        let actor = if position == 0 { self.site.member(robot) } else { team.member(&own.args[0])? };
+        let actor =
+            if position == 0 { self.site.member(robot) } else { self.projection.member(&own.args[0])? };
         let is_able = team.members.get(actor)?.can(&act.action)
             && (position == 0 || self.availability.get(actor)?.duty.moves())
             && (!team.is_equipment_action(&act.action) || !self.channels().is_empty());
@@ -295,9 +246,7 @@ impl ProjectedFloor<'_> {
             let objects = &self.jobs.get(&job)?.offer.objects;
             let survey = &self.site.survey;
             let stays = |arg: &Name| {
-                objects.contains(arg)
-                    || survey.places.contains(arg)
-                    || self.semantics.team.member(arg).is_some()
+                objects.contains(arg) || survey.places.contains(arg) || self.projection.member(arg).is_some()
             };
             let world = self.projection.world(self.semantics);
             let others =
@@ -313,12 +262,11 @@ impl ProjectedFloor<'_> {
 
     /// What is forbidden to a robot that takes a step for a job, for the others that it has begun, and for its loads.
     pub fn bans(&self, robot: RobotId, cause: Option<JobId>) -> Vec<Ban> {
-        let is_own = |job: &Job| job.begun.is_some_and(|begun| begun.member == self.site.member(robot));
-        let banning = self.banning.iter().filter_map(|id| self.jobs.get_key_value(id));
-        let jobs = banning.filter(|(id, job)| Some(**id) == cause || is_own(job));
-        let of_loads =
-            self.availability.get(self.site.member(robot)).into_iter().flat_map(|it| &it.load_bans);
-        jobs.flat_map(|(_, job)| &job.bans).chain(of_loads).cloned().collect()
+        let member = self.site.member(robot);
+        let own = self.banning.range((member, JobId(0))..=(member, JobId::NONE)).map(|(_, id)| *id);
+        let jobs = own.chain(cause).filter_map(|id| self.jobs.get(&id));
+        let of_loads = self.availability.get(member).into_iter().flat_map(|it| &it.load_bans);
+        jobs.flat_map(|job| &job.bans).chain(of_loads).cloned().collect()
     }
 
     /// The stage of a visit to a job's stop.
@@ -494,7 +442,7 @@ impl ProjectedFloor<'_> {
             Some(Errand::Stand) => self.is_in_motion(robot) || self.has_pending_steps(visit.job),
             Some(Errand::Wait) => self.is_in_motion(robot),
             Some(Errand::Joint(act)) => {
-                self.semantics.team.member(&act.args[0]).is_some_and(|actor| self.busy.contains(&actor))
+                self.projection.member(&act.args[0]).is_some_and(|actor| self.busy.contains(&actor))
             }
             _ => false,
         }
@@ -649,10 +597,12 @@ impl ProjectedFloor<'_> {
 
     /// Whether a stage's work changes nothing of the plan but its own job.
     fn is_self_contained(&self, id: JobId, job: &Job, is_last: bool) -> bool {
-        let follows = |other: &Job| {
+        // A job of another mission follows it only in the sequence.
+        let follows = |(_, other): (JobId, &Job)| {
             other.after.contains(&id) || matches!(other.partner, Some(Partner::Coming(it)) if it == id)
         };
-        let has_sequel = || self.stays.missions.contains(&job.mission) || self.jobs.values().any(follows);
+        let has_sequel =
+            || self.stays.missions.contains(&job.mission) || self.jobs.of(job.mission).any(follows);
         job.partner.is_none() && !self.sequence.has(id) && !(is_last && has_sequel())
     }
 
@@ -679,7 +629,8 @@ impl ProjectedFloor<'_> {
                     self.finish(visit.job, member).map(Box::new).map(JobBefore::Finished)
                 } else {
                     let begun = Begun { member, recipe, stages: index + 1 };
-                    self.jobs.get_mut(&visit.job).map(|job| JobBefore::Open(job.begun.replace(begun)))
+                    self.banning.extend((!job.bans.is_empty()).then_some((member, visit.job)));
+                    self.jobs.get_mut(visit.job).map(|job| JobBefore::Open(job.begun.replace(begun)))
                 };
                 // Earlier work cannot be taken back without this.
                 let Some((steps, before)) = steps.zip(before) else { return self.work_log.forget(mission) };
@@ -692,16 +643,16 @@ impl ProjectedFloor<'_> {
 
     /// Removes a job whose last stage a member has been given.
     fn finish(&mut self, id: JobId, member: usize) -> Option<Job> {
-        let job = self.jobs.remove(&id)?;
+        let job = self.jobs.remove(id)?;
         self.sequence.retain(self.jobs);
-        if !self.jobs.values().any(|other| other.mission == job.mission && other.may_need(member)) {
+        if !self.jobs.of(job.mission).any(|(_, other)| other.may_need(member)) {
             self.stays.arrive(member, job.mission);
         }
-        for other in self.jobs.values_mut() {
-            if matches!(other.partner, Some(Partner::Coming(own)) if own == id) {
-                other.partner = Some(Partner::Waiting(member));
-                self.outcome.waiting.insert(member);
-            }
+        let is_awaiting =
+            |(_, other): &(JobId, &Job)| matches!(other.partner, Some(Partner::Coming(own)) if own == id);
+        for other in Vec::from_iter(self.jobs.of(job.mission).filter(is_awaiting).map(|(other, _)| other)) {
+            self.jobs.get_mut(other)?.partner = Some(Partner::Waiting(member));
+            self.outcome.waiting.insert(member);
         }
         Some(job)
     }

@@ -1,23 +1,30 @@
 //! Tells from their arguments alone that some steps neither read nor write a fact. Most observations, such as that of a
 //! new load, then need no step to be judged again.
 
-use lamma_pddl::Name;
+use std::collections::BTreeSet;
+
 use lamma_pddl::ast::{Domain, Effect, GroundAtom};
 use lamma_protocol::message::Act;
 
 /// False also where the arguments cannot tell.
 pub(super) fn are_independent<'a>(
     domain: &Domain,
-    mut facts: impl Iterator<Item = &'a GroundAtom>,
+    mut facts: impl Iterator<Item = &'a GroundAtom> + Clone,
     steps: &[&Act],
 ) -> bool {
-    let is_unused = |object: &Name| {
-        domain.constants.iter().all(|constant| constant.name != *object)
-            && steps.iter().flat_map(|step| &step.args).all(|arg| *object != arg.as_str())
-    };
+    let objects = facts.clone().flat_map(|fact| &fact.args);
+    let mut unused = BTreeSet::from_iter(objects.map(|object| object.as_str().to_ascii_lowercase()));
+    let constants = domain.constants.iter().map(|constant| constant.name.as_str());
+    let mut lowercase = String::new();
+    for used in constants.chain(steps.iter().flat_map(|step| &step.args).map(String::as_str)) {
+        used.clone_into(&mut lowercase);
+        lowercase.make_ascii_lowercase();
+        unused.remove(&lowercase);
+    }
     domain.axioms.is_empty()
         && domain.actions.iter().all(|it| !it.precondition.has_quantifier() && is_unconditional(&it.effect))
-        && facts.all(|fact| fact.args.iter().any(is_unused))
+        && facts
+            .all(|fact| fact.args.iter().any(|object| unused.contains(&object.as_str().to_ascii_lowercase())))
 }
 
 /// With a conditional effect, a step that has ended since the observation may have done something else than planned.

@@ -13,6 +13,7 @@ mod closures;
 mod floor;
 mod independence;
 mod interludes;
+mod jobs;
 mod obstacles;
 mod order;
 mod outage;

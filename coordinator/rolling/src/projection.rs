@@ -159,6 +159,9 @@ pub(super) struct Projection {
     changing: BTreeSet<Name>,
     /// For each fact that timed literals will change: when the first does. Until then it counts as fixed.
     expiries: BTreeMap<GroundAtom, f64>,
+    /// The team's members by name, and those that are channels. The team itself has to go through all.
+    members: BTreeMap<Name, usize>,
+    pub channels: Vec<usize>,
     order: Order,
     /// By member: when each step ends, and how many have.
     ends: Vec<Vec<f64>>,
@@ -190,7 +193,24 @@ impl Projection {
         let ends = vec![Vec::new(); members];
         let rules = Rules::new(restraints, domain, &changing);
         let (began, done) = (semantics.now, vec![0; members]);
-        Projection { state, rules, began, changing, expiries, ends, done, ..Projection::default() }
+        let members = semantics.team.members.iter().map(|member| member.name.clone()).zip(0..).collect();
+        let channels = semantics.team.channels().collect();
+        Projection {
+            state,
+            rules,
+            began,
+            changing,
+            expiries,
+            members,
+            channels,
+            ends,
+            done,
+            ..Projection::default()
+        }
+    }
+
+    pub fn member(&self, name: &Name) -> Option<usize> {
+        self.members.get(name).copied()
     }
 
     /// When the next timed literal happens.
@@ -208,6 +228,18 @@ impl Projection {
         let first = self.pending.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
         let counted = self.pending.iter().filter(|step| is_counted(step));
         counted.map(|step| step.start + step.duration - first).fold(0.0, f64::max)
+    }
+
+    /// The same for the steps of each of some missions.
+    pub fn times_left(&self, missions: impl Iterator<Item = u64>) -> BTreeMap<u64, f64> {
+        let first = self.pending.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
+        let mut times = BTreeMap::from_iter(missions.map(|mission| (mission, 0.0_f64)));
+        for step in &self.pending {
+            if let Some(time) = step.mission.and_then(|mission| times.get_mut(&mission)) {
+                *time = time.max(step.start + step.duration - first);
+            }
+        }
+        times
     }
 
     pub fn progress(&self, member: usize) -> Progress {
@@ -422,7 +454,7 @@ impl Projection {
         if self.rules.carried.is_empty() {
             return false;
         }
-        let robot = act.args.iter().find_map(|arg| team.member(arg));
+        let robot = act.args.iter().find_map(|arg| self.member(arg));
         let own = robot.filter(|_| !team.is_equipment_action(&act.action));
         let occurrences = self.rules.occurrences(written(footprint), &self.state);
         self.rules.related_carried(&occurrences, &self.state).iter().any(|agent| Some(agent.index()) != own)
@@ -556,7 +588,8 @@ impl Projection {
             })
         });
         for (act, footprint, duration) in trial.steps {
-            let mut robots = act.args.iter().filter_map(|arg| team.member(arg)).map(|it| AgentId(it as u16));
+            let mut robots =
+                act.args.iter().filter_map(|arg| self.members.get(arg)).map(|&it| AgentId(it as u16));
             let Some(robot) = robots.next() else { continue };
             let channel = team.is_equipment_action(&act.action).then(|| self.freest(channels)).flatten();
             let agent = channel.unwrap_or(robot);
@@ -694,11 +727,11 @@ impl Projection {
     }
 
     /// Takes note of a step whose gates are settled already. The gate `own` is not open before it has ended.
-    pub fn commit_timed(&mut self, team: &Team, step: &Committed, own: Gate, footprint: &Footprint) {
+    pub fn commit_timed(&mut self, step: &Committed, own: Gate, footprint: &Footprint) {
         let act = ground_act(&step.step.act);
         self.order.note(footprint, own);
         self.rules.note(own, self.rules.occurrences(written(footprint), &self.state));
-        for partner in act.args.iter().skip(1).filter_map(|arg| team.member(arg)) {
+        for partner in act.args.iter().skip(1).filter_map(|arg| self.members.get(arg).copied()) {
             self.joined.insert(AgentId(partner as u16), own);
         }
         // With overlapping steps, a member is not free before its longest has ended.

@@ -30,8 +30,9 @@ use lamma_structure::energy::EnergyPolicy;
 
 use super::charges::Charges;
 use super::closures::ClosedWays;
-use super::floor::{Availability, Begun, Job, JobBefore, Outcome, Partner, ProjectedFloor};
+use super::floor::{Availability, JobBefore, Outcome, ProjectedFloor};
 use super::interludes;
+use super::jobs::{Begun, Job, Jobs, Partner};
 use super::obstacles::Obstacles;
 use super::outage::{FailingStep, Outage};
 use super::projection::{Committed, Kind, Projection, Semantics, Trial, Unended};
@@ -129,7 +130,7 @@ pub struct RollingPlan {
     site: Site,
     dispatcher: Dispatcher,
     projection: Projection,
-    jobs: BTreeMap<JobId, Job>,
+    jobs: Jobs,
     /// The urgency of each mission that has been given jobs or a whole plan, even if all its steps are committed.
     urgencies: BTreeMap<MissionKey, Urgency>,
     next_job: u64,
@@ -170,7 +171,7 @@ impl RollingPlan {
             charges: Charges::new(&site, &state),
             site,
             projection: Projection::at(state),
-            jobs: BTreeMap::new(),
+            jobs: Jobs::default(),
             urgencies: BTreeMap::new(),
             next_job: 0,
             whole: BTreeMap::new(),
@@ -315,7 +316,9 @@ impl RollingPlan {
         let released =
             Vec::from_iter(self.jobs.iter().filter(|(_, job)| is_released(job)).map(|(&id, _)| id));
         for &id in &released {
-            self.jobs.entry(id).and_modify(|job| job.after.clear());
+            if let Some(job) = self.jobs.get_mut(id) {
+                job.after.clear();
+            }
             self.enter(id);
         }
         !released.is_empty()
@@ -327,9 +330,10 @@ impl RollingPlan {
             self.whole.remove(&mission);
             self.stays.release(mission);
             self.work_log.forget(mission);
-            let own = self.jobs.iter().filter(|(_, job)| job.mission == mission);
-            own.for_each(|(&id, _)| self.dispatcher.remove(id));
-            self.jobs.retain(|_, job| job.mission != mission);
+            for id in Vec::from_iter(self.jobs.of(mission).map(|(id, _)| id)) {
+                self.dispatcher.remove(id);
+                self.jobs.remove(id);
+            }
             self.leave_sequence(mission);
         }
     }
@@ -344,7 +348,7 @@ impl RollingPlan {
             *urgency = urgency_of(mission).unwrap_or(*urgency);
         }
         let has_literals = self.next_literal().is_some();
-        for (&id, job) in &self.jobs {
+        for (&id, job) in self.jobs.iter() {
             let stages = job.offer.recipes.iter().flatten().filter(|_| has_literals);
             let expiries = stages.filter_map(|stage| match &stage.errand {
                 Errand::Act(act) => self.projection.expiry(&self.projection.footprint(semantics, act)?),
@@ -361,8 +365,13 @@ impl RollingPlan {
 
     /// The missions that have no job left, and no step but those of robots that make way for a job.
     pub fn spent(&self) -> Vec<MissionKey> {
-        let with_jobs = BTreeSet::from_iter(self.jobs.values().map(|job| job.mission));
-        let mut spent = BTreeSet::from_iter(self.missions().filter(|mission| !with_jobs.contains(mission)));
+        // Both are in the order of the missions.
+        let mut with_jobs = self.jobs.missions().peekable();
+        let is_without_jobs = |mission: &MissionKey| {
+            while with_jobs.next_if(|other| other < mission).is_some() {}
+            with_jobs.peek() != Some(mission)
+        };
+        let mut spent = BTreeSet::from_iter(self.missions().filter(is_without_jobs));
         for mission in self.owners_of_steps() {
             spent.remove(&mission);
         }
@@ -462,11 +471,10 @@ impl RollingPlan {
         self.pending().for_each(|step| *pending.entry(step.agent.index()).or_default() += step.duration);
         let (has_waiters, has_reservations) = (!self.waiters().is_empty(), self.has_reservations());
         let mut outlooks = BTreeMap::new();
-        let with_jobs = BTreeSet::from_iter(self.jobs.values().map(|job| job.mission));
-        let committed = self.moving().into_iter().filter(|it| self.has(*it) && !with_jobs.contains(it));
+        let committed = self.moving().into_iter().filter(|it| self.has(*it) && !self.jobs.has_mission(*it));
         let committed = BTreeSet::from_iter(committed);
-        for &mission in committed.iter().chain(self.whole.keys()) {
-            let time = self.projection.time_left(|step| step.mission == Some(mission));
+        for (mission, time) in self.projection.times_left(committed.iter().chain(self.whole.keys()).copied())
+        {
             outlooks.insert(mission, Outlook::Assigned { time, behind: None, hung: None });
         }
         let mut finishing: BTreeMap<usize, Vec<MissionKey>> = BTreeMap::new();
@@ -654,13 +662,15 @@ impl RollingPlan {
             ..
         } = self;
         let outcome = Outcome::default();
+        let banning = jobs.iter().filter(|(_, job)| !job.bans.is_empty());
+        let banning = banning.filter_map(|(id, job)| Some((job.begun?.member, *id))).collect();
         (
             dispatcher,
             ProjectedFloor {
                 semantics,
                 site,
                 projection,
-                banning: jobs.iter().filter(|(_, job)| !job.bans.is_empty()).map(|(id, _)| *id).collect(),
+                banning,
                 jobs,
                 busy,
                 availability,
@@ -972,7 +982,7 @@ impl RollingPlan {
         self.forget_steps();
         self.relocate(semantics);
         let is_outdated = self.is_outdated;
-        let changed = self.take_note(semantics, differences(&before, &self.projection.state));
+        let changed = self.take_note(differences(&before, &self.projection.state));
         // Moves change much that the survey has read, but nothing that it depends on.
         self.is_outdated &= is_outdated || committed.iter().any(|step| step.kind == Kind::Work);
         Ok((committed, changed))
@@ -1026,7 +1036,7 @@ impl RollingPlan {
         let mut changed = differences(&old.state, &self.projection.state);
         changed.retain(|atom| !explained.contains(atom));
         self.relocate(semantics);
-        self.take_note(semantics, changed)
+        self.take_note(changed)
     }
 
     /// Hands the undone work back to its jobs, and the steps back to the dispatcher.
@@ -1035,9 +1045,11 @@ impl RollingPlan {
         for stage in undone.into_iter().filter(|stage| self.urgencies.contains_key(&stage.mission)) {
             first_stages.insert(stage.job, stage.index);
             match stage.before {
-                JobBefore::Finished(job) => self.jobs.extend([(stage.job, *job)]),
+                JobBefore::Finished(job) => self.jobs.insert(stage.job, *job),
                 JobBefore::Open(begun) => {
-                    self.jobs.entry(stage.job).and_modify(|job| job.begun = begun);
+                    if let Some(job) = self.jobs.get_mut(stage.job) {
+                        job.begun = begun;
+                    }
                 }
             }
         }
@@ -1076,18 +1088,18 @@ impl RollingPlan {
         if !changed.is_empty() {
             self.note_disturbance();
         }
-        if changed.iter().flat_map(|atom| &atom.args).any(|object| semantics.team.member(object).is_some()) {
+        if changed.iter().flat_map(|atom| &atom.args).any(|object| self.projection.member(object).is_some()) {
             self.relocate(semantics);
         }
-        self.take_note(semantics, changed)
+        self.take_note(changed)
     }
 
     /// Gives the objects of changed facts, other than places and members, and withdraws the missions whose jobs name them.
-    fn take_note(&mut self, semantics: Semantics<'_>, changed: Vec<GroundAtom>) -> BTreeSet<Name> {
+    fn take_note(&mut self, changed: Vec<GroundAtom>) -> BTreeSet<Name> {
         let survey = self.site.survey.clone();
         self.is_outdated |= changed.iter().any(|atom| survey.watched.contains(&atom.predicate));
         let mut objects = BTreeSet::from_iter(changed.into_iter().flat_map(|atom| atom.args));
-        objects.retain(|object| !survey.places.contains(object) && semantics.team.member(object).is_none());
+        objects.retain(|object| !survey.places.contains(object) && self.projection.member(object).is_none());
         let touched = self.jobs.values().filter(|job| !job.offer.objects.is_disjoint(&objects));
         Vec::from_iter(touched.map(|job| job.mission)).into_iter().for_each(|mission| self.withdraw(mission));
         objects

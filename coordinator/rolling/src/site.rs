@@ -26,6 +26,8 @@ pub(super) struct Site {
     start_levels: Vec<f64>,
     /// For each place of the map: the dispatcher's.
     cells: Vec<dispatch::Place>,
+    /// By cell: how many robots were there when the map was surveyed.
+    occupants: BTreeMap<dispatch::Place, usize>,
     /// By member.
     robots: BTreeMap<usize, RobotId>,
     /// By graph of the map.
@@ -45,8 +47,13 @@ impl Site {
     pub fn new(survey: Arc<Survey>, policy: EnergyPolicy) -> Site {
         let robots = survey.robots.iter().enumerate().map(|(robot, (member, _))| (*member, RobotId(robot)));
         let map = &survey.structure.map;
+        let (cells, mut occupants) = (map.cells(), BTreeMap::new());
+        for &start in map.starts.iter().flatten() {
+            *occupants.entry(cells[start]).or_default() += 1;
+        }
         Site {
-            cells: map.cells(),
+            cells,
+            occupants,
             policy,
             full_levels: map
                 .graphs
@@ -218,15 +225,17 @@ impl Site {
     /// Whether a place holds one robot at most.
     pub fn is_exclusive(&self, cell: dispatch::Place) -> bool {
         let map = self.map();
-        let occupants = map.starts.iter().flatten().filter(|&&start| self.cells[start] == cell).count();
+        let occupants = self.occupants.get(&cell).unwrap_or(&0);
         map.room.get(&Place(cell)).is_some_and(|(_, room)| *room as usize + occupants <= 1)
     }
 
     /// The places that these objects name.
     pub fn cells_among(&self, objects: &BTreeSet<Name>) -> Vec<dispatch::Place> {
         let map = self.map();
-        let is_named =
-            |place: &Place| !objects.is_empty() && map.objects(*place).all(|it| objects.contains(it));
+        if objects.is_empty() {
+            return Vec::new();
+        }
+        let is_named = |place: &Place| map.objects(*place).all(|it| objects.contains(it));
         map.all_places().filter(is_named).map(|place| self.cells[place]).collect()
     }
 }

@@ -302,7 +302,7 @@ impl<'a> TimedPlan<'a> {
                 mission: Some(mission),
                 kind: kind_of(act),
             };
-            projection.commit_timed(semantics.team, &step, own, footprint);
+            projection.commit_timed(&step, own, footprint);
             committed.push(step);
             limits.extend(limit.map(|time| (Room::Until(time), own)));
         }

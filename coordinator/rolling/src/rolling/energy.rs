@@ -12,7 +12,7 @@ use lamma_structure::{Drain, Gauge, Place, personal};
 
 use super::RollingPlan;
 use crate::charges::policy_of;
-use crate::floor::Job;
+use crate::jobs::Job;
 use crate::outage::{FailingStep, Outage};
 use crate::projection::Semantics;
 use crate::whole_plan::{Thrift, WholePlan};

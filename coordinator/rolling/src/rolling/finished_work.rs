@@ -36,7 +36,7 @@ impl RollingPlan {
         for (id, mission, is_over) in changed {
             self.work_log.forget(mission);
             if is_over {
-                self.jobs.remove(&id);
+                self.jobs.remove(id);
                 self.dispatcher.remove(id);
             } else {
                 self.enter(id);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::{MissionKey, RollingPlan};
-use crate::floor::Job;
+use crate::jobs::Job;
 use crate::projection::Semantics;
 
 impl RollingPlan {
@@ -17,9 +17,7 @@ impl RollingPlan {
 
     /// Puts the new jobs of a mission behind those that its plan has counted on. False if the plan no longer fits there.
     pub fn join_sequence(&mut self, semantics: Semantics<'_>, mission: MissionKey) -> bool {
-        let mut left = BTreeSet::from_iter(
-            self.jobs.iter().filter(|(_, job)| job.mission == mission).map(|(id, _)| *id),
-        );
+        let mut left = BTreeSet::from_iter(self.jobs.of(mission).map(|(id, _)| id));
         let uses = self.after_jobs(semantics, |floor, trial| {
             let mut uses = Vec::new();
             while let Some(&id) = left.iter().find(|id| floor.jobs[id].after.is_disjoint(&left)) {
@@ -34,7 +32,9 @@ impl RollingPlan {
             if !earlier.is_empty() {
                 self.dispatcher.remove(id);
             }
-            self.jobs.entry(id).and_modify(|job| job.after.extend(earlier));
+            if let Some(job) = self.jobs.get_mut(id) {
+                job.after.extend(earlier);
+            }
         }
         true
     }
