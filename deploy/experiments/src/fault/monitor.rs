@@ -56,6 +56,8 @@ pub struct Monitor<'a> {
     reached_at: BTreeMap<usize, f64>,
     /// The facts of the final goal, each with the time since which it holds.
     finals: Vec<(GroundCondition, Option<f64>)>,
+    /// By fact: the positions in `finals` of those that read it.
+    readers: BTreeMap<GroundAtom, Vec<usize>>,
 }
 
 impl<'a> Monitor<'a> {
@@ -65,19 +67,49 @@ impl<'a> Monitor<'a> {
             .map(|(s, subgoal)| Ok((s, interpreter.ground_condition(&subgoal.goal)?, false)));
         let items = mission.goal.groups.iter().flat_map(|group| &group.items);
         let finals = items.map(|item| Ok((interpreter.ground_condition(&item.condition)?, None)));
+        let finals: Vec<(GroundCondition, Option<f64>)> = finals.collect::<Result<_, InterpretError>>()?;
+        let mut readers: BTreeMap<GroundAtom, Vec<usize>> = BTreeMap::new();
+        for (position, (condition, _)) in finals.iter().enumerate() {
+            for fact in atoms(condition) {
+                readers.entry(fact).or_default().push(position);
+            }
+        }
         Ok(Monitor {
             mission,
-            watched: watched.collect::<Result<_, _>>()?,
+            watched: watched.collect::<Result<_, InterpretError>>()?,
             reached: BTreeSet::new(),
             early: BTreeSet::new(),
             now: 0.0,
             reached_at: BTreeMap::new(),
-            finals: finals.collect::<Result<_, _>>()?,
+            finals,
+            readers,
         })
     }
 
     /// The next state, which a robot's step led to or something else.
     pub fn observe(&mut self, interpreter: &Interpreter, state: &WorldState, by_robot: bool) {
+        self.observe_milestones(interpreter, state, by_robot);
+        for (condition, since) in &mut self.finals {
+            *since = interpreter.holds(state, condition).then(|| since.unwrap_or(self.now));
+        }
+    }
+
+    /// The same where only these facts have changed, and no goal reads a number or a derived fact.
+    pub fn observe_facts(
+        &mut self,
+        interpreter: &Interpreter,
+        state: &WorldState,
+        by_robot: bool,
+        changed: &[GroundAtom],
+    ) {
+        self.observe_milestones(interpreter, state, by_robot);
+        for &position in changed.iter().filter_map(|fact| self.readers.get(fact)).flatten() {
+            let (condition, since) = &mut self.finals[position];
+            *since = interpreter.holds(state, condition).then(|| since.unwrap_or(self.now));
+        }
+    }
+
+    fn observe_milestones(&mut self, interpreter: &Interpreter, state: &WorldState, by_robot: bool) {
         for (s, condition, held) in &mut self.watched {
             let holds = interpreter.holds(state, condition);
             if !holds {
@@ -89,9 +121,6 @@ impl<'a> Monitor<'a> {
                 self.early.insert(*s);
             }
             *held = holds;
-        }
-        for (condition, since) in &mut self.finals {
-            *since = interpreter.holds(state, condition).then(|| since.unwrap_or(self.now));
         }
     }
 

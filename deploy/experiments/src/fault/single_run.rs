@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 use lamma_coordinator::Understanding;
 use lamma_coordinator::result::OutcomeKind;
 use lamma_pddl::ast::{Condition, GroundAtom};
-use lamma_pddl::parse_ground_atom;
+use lamma_pddl::{Name, parse_ground_atom};
 use lamma_planner::{Interpreter, WorldState};
 use lamma_protocol::internal::Entry;
+use lamma_protocol::record::Change;
 use lamma_team::error::Failure;
 use lamma_team::inject::internal::RunLog;
 use lamma_team::launch::Launched;
@@ -65,18 +66,23 @@ fn parts(mut replay: Replay<'_>, mission: &Understanding, log: &RunLog) -> Resul
     let watched = watched_facts(mission, replay.interpreter());
     let mut state = replay.state().clone();
     monitor.observe(replay.interpreter(), &state, false);
+    let predicates = BTreeSet::from_iter(watched.iter().flatten().map(|fact| &fact.predicate));
     for line in log.lines.iter().filter(|line| line.by == "simulator") {
         monitor.now = time_of(&line.entry).unwrap_or(monitor.now);
-        let is_news = if log.unrecorded.is_empty() {
-            apply(&line.entry, &mut state, watched.as_ref())?
-        } else {
+        let by_robot = matches!(line.entry, Entry::Applied(_));
+        if !log.unrecorded.is_empty() {
             // The effects of the steps that a killed simulator has not recorded follow only from the domain.
             replay.follow(line)?;
             state.clone_from(replay.state());
-            true
-        };
-        if is_news {
-            monitor.observe(replay.interpreter(), &state, matches!(line.entry, Entry::Applied(_)));
+            monitor.observe(replay.interpreter(), &state, by_robot);
+        } else if let Some(watched) = &watched {
+            let mut changed = apply_facts(&line.entry, &mut state, &predicates)?;
+            changed.retain(|fact| watched.contains(fact));
+            if !changed.is_empty() {
+                monitor.observe_facts(replay.interpreter(), &state, by_robot, &changed);
+            }
+        } else if apply(&line.entry, &mut state)? {
+            monitor.observe(replay.interpreter(), &state, by_robot);
         }
     }
     monitor.parts(replay.interpreter(), &state).map_err(|e| e.to_string())
@@ -95,26 +101,52 @@ fn watched_facts(mission: &Understanding, interpreter: &Interpreter) -> Option<B
     Some(facts)
 }
 
-/// Applies what an entry has changed, and says whether that may concern a goal.
-fn apply(
+fn change_of(entry: &Entry) -> Option<&Change> {
+    match entry {
+        Entry::Applied(step) | Entry::Begun { step, .. } | Entry::Aborted { step, .. } => Some(&step.change),
+        Entry::Happened { event, .. } => Some(&event.change),
+        Entry::Observed { change, .. } => Some(change),
+        _ => None,
+    }
+}
+
+/// Applies what an entry has changed, and says whether it is one that changes anything.
+fn apply(entry: &Entry, state: &mut WorldState) -> Result<bool, String> {
+    // Continuous change shows only in these samples.
+    if let Entry::Numbers { values, .. } = entry {
+        for (term, value) in values {
+            state.values.insert(parse_ground_atom(term).map_err(|e| e.to_string())?, *value);
+        }
+        return Ok(true);
+    }
+    let Some(change) = change_of(entry) else { return Ok(false) };
+    impose(state, change)?;
+    Ok(true)
+}
+
+/// Applies only the changes to facts of these predicates, and returns those facts. Most steps change none, and parsing
+/// their facts would take a tenth of a large run.
+fn apply_facts(
     entry: &Entry,
     state: &mut WorldState,
-    watched: Option<&BTreeSet<GroundAtom>>,
-) -> Result<bool, String> {
-    let change = match entry {
-        Entry::Applied(step) | Entry::Begun { step, .. } | Entry::Aborted { step, .. } => &step.change,
-        Entry::Happened { event, .. } => &event.change,
-        Entry::Observed { change, .. } => change,
-        // Continuous change shows only in these samples.
-        Entry::Numbers { values, .. } if watched.is_none() => {
-            for (term, value) in values {
-                state.values.insert(parse_ground_atom(term).map_err(|e| e.to_string())?, *value);
+    predicates: &BTreeSet<&Name>,
+) -> Result<Vec<GroundAtom>, String> {
+    let mut changed = Vec::new();
+    let Some(change) = change_of(entry) else { return Ok(changed) };
+    for (facts, holds) in [(&change.deleted, false), (&change.added, true)] {
+        for text in facts {
+            let predicate = text.trim_start_matches('(').split([' ', ')']).next().unwrap_or_default();
+            if !predicates.iter().any(|wanted| wanted.as_str().eq_ignore_ascii_case(predicate)) {
+                continue;
             }
-            return Ok(true);
+            let fact = parse_ground_atom(text).map_err(|e| e.to_string())?;
+            if holds {
+                state.facts.insert(fact.clone());
+            } else {
+                state.facts.remove(&fact);
+            }
+            changed.push(fact);
         }
-        _ => return Ok(false),
-    };
-    impose(state, change)?;
-    let mut changed = change.added.iter().chain(&change.deleted).filter_map(|it| parse_ground_atom(it).ok());
-    Ok(watched.is_none_or(|watched| changed.any(|fact| watched.contains(&fact))))
+    }
+    Ok(changed)
 }
