@@ -94,11 +94,15 @@ impl Eq for Name {}
 
 impl Hash for Name {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        for byte in self.text.bytes() {
+        // The prefix spares most names the fetch of their text. A multiplying hash needs its variation in the low bits.
+        let first = self.prefix.swap_bytes();
+        state.write_u32(first as u32);
+        state.write_u32((first >> u32::BITS) as u32);
+        for byte in self.text.bytes().skip(PREFIX_BYTES) {
             state.write_u8(byte.to_ascii_lowercase());
         }
-        // As `str` does it: ("ab", "c") and ("a", "bc") shall differ.
-        state.write_u8(0xff);
+        // The length marks the name's end in a list of names.
+        state.write_usize(self.text.len());
     }
 }
 
@@ -185,6 +189,8 @@ impl fmt::Debug for Name {
 
 #[cfg(test)]
 mod tests {
+    use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+
     use super::*;
 
     #[test]
@@ -193,11 +199,13 @@ mod tests {
         let texts = Vec::from_iter(
             starts.iter().flat_map(|start| ["", "1", "B", "b"].map(|end| format!("{start}{end}"))),
         );
+        let hash = |text: &String| BuildHasherDefault::<DefaultHasher>::new().hash_one(Name::new(text));
         for a in &texts {
             for b in &texts {
                 let order = a.to_ascii_lowercase().cmp(&b.to_ascii_lowercase());
                 assert_eq!(Name::new(a).cmp(&Name::new(b)), order, "{a:?} {b:?}");
                 assert_eq!(Name::new(a) == Name::new(b), order.is_eq(), "{a:?} {b:?}");
+                assert_eq!(hash(a) == hash(b), order.is_eq(), "{a:?} {b:?}");
             }
         }
     }
