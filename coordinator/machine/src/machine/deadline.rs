@@ -4,6 +4,8 @@
 //! The event loop's timer leads to `timeout`. The *supervisor* is the launcher, which reports processes that have
 //! ended.
 
+use std::collections::BTreeSet;
+
 use lamma_planning::mission::result::{DeviationCode, OutcomeKind};
 use lamma_protocol::{AgentId, Tick};
 
@@ -46,7 +48,22 @@ impl Coordinator {
         limited.then(|| self.mission.began.after_ms(self.config.time_limit_ms))
     }
 
+    /// When to wake up for the phase's deadline. This is asked after each input, so it must not look at each robot.
     pub(crate) fn phase_deadline(&self) -> Option<Tick> {
+        // While no step is awaited, a dispatcher's deadline passes without effect. Each repetition then checks it.
+        self.deadline()
+            .filter(|&deadline| deadline > self.now || !matches!(self.phase, Phase::Dispatching(_)))
+    }
+
+    fn is_overdue(&self) -> bool {
+        let is_awaited = || match &self.phase {
+            Phase::Dispatching(handed_out) => !self.stuck(&handed_out.steps).is_empty(),
+            _ => true,
+        };
+        self.deadline().is_some_and(|deadline| self.now >= deadline) && is_awaited()
+    }
+
+    fn deadline(&self) -> Option<Tick> {
         let after_stall = self.fleet.woken_at.map(|at| at.after_ms(SILENT_MS + self.repeat_pause_ms()));
         self.usual_phase_deadline().map(|deadline| deadline.max(after_stall.unwrap_or(deadline)))
     }
@@ -66,9 +83,7 @@ impl Coordinator {
             Phase::Bidding(bidding) => self.bid_deadlines(bidding).into_values().min(),
             Phase::Executing(following) => Some(self.stalls_at(following.last_progress)),
             Phase::Dispatching(handed_out) => {
-                let is_awaited =
-                    !self.fleet.view.has_open_attempts() && !self.stuck(&handed_out.steps).is_empty();
-                is_awaited.then(|| self.stalls_at(handed_out.last_progress))
+                (!self.fleet.view.has_open_attempts()).then(|| self.stalls_at(handed_out.last_progress))
             }
             Phase::Decomposing(_)
             | Phase::Combining(..)
@@ -97,7 +112,7 @@ impl Coordinator {
             self.deviate(DeviationCode::CutShort, &reason);
             return self.finish(OutcomeKind::GaveUp, Some(reason));
         }
-        if self.phase_deadline().is_some_and(|deadline| self.now >= deadline) {
+        if self.is_overdue() {
             self.overdue();
         }
         if self.fleet.policy.watches_idle_members && !matches!(self.phase, Phase::Joining) {
@@ -134,6 +149,7 @@ impl Coordinator {
     /// Those of `stuck` that have stopped reporting, or else any that have: a robot may be killed while it has no step.
     fn silent_members(&self, stuck: &[AgentId]) -> Vec<AgentId> {
         let silent = self.fleet.roster.alive().filter(|agent| self.is_silent(*agent));
+        let stuck = BTreeSet::from_iter(stuck);
         let (ready, others): (Vec<_>, Vec<_>) = silent.partition(|agent| stuck.contains(agent));
         if ready.is_empty() { others } else { ready }
     }

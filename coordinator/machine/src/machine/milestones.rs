@@ -14,7 +14,7 @@ use lamma_planner::{GroundCondition, WorldState};
 use lamma_planning::mission::same_robot::{Followers, is_open};
 use lamma_planning::mission::understand::Subgoal;
 use lamma_planning::plan::replay::{apply_effects, sort_by_effect};
-use lamma_planning::plan::team_plan::{TeamPlan, ground_act};
+use lamma_planning::plan::team_plan::{TeamPlan, TimedStep, ground_act};
 use lamma_protocol::message::Act;
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 use serde::{Deserialize, Serialize};
@@ -32,6 +32,9 @@ pub(crate) struct Watch {
     done: Vec<StepIndex>,
     /// The steps of earlier plans that were still running then.
     running: Vec<((AgentId, Epoch, StepIndex), Act)>,
+    /// By member and step: its position in the present plan's timeline. Empty until it is needed.
+    #[serde(skip)]
+    positions: Vec<Vec<Option<usize>>>,
 }
 
 /// The part of a frame that steps can change.
@@ -46,6 +49,28 @@ struct Snapshot {
 impl Watch {
     pub fn is_empty(&self) -> bool {
         self.last.is_none()
+    }
+
+    /// The present plan's steps between two counts for each member, in the order of its timeline.
+    pub fn steps_between<'p>(
+        &mut self,
+        plan: &'p TeamPlan,
+        from: &[StepIndex],
+        to: &[StepIndex],
+    ) -> Vec<&'p TimedStep> {
+        if self.positions.is_empty() {
+            self.positions = Vec::from_iter(plan.steps.iter().map(|own| vec![None; own.len()]));
+            for (position, step) in plan.timeline.iter().enumerate() {
+                if let Some(own) = self.positions[step.member].get_mut(step.index.index()) {
+                    *own = Some(position);
+                }
+            }
+        }
+        let members = self.positions.iter().zip(from.iter().zip(to));
+        let new = members.flat_map(|(own, (from, to))| own.iter().take(to.index()).skip(from.index()));
+        let mut new = Vec::from_iter(new.flatten().copied());
+        new.sort_unstable();
+        new.into_iter().map(|position| &plan.timeline[position]).collect()
     }
 }
 
@@ -144,6 +169,7 @@ impl Coordinator {
     /// Judges the state from which a new plan starts.
     pub(crate) fn watch_new_plan(&mut self) {
         self.mission.watch.done.clear();
+        self.mission.watch.positions.clear();
         if self.has_milestones_ahead() {
             self.judge_frame(None, &[]);
         } else {

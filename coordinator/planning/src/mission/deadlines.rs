@@ -31,15 +31,26 @@ impl std::fmt::Display for Late {
 }
 
 /// A goal counts as reached when the last step ends that may contribute to it, so none is called early that is not.
-pub fn late(understanding: &MissionSpec, interpreter: &Interpreter, steps: &[(GroundAct, f64)]) -> Vec<Late> {
+pub fn late(
+    understanding: &MissionSpec,
+    interpreter: &Interpreter,
+    steps: impl Iterator<Item = (GroundAct, f64)>,
+) -> Vec<Late> {
     late_under(&understanding.bans, interpreter, steps)
 }
 
 /// As [`late`], for the deadlines among these bans.
-pub(crate) fn late_under(bans: &[Ban], interpreter: &Interpreter, steps: &[(GroundAct, f64)]) -> Vec<Late> {
+pub(crate) fn late_under(
+    bans: &[Ban],
+    interpreter: &Interpreter,
+    steps: impl Iterator<Item = (GroundAct, f64)>,
+) -> Vec<Late> {
     let deadlines = deadlines(bans);
-    let steps = steps.iter().filter(|(_, end)| deadlines.iter().any(|(time, _)| *end > time + TOLERANCE));
-    let actions = Vec::from_iter(steps.map(|(act, end)| (interpreter.instantiate(act).ok(), *end)));
+    if deadlines.is_empty() {
+        return Vec::new();
+    }
+    let steps = steps.filter(|(_, end)| deadlines.iter().any(|(time, _)| *end > time + TOLERANCE));
+    let actions = Vec::from_iter(steps.map(|(act, end)| (interpreter.instantiate(&act).ok(), end)));
     let check = |(deadline, goal): &(f64, Condition)| {
         let ground = interpreter.ground_condition(goal).ok()?;
         let literals = ground.literals();

@@ -42,8 +42,8 @@ pub(crate) fn advanced(task: &DecomposedTask<'_>, mut plan: Plan, literals: &[Li
 /// How many of the mission's deadlines a plan misses.
 pub(crate) fn missed_deadlines(task: &DecomposedTask<'_>, plan: &Plan) -> usize {
     let end = |step: &TimedStep| task.request.now + step.start + step.duration;
-    let steps = Vec::from_iter(plan.acts().into_iter().zip(plan.schedule.timeline.iter().map(end)));
-    late_under(&task.request.bans, &task.model.interpreter, &steps).len()
+    let steps = plan.acts().into_iter().zip(plan.schedule.timeline.iter().map(end));
+    late_under(&task.request.bans, &task.model.interpreter, steps).len()
 }
 
 /// The steps in the order of their starts, so that a position among them is a point in time.

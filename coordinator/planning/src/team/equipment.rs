@@ -69,7 +69,9 @@ impl Team {
 
     #[doc(hidden)]
     pub fn is_equipment_action(&self, action: &Name) -> bool {
-        self.equipment_actions().any(|own| own == action)
+        // This is asked for each step. Channels follow the robots, so the search for one begins at the end.
+        self.domain.actions.iter().any(|own| own.name == *action && needs_no_robot(own))
+            && (0..self.members.len()).rev().any(|member| self.is_channel(member))
     }
 
     /// The arguments that take part in a step: all but the robot for which the equipment does it.

@@ -39,7 +39,7 @@ impl Coordinator {
         let Some(understanding) = &self.mission.understanding else { return true };
         let ended =
             |step: &TimedStep| (GroundAct::new(&step.act.action, &step.act.args), step.start + step.duration);
-        let late = late(understanding, &self.interpreter, &Vec::from_iter(plan.timeline.iter().map(ended)));
+        let late = late(understanding, &self.interpreter, plan.timeline.iter().map(ended));
         let Some(first) = late.first() else { return true };
         if understanding.is_due_before(bound) {
             let why = format!("no plan is shorter than {bound}, but the deadline is {}", first.deadline);

@@ -174,9 +174,7 @@ impl Coordinator {
         let members = (0..following.told.len() as u16).map(AgentId);
         let done = Vec::from_iter(members.map(|agent| self.fleet.view.progress(agent)));
         // A frame may show several new steps. The plan's times are an order that its gates allow.
-        let is_new =
-            |step: &&TimedStep| (following.told[step.member]..done[step.member]).contains(&step.index);
-        let new: Vec<TimedStep> = following.plan.timeline.iter().filter(is_new).cloned().collect();
+        let new = self.mission.watch.steps_between(&following.plan, &following.told, &done);
         let before: u32 = following.told.iter().map(|t| t.0).sum();
         for (told, step) in (before + 1..).zip(&new) {
             following.told[step.member] = following.told[step.member].next();

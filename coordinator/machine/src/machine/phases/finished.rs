@@ -141,13 +141,13 @@ impl Coordinator {
         let ended = |step: &ActionResult| {
             // A channel is no object, so its step is spelt with any robot that has the action.
             let (action, mut members) = (Name::new(&step.action), self.config.team.members.iter());
-            let able = members.find(|member| is_channel(&step.robot) && member.can(&action));
+            let able = is_channel(&step.robot).then(|| members.find(|member| member.can(&action))).flatten();
             let actor = able.map_or(step.robot.as_str(), |member| member.name.as_str());
             let args = std::iter::once(actor).chain(step.args.iter().map(String::as_str));
             (GroundAct::new(&step.action, args), step.end())
         };
-        let steps = Vec::from_iter(self.mission.history.iter().map(ended));
-        late(self.mission.understanding.as_ref()?, &self.interpreter, &steps).first().map(ToString::to_string)
+        let steps = self.mission.history.iter().map(ended);
+        late(self.mission.understanding.as_ref()?, &self.interpreter, steps).first().map(ToString::to_string)
     }
 
     pub(crate) fn final_state(&self) -> WorldState {
