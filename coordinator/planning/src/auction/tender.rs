@@ -106,8 +106,9 @@ pub(super) async fn hold(
     if request.replanning.is_none() && (!kept.is_empty() || analysis.has_arrivals) {
         budget.factor *= repair_share(request.uncertainty.as_deref(), goals.len());
     }
-    let solution = solve(&mut tender.catalogue, &frame, budget)?;
-    let trial = market.draft.trial(model, &solution.acts).ok_or(Unfit::InvalidPlan)?;
+    let mut solution = solve(&mut tender.catalogue, &frame, budget)?;
+    let (steps, end) = (std::mem::take(&mut solution.steps), std::mem::take(&mut solution.end));
+    let trial = market.draft.trial_of(model, steps, end).ok_or(Unfit::InvalidPlan)?;
     let is_confirmed = tender.confirm(&solution).await;
     let is_open = |job: &JobId| {
         !goals[*job].lot.holds(model, &trial.state) && tender.market.withheld(lots[job.0]).is_none()

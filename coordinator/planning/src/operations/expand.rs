@@ -24,7 +24,7 @@ use super::traffic::Traffic;
 use super::trips::trips;
 use super::unfit::Unfit;
 use crate::plan::cut_short::CutShort;
-use crate::plan::draft::is_done_already;
+use crate::plan::draft::{Applied, is_done_already};
 use crate::plan::request::Request;
 use crate::plan::stages::PlanningStage;
 
@@ -85,8 +85,9 @@ impl<'a> Budget<'a> {
 
 /// Steps that do the jobs.
 pub(crate) struct Solution {
-    /// Valid one after the other.
-    pub acts: Vec<GroundAct>,
+    /// Applied one after the other, and the state that they lead to.
+    pub steps: Vec<Applied>,
+    pub end: WorldState,
     /// The first operation of each subjob, with its robot.
     pub subjobs: Vec<(OperationId, RobotId)>,
     /// For each robot: the first place that it has to be at.
@@ -266,19 +267,10 @@ struct Scheduled<'a> {
 
 impl Scheduled<'_> {
     /// The solution of these stops and moves, if its steps are valid.
-    fn solution(&self, stops: &[Vec<Stop>], starts: Vec<Start<'_>>) -> Result<Solution, Unfit> {
-        self.replayed(stops, starts).map(|(solution, _)| solution)
-    }
-
-    /// The solution of these stops and moves, with the state that it leads to. Fails if a step is not valid.
-    fn replayed(
-        &self,
-        stops: &[Vec<Stop>],
-        mut starts: Vec<Start<'_>>,
-    ) -> Result<(Solution, WorldState), Unfit> {
+    fn solution(&self, stops: &[Vec<Stop>], mut starts: Vec<Start<'_>>) -> Result<Solution, Unfit> {
         let Scheduled { analysis, goals, frame, .. } = *self;
         starts.sort_by_key(|start| start.time);
-        let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), acts: Vec::new() };
+        let mut replay = Replay { analysis, goals, state: analysis.world.state.clone(), steps: Vec::new() };
         starts.iter().try_for_each(|start| replay.start(start))?;
         for robot in analysis.all_robots().filter(|_| analysis.map.has_poses()) {
             replay.take_final_pose(robot, frame.ends[robot]);
@@ -303,17 +295,17 @@ impl Scheduled<'_> {
             Doing::Stop(_) | Doing::Move(_) => 0.0,
         };
         let cost = self.schedule.cost + starts.iter().map(delay).sum::<f64>();
-        let solution = Solution {
+        Ok(Solution {
             is_delayed: cost > DELAYED * self.schedule.cost,
             value: cost + self.translation.problem.makespan_weight * makespan as f64,
             makespan,
             is_reassigned: false,
-            acts: replay.acts,
+            steps: replay.steps,
+            end: replay.state,
             subjobs: subjobs.collect(),
             targets: stops.iter().zip(&frame.ends).map(target).collect(),
             left_out: self.left_out.clone(),
-        };
-        Ok((solution, replay.state))
+        })
     }
 
     /// The same jobs, by the robots that the router chooses, if that beats a `known` makespan.
@@ -329,10 +321,13 @@ impl Scheduled<'_> {
         let trips = trips(self.analysis, self.translation, stops)?;
         for hands_over in [true, false] {
             let (stops, routes) = traffic.reassign(stops, &trips, hands_over, known, effort, cancelled)?;
-            let Ok((solution, end)) = self.replayed(&stops, traffic.starts(&stops, &routes)) else {
+            let Ok(solution) = self.solution(&stops, traffic.starts(&stops, &routes)) else {
                 continue;
             };
-            if solution.subjobs.iter().all(|(id, _)| self.goals[id.job].lot.holds(self.analysis.model, &end))
+            if solution
+                .subjobs
+                .iter()
+                .all(|(id, _)| self.goals[id.job].lot.holds(self.analysis.model, &solution.end))
             {
                 return Some(Solution { is_reassigned: true, ..solution });
             }
@@ -346,7 +341,7 @@ struct Replay<'a> {
     analysis: &'a Analysis<'a>,
     goals: &'a [Goal],
     state: WorldState,
-    acts: Vec<GroundAct>,
+    steps: Vec<Applied>,
 }
 
 impl Replay<'_> {
@@ -430,9 +425,8 @@ impl Replay<'_> {
 
     fn apply(&mut self, act: &GroundAct, robot: RobotId) -> Option<()> {
         let model = self.analysis.model;
-        let act = self.analysis.by(act, robot);
-        model.interpreter.apply(&mut self.state, &model.step(&act)?.action).ok()?;
-        self.acts.push(act);
+        let step = model.step(&self.analysis.by(act, robot))?;
+        self.steps.push(Applied::to(model, &mut self.state, step)?);
         Some(())
     }
 

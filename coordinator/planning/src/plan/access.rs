@@ -1,26 +1,56 @@
 //! What steps read and write.
 
-use lamma_pddl::ast::AssignOp;
+use lamma_pddl::ast::{AssignOp, GroundAtom};
 use lamma_planner::interpreter::{GroundExpr, Outcome};
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundCondition, WorldState};
 
 use super::model::Model;
+use super::numbering::AtomId;
 pub(crate) use super::resource::{Accesses, Mode, Resource};
 
+/// What identifies an atom in [`Accesses`]. Numbers are faster, but only names give an order that may matter.
+pub(crate) trait Key: Ord {
+    fn of(model: &Model, atom: &GroundAtom) -> Self;
+}
+
+impl Key for GroundAtom {
+    fn of(_: &Model, atom: &GroundAtom) -> Self {
+        atom.clone()
+    }
+}
+
+impl Key for AtomId {
+    fn of(model: &Model, atom: &GroundAtom) -> Self {
+        model.numbering.number(atom)
+    }
+}
+
+/// The same accesses, with numbered atoms.
+pub(crate) fn numbered(model: &Model, accesses: &Accesses) -> Vec<(Resource<AtomId>, Mode)> {
+    let numbered = |resource: &Resource| match resource {
+        Resource::Atom(atom) => Resource::Atom(model.numbering.number(atom)),
+        Resource::Robot(member) => Resource::Robot(*member),
+        Resource::Derived => Resource::Derived,
+    };
+    accesses.iter().map(|(resource, mode)| (numbered(resource), *mode)).collect()
+}
+
 /// The members that a step keeps busy. One of the equipment keeps none until it has its channel.
-pub(crate) fn occupied(model: &Model, step: &TeamStep) -> Accesses {
+pub(crate) fn occupied<A: Key>(model: &Model, step: &TeamStep) -> Accesses<A> {
     let (team, act) = (&model.team, &step.action.act);
     let partners = model.members_in(team.participants(act)).filter(|_| model.partners_are_busy);
     let actor = (team.is_channel(step.agent) || !team.is_equipment_action(&act.action)).then_some(step.agent);
-    partners.chain(actor).map(|member| (Resource::Robot(member), Mode::Exclusive)).collect()
+    let mut all = Accesses::new();
+    all.extend(partners.chain(actor).map(|member| (Resource::Robot(member), Mode::Exclusive)));
+    all
 }
 
 /// What a step relies on and really changes when it is done in this state.
-pub(crate) fn accesses(model: &Model, state: &WorldState, step: &TeamStep) -> Accesses {
+pub(crate) fn accesses<A: Key>(model: &Model, state: &WorldState, step: &TeamStep) -> Accesses<A> {
     let (action, mut all) = (&step.action, occupied(model, step));
     reads(model, &action.precondition, Some(state), &mut all);
-    reads_number(&action.duration, &mut all);
+    reads_number(model, &action.duration, &mut all);
     for effect in &action.effects {
         let is_idle =
             matches!(&effect.outcome, Outcome::Literal(l) if state.facts.contains(&l.atom) == l.holds);
@@ -33,27 +63,27 @@ pub(crate) fn accesses(model: &Model, state: &WorldState, step: &TeamStep) -> Ac
 }
 
 /// Adds what an effect writes, and the numbers that it reads for that.
-pub(crate) fn writes(model: &Model, outcome: &Outcome, into: &mut Accesses) {
+pub(crate) fn writes<A: Key>(model: &Model, outcome: &Outcome, into: &mut Accesses<A>) {
     let (atom, mode) = match outcome {
         Outcome::Literal(literal) => (&literal.atom, if literal.holds { Mode::Add } else { Mode::Delete }),
         Outcome::Assign(op, function, value) => {
-            reads_number(value, into);
+            reads_number(model, value, into);
             let shifts = matches!(op, AssignOp::Increase | AssignOp::Decrease);
             (function, if shifts { Mode::Shift } else { Mode::Exclusive })
         }
     };
-    into.insert((Resource::Atom(atom.clone()), mode));
+    into.insert((Resource::Atom(A::of(model, atom)), mode));
     if model.premises.contains(&atom.predicate) {
         into.insert((Resource::Derived, Mode::Shift));
     }
 }
 
 /// Adds what a condition reads. Of a disjunction that holds in `state`, one true part is enough.
-pub(crate) fn reads(
+pub(crate) fn reads<A: Key>(
     model: &Model,
     condition: &GroundCondition,
     state: Option<&WorldState>,
-    into: &mut Accesses,
+    into: &mut Accesses<A>,
 ) {
     match condition {
         GroundCondition::And(parts) => parts.iter().for_each(|part| reads(model, part, state, into)),
@@ -66,29 +96,40 @@ pub(crate) fn reads(
         GroundCondition::Literal(literal) => {
             let derived = model.derived.contains(&literal.atom.predicate);
             into.insert((
-                if derived { Resource::Derived } else { Resource::Atom(literal.atom.clone()) },
+                if derived { Resource::Derived } else { Resource::Atom(A::of(model, &literal.atom)) },
                 Mode::Read,
             ));
         }
-        GroundCondition::Compare(_, left, right) => [left, right].iter().for_each(|e| reads_number(e, into)),
+        GroundCondition::Compare(_, left, right) => {
+            [left, right].iter().for_each(|e| reads_number(model, e, into))
+        }
     }
 }
 
-pub(crate) fn reads_number(expression: &GroundExpr, into: &mut Accesses) {
+pub(crate) fn reads_number<A: Key>(model: &Model, expression: &GroundExpr, into: &mut Accesses<A>) {
     match expression {
         GroundExpr::Number(_) => {}
-        GroundExpr::Value(function) => drop(into.insert((Resource::Atom(function.clone()), Mode::Read))),
-        GroundExpr::Operation(_, operands) => operands.iter().for_each(|operand| reads_number(operand, into)),
+        GroundExpr::Value(function) => {
+            into.insert((Resource::Atom(A::of(model, function)), Mode::Read));
+        }
+        GroundExpr::Operation(_, operands) => {
+            operands.iter().for_each(|operand| reads_number(model, operand, into))
+        }
     }
 }
 
 /// The facts and numbers that are read.
-pub(crate) fn read(accesses: &Accesses) -> impl Iterator<Item = &Resource> {
-    accesses.iter().filter(|(_, mode)| *mode == Mode::Read).map(|(resource, _)| resource)
+pub(crate) fn read<'a, A: 'a>(
+    accesses: impl IntoIterator<Item = &'a (Resource<A>, Mode)>,
+) -> impl Iterator<Item = &'a Resource<A>> {
+    accesses.into_iter().filter(|(_, mode)| *mode == Mode::Read).map(|(resource, _)| resource)
 }
 
 /// The facts and numbers that are written.
-pub(crate) fn written(accesses: &Accesses) -> impl Iterator<Item = &Resource> {
-    let writes = accesses.iter().filter(|(r, mode)| *mode != Mode::Read && !matches!(r, Resource::Robot(_)));
+pub(crate) fn written<'a, A: 'a>(
+    accesses: impl IntoIterator<Item = &'a (Resource<A>, Mode)>,
+) -> impl Iterator<Item = &'a Resource<A>> {
+    let writes =
+        accesses.into_iter().filter(|(r, mode)| *mode != Mode::Read && !matches!(r, Resource::Robot(_)));
     writes.map(|(resource, _)| resource)
 }

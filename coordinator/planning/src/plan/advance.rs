@@ -295,7 +295,7 @@ impl<'a> Advance<'a> {
             }
         }
         let shorter = Draft::of(model, steps.iter().map(|step| &step.action.act));
-        shorter.filter(|it| self.task.trace(&it.steps, &it.state).is_some()).unwrap_or(draft)
+        shorter.filter(|it| self.task.trace_of(it).is_some()).unwrap_or(draft)
     }
 }
 

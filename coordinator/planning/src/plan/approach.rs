@@ -23,7 +23,7 @@ pub(crate) fn with_plain_moves(task: &DecomposedTask<'_>, plan: &Plan) -> Option
         for object in work.args.iter().skip(1).rev() {
             let mut other = acts.clone();
             *other[at].args.last_mut()? = object.clone();
-            let draft = Draft::of(model, &other).filter(|it| task.trace(&it.steps, &it.state).is_some());
+            let draft = Draft::of(model, &other).filter(|it| task.trace_of(it).is_some());
             if draft.is_some() {
                 (acts, changed) = (other, draft);
                 break;

@@ -6,66 +6,90 @@
 //! KR 1992). Numbers and derived facts are not linked: steps that read them are recorded as readers.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::interpreter::{Outcome, Violation};
+use lamma_planner::interpreter::Outcome;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAction, GroundCondition, Literal, WorldState};
+use smallvec::SmallVec;
 
 use super::access::{Accesses, occupied, reads, reads_number, writes};
+use super::footprint::Footprint;
 use super::model::Model;
+use super::numbering::{AtomId, Map};
 
-/// A fact and its truth value.
-pub(super) type Fact<'a> = (&'a GroundAtom, bool);
+/// An atom with its number, and a truth value.
+#[derive(Clone, Copy)]
+struct Fact<'a> {
+    atom: &'a GroundAtom,
+    id: AtomId,
+    holds: bool,
+}
 
-/// For each step that needs a fact, the step that provides it; `None` if it holds from the start. The goal counts as the
+/// A step that needs a fact, and the step that provides it; `None` if it holds from the start. The goal counts as the
 /// step after the last.
-pub(super) type Links = BTreeMap<usize, Option<usize>>;
+#[derive(Clone, Copy)]
+pub(super) struct Link {
+    pub consumer: usize,
+    pub producer: Option<usize>,
+}
+
+/// Ascending. Most atoms of a long plan are added once and deleted once.
+type Steps = SmallVec<[usize; 2]>;
+
+/// What the plan does with one atom. The pairs are by its truth value.
+#[derive(Default)]
+struct History {
+    /// The steps at which it changes.
+    changes: Steps,
+    /// Whether it holds before the first of them.
+    held: bool,
+    /// The steps that might undo the value in some state.
+    threats: [Steps; 2],
+    /// Ascending by consumer.
+    links: [SmallVec<[Link; 1]>; 2],
+}
 
 /// The dependencies of a valid sequence of steps.
 pub(super) struct Explanation<'a> {
     model: &'a Model,
     start: &'a WorldState,
     steps: &'a [TeamStep],
-    /// The steps at which each fact changes, ascending.
-    changes: BTreeMap<GroundAtom, Vec<usize>>,
+    histories: Map<AtomId, History>,
     /// Needs that are not linked yet.
     open: Vec<(usize, Fact<'a>)>,
-    pub durations: Vec<f64>,
-    /// The steps that might undo each fact in some state, ascending.
-    pub threats: BTreeMap<Fact<'a>, Vec<usize>>,
-    pub links: BTreeMap<Fact<'a>, Links>,
     /// For each step and the goal: its use of robots, numbers and derived facts.
-    pub accesses: Vec<Accesses>,
+    pub accesses: Vec<Accesses<AtomId>>,
 }
 
 /// What makes a condition true, or false.
 #[derive(Default)]
 struct Support<'a> {
-    facts: Vec<Fact<'a>>,
-    reads: Accesses,
+    facts: SmallVec<[Fact<'a>; 4]>,
+    reads: Accesses<AtomId>,
 }
 
 impl<'a> Explanation<'a> {
-    pub fn new(
+    /// A step without a footprint changes nothing.
+    pub fn new<'f>(
         model: &'a Model,
         start: &'a WorldState,
         steps: &'a [TeamStep],
+        footprints: impl Iterator<Item = Option<&'f Footprint>>,
         goal: &'a GroundCondition,
-    ) -> Result<Self, Violation> {
+    ) -> Self {
         let mut explanation = Explanation {
             model,
             start,
             steps,
-            changes: BTreeMap::new(),
+            histories: Map::default(),
             open: Vec::new(),
-            durations: Vec::with_capacity(steps.len()),
-            threats: BTreeMap::new(),
-            links: BTreeMap::new(),
             accesses: steps.iter().map(|step| occupied(model, step)).chain([Accesses::new()]).collect(),
         };
-        explanation.replay()?;
+        for (at, footprint) in footprints.enumerate() {
+            explanation.note_changes(at, footprint.map_or(&[], |footprint| &footprint.facts));
+            explanation.note_threats(at, &steps[at].action);
+        }
         for (at, step) in steps.iter().enumerate() {
             explanation.require(at, &step.action.precondition, true);
             explanation.record_unlinked(at, &step.action);
@@ -73,33 +97,40 @@ impl<'a> Explanation<'a> {
         }
         explanation.require(steps.len(), goal, true);
         explanation.link_open();
-        Ok(explanation)
+        explanation
     }
 
-    fn replay(&mut self) -> Result<(), Violation> {
-        let (interpreter, mut state) = (&self.model.interpreter, self.start.clone());
-        for (at, step) in self.steps.iter().enumerate() {
-            self.durations.push(interpreter.duration(&state, &step.action)?);
-            let change = interpreter.apply(&mut state, &step.action)?;
-            for atom in change.added.into_iter().chain(change.deleted) {
-                self.changes.entry(atom).or_default().push(at);
+    /// For each fact that is needed: its links, and the steps that might undo it, both ascending.
+    pub fn needed_facts(&self) -> impl Iterator<Item = (&[Link], &[usize])> {
+        let all = self.histories.values().flat_map(|history| history.links.iter().zip(&history.threats));
+        all.filter(|(links, _)| !links.is_empty()).map(|(links, threats)| (&links[..], &threats[..]))
+    }
+
+    fn note_changes(&mut self, at: usize, changes: &[(AtomId, bool)]) {
+        for &(id, holds) in changes {
+            let history = self.histories.entry(id).or_default();
+            if history.changes.is_empty() {
+                history.held = !holds;
             }
-            for (_, effect) in step.action.literal_effects() {
-                // Adds come after deletes.
-                let is_restored =
-                    !effect.holds && conditions(&step.action, (&effect.atom, true)).any(|c| c.is_true());
-                let threats = self.threats.entry((&effect.atom, !effect.holds)).or_default();
-                if !is_restored && threats.last() != Some(&at) {
-                    threats.push(at);
-                }
+            history.changes.push(at);
+        }
+    }
+
+    fn note_threats(&mut self, at: usize, action: &GroundAction) {
+        for (_, effect) in action.literal_effects() {
+            // Adds come after deletes.
+            let is_restored = !effect.holds && conditions(action, &effect.atom, true).any(|c| c.is_true());
+            let history = self.histories.entry(self.model.numbering.number(&effect.atom)).or_default();
+            let threats = &mut history.threats[usize::from(!effect.holds)];
+            if !is_restored && threats.last() != Some(&at) {
+                threats.push(at);
             }
         }
-        Ok(())
     }
 
     /// Effects on numbers, and on what facts are derived from, must come out as planned whoever needs them.
     fn record_unlinked(&mut self, at: usize, action: &'a GroundAction) {
-        reads_number(&action.duration, &mut self.accesses[at]);
+        reads_number(self.model, &action.duration, &mut self.accesses[at]);
         for effect in &action.effects {
             if matches!(&effect.outcome, Outcome::Literal(l) if !self.model.premises.contains(&l.atom.predicate))
             {
@@ -114,51 +145,52 @@ impl<'a> Explanation<'a> {
 
     fn link_open(&mut self) {
         while let Some((consumer, fact)) = self.open.pop() {
-            if !self.links.get(&fact).is_some_and(|links| links.contains_key(&consumer)) {
-                let producer = self.find_producer(consumer, fact);
-                self.links.entry(fact).or_default().insert(consumer, producer);
+            if let Err(position) = self.links(fact).binary_search_by_key(&consumer, |link| link.consumer) {
+                let earlier = self.links(fact)[..position].last().copied();
+                let producer = self.find_producer(consumer, fact, earlier);
+                let links = &mut self.histories.entry(fact.id).or_default().links[usize::from(fact.holds)];
+                links.insert(position, Link { consumer, producer });
             }
         }
     }
 
-    /// Looks back from the consumer, and confronts the threats on the way.
-    fn find_producer(&mut self, consumer: usize, fact: Fact<'a>) -> Option<usize> {
-        let changed = self.last_change(consumer, fact.0);
+    /// Looks back from the consumer, and confronts the threats on the way. `earlier` is the fact's previous link.
+    fn find_producer(&mut self, consumer: usize, fact: Fact<'a>, earlier: Option<Link>) -> Option<usize> {
+        let changed = self.last_change(consumer, fact.id);
         // An earlier consumer of the same change has dealt with the threats before it.
-        let earlier = self.links.get(&fact).and_then(|links| links.range(..consumer).next_back());
-        let earlier = earlier.map(|(&at, &producer)| (at, producer)).filter(|(at, _)| Some(*at) > changed);
-        let from = earlier.map_or(changed.map_or(0, |at| at + 1), |(at, _)| at);
-        let threats = self.threats.get(&fact).map_or(&[][..], Vec::as_slice);
+        let earlier = earlier.filter(|link| Some(link.consumer) > changed);
+        let from = earlier.map_or(changed.map_or(0, |at| at + 1), |link| link.consumer);
+        let threats = self.threats(fact);
         let between = threats.partition_point(|&at| at < from)..threats.partition_point(|&at| at < consumer);
         let between = threats[between].to_vec();
         for at in between.into_iter().rev() {
             let action = &*self.steps[at].action;
-            let undoing = || conditions(action, (fact.0, !fact.1));
+            let undoing = || conditions(action, fact.atom, !fact.holds);
             if undoing().any(|condition| self.truth(at, condition) == Some(true)) {
                 // Who goes from the table to the apple on it is still at the table, but only because of that step.
                 self.explain_effect(at, fact);
                 return Some(at);
             }
             if undoing().any(|condition| self.truth(at, condition).is_none()) {
-                conditions(action, fact).for_each(|condition| self.preserve(at, condition));
+                conditions(action, fact.atom, fact.holds).for_each(|condition| self.preserve(at, condition));
             }
             undoing().for_each(|condition| self.preserve(at, condition));
         }
-        if let Some((_, producer)) = earlier {
-            return producer;
+        if let Some(link) = earlier {
+            return link.producer;
         }
         changed.inspect(|&at| self.explain_effect(at, fact))
     }
 
     /// Requires what made a step bring a fact about.
-    fn explain_effect(&mut self, at: usize, fact: Fact<'a>) {
+    fn explain_effect(&mut self, at: usize, Fact { atom, holds, .. }: Fact<'a>) {
         let action = &*self.steps[at].action;
-        match conditions(action, fact).find(|condition| self.truth(at, condition) == Some(true)) {
+        match conditions(action, atom, holds).find(|condition| self.truth(at, condition) == Some(true)) {
             Some(condition) => self.require(at, condition, true),
-            None => conditions(action, fact).for_each(|condition| self.preserve(at, condition)),
+            None => conditions(action, atom, holds).for_each(|condition| self.preserve(at, condition)),
         }
-        if !fact.1 {
-            conditions(action, (fact.0, true)).for_each(|condition| self.require(at, condition, false));
+        if !holds {
+            conditions(action, atom, true).for_each(|condition| self.require(at, condition, false));
         }
     }
 
@@ -189,9 +221,9 @@ impl<'a> Explanation<'a> {
             return parts.iter().map(|part| self.support(at, part, value)).collect();
         }
         let ties = |&fact: &Fact<'_>| {
-            let threats = self.threats.get(&fact).map_or(&[][..], Vec::as_slice);
+            let threats = self.threats(fact);
             let undone = threats.get(threats.partition_point(|&other| other <= at));
-            (self.last_change(at, fact.0), Reverse(undone.copied().unwrap_or(usize::MAX)))
+            (self.last_change(at, fact.id), Reverse(undone.copied().unwrap_or(usize::MAX)))
         };
         let with = |truth: Option<bool>| parts.iter().filter(move |part| self.truth(at, part) == truth);
         let certain = with(Some(value)).map(|part| self.support(at, part, value));
@@ -209,7 +241,7 @@ impl<'a> Explanation<'a> {
             GroundCondition::Literal(Literal { atom, .. })
                 if !self.model.derived.contains(&atom.predicate) =>
             {
-                support.facts.push((atom, self.holds(at, atom)));
+                support.facts.push(self.fact_before(at, atom));
             }
             _ => reads(self.model, condition, None, &mut support.reads),
         }
@@ -234,30 +266,46 @@ impl<'a> Explanation<'a> {
             GroundCondition::Literal(Literal { atom, holds })
                 if !self.model.derived.contains(&atom.predicate) =>
             {
-                Some(self.holds(at, atom) == *holds)
+                Some(self.fact_before(at, atom).holds == *holds)
             }
             _ => None,
         }
     }
 
-    fn changes_before(&self, at: usize, atom: &GroundAtom) -> &[usize] {
-        let changes = self.changes.get(atom).map_or(&[][..], Vec::as_slice);
-        &changes[..changes.partition_point(|&change| change < at)]
+    fn threats(&self, fact: Fact<'_>) -> &[usize] {
+        self.histories.get(&fact.id).map_or(&[], |history| &history.threats[usize::from(fact.holds)])
     }
 
-    fn last_change(&self, at: usize, atom: &GroundAtom) -> Option<usize> {
-        self.changes_before(at, atom).last().copied()
+    fn links(&self, fact: Fact<'_>) -> &[Link] {
+        self.histories.get(&fact.id).map_or(&[], |history| &history.links[usize::from(fact.holds)])
     }
 
-    fn holds(&self, at: usize, atom: &GroundAtom) -> bool {
-        self.start.facts.contains(atom) != (self.changes_before(at, atom).len() % 2 == 1)
+    fn last_change(&self, at: usize, id: AtomId) -> Option<usize> {
+        self.histories.get(&id)?.changes_before(at).last().copied()
+    }
+
+    /// An atom with the value that it has before a step.
+    fn fact_before<'f>(&self, at: usize, atom: &'f GroundAtom) -> Fact<'f> {
+        let id = self.model.numbering.number(atom);
+        let holds = match self.histories.get(&id).filter(|history| !history.changes.is_empty()) {
+            Some(history) => history.held != (history.changes_before(at).len() % 2 == 1),
+            None => self.start.facts.contains(atom),
+        };
+        Fact { atom, id, holds }
     }
 }
 
-/// The conditions under which an action brings a fact about.
+impl History {
+    fn changes_before(&self, at: usize) -> &[usize] {
+        &self.changes[..self.changes.partition_point(|&change| change < at)]
+    }
+}
+
+/// The conditions under which an action gives an atom a truth value.
 fn conditions<'a>(
     action: &'a GroundAction,
-    (atom, holds): Fact<'a>,
+    atom: &'a GroundAtom,
+    holds: bool,
 ) -> impl Iterator<Item = &'a GroundCondition> {
     action.effects_on(atom).filter(move |(_, effect)| effect.holds == holds).map(|(condition, _)| condition)
 }

@@ -13,6 +13,7 @@ use lamma_structure::{Linear, margins, shift};
 
 use super::access::{Accesses, Mode, Resource, reads, reads_number};
 use super::model::Model;
+use super::numbering::AtomId;
 
 /// Less room than this is rounding.
 const TOLERANCE: f64 = 1e-9;
@@ -30,16 +31,18 @@ pub(super) fn counters<'a>(
     model: &Model,
     start: &WorldState,
     steps: &[TeamStep],
-    accesses: &'a [Accesses],
-) -> BTreeMap<&'a Resource, Vec<(usize, usize)>> {
-    let mut users: BTreeMap<&Resource, Vec<usize>> = BTreeMap::new();
+    accesses: &'a [Accesses<AtomId>],
+) -> BTreeMap<&'a Resource<AtomId>, Vec<(usize, usize)>> {
+    let mut users: BTreeMap<&Resource<AtomId>, Vec<usize>> = BTreeMap::new();
     for (at, accesses) in accesses.iter().enumerate().take(steps.len()) {
-        accesses.iter().for_each(|(resource, _)| users.entry(resource).or_default().push(at));
+        let numbers = accesses.iter().filter(|(resource, _)| matches!(resource, Resource::Atom(_)));
+        numbers.for_each(|(resource, _)| users.entry(resource).or_default().push(at));
     }
-    let counter = |(resource, mut users): (&'a Resource, Vec<usize>)| {
+    let counter = |(resource, mut users): (&'a Resource<AtomId>, Vec<usize>)| {
         let Resource::Atom(counter) = resource else { return None };
         users.dedup();
         users.iter().find(|&&at| steps[at].agent != steps[users[0]].agent)?;
+        let counter = &model.numbering.atom(*counter);
         let uses = users.into_iter().map(|at| Use::of(model, at, &steps[at].action, counter));
         let (uses, initial) = (uses.collect::<Option<Vec<_>>>()?, *start.values.get(counter)?);
         let [lower, upper] = [1.0, -1.0].map(|sign| semaphore(counter, initial, &uses, sign));
@@ -65,11 +68,11 @@ impl Use {
                 false => reads(model, part, None, &mut others),
             }
         }
-        reads_number(&action.duration, &mut others);
+        reads_number(model, &action.duration, &mut others);
         for effect in &action.effects {
             reads(model, &effect.condition, None, &mut others);
             let Outcome::Assign(op, target, value) = &effect.outcome else { continue };
-            reads_number(value, &mut others);
+            reads_number(model, value, &mut others);
             let counts = matches!(op, AssignOp::Increase | AssignOp::Decrease) && effect.condition.is_true();
             if target == counter && !counts {
                 return None;

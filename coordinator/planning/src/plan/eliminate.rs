@@ -65,7 +65,7 @@ fn with_direct_moves(task: &DecomposedTask<'_>, draft: &Draft) -> Option<Draft> 
         }
         let valid = named.iter().rev().find_map(|object| {
             acts[at].args[target] = object.clone();
-            Draft::of(task.model, &acts).filter(|other| task.trace(&other.steps, &other.state).is_some())
+            Draft::of(task.model, &acts).filter(|other| task.trace_of(other).is_some())
         });
         match valid {
             Some(valid) => changed = Some(valid),

@@ -62,8 +62,8 @@ impl Interleaved {
     pub fn new(model: &Model, steps: &[TeamStep], milestones: &[Milestone]) -> Self {
         let mut all = Interleaved { steps: Vec::new(), own: Vec::new(), orderings: Vec::new() };
         // Only the interpreter can make a ground action, so a small one is emptied.
-        let smallest = steps.iter().min_by_key(|step| step.action.effects.len());
-        let smallest = smallest.filter(|_| !milestones.is_empty());
+        let candidates = if milestones.is_empty() { &[] } else { steps };
+        let smallest = candidates.iter().min_by_key(|step| step.action.effects.len());
         let blank = smallest.and_then(|step| model.interpreter.instantiate(&step.action.act).ok());
         let mut positions = Vec::new();
         for at in 0..=steps.len() {
@@ -90,13 +90,16 @@ impl Interleaved {
         all
     }
 
-    /// Those of the values that belong to the plan's own steps.
-    pub fn of_own_steps<T>(&self, values: Vec<T>) -> Vec<T> {
-        values.into_iter().zip(&self.own).filter_map(|(value, own)| own.map(|_| value)).collect()
+    /// For each of these steps, its value among those of the plan's own steps; `None` for a milestone.
+    pub fn spread<'v, T>(&self, values: &'v [T]) -> impl Iterator<Item = Option<&'v T>> {
+        self.own.iter().map(|own| own.map(|at| &values[at]))
     }
 
     /// The precedence constraints among the plan's own steps that follow from those among all.
     pub fn without_milestones(&self, before: Vec<BTreeSet<usize>>) -> Vec<BTreeSet<usize>> {
+        if self.own.iter().all(Option::is_some) {
+            return before;
+        }
         // For each milestone, the last step of each agent that comes before it.
         let mut awaited: BTreeMap<usize, BTreeMap<usize, usize>> = BTreeMap::new();
         let mut result = Vec::new();

@@ -21,12 +21,14 @@ mod derived;
 pub mod draft;
 pub(crate) mod eliminate;
 pub mod focus;
+pub(crate) mod footprint;
 pub mod given;
 pub mod goal_facts;
 pub(crate) mod keep;
 pub mod lots;
 pub mod milestone;
 pub mod model;
+mod numbering;
 pub mod order;
 pub mod own_methods;
 pub(crate) mod pending;
@@ -48,7 +50,10 @@ pub(crate) mod timelines;
 pub(crate) mod trace;
 pub mod uncertainty;
 pub(crate) mod value;
+#[cfg(test)]
+mod walks;
 
+use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_planner::partial_order::TeamStep;
@@ -58,7 +63,7 @@ use lamma_planner::{GroundAct, WorldState};
 use crate::mission::result::Origin;
 use draft::Draft;
 use model::Model;
-use order::{Demands, order};
+use order::{Demands, order_applied};
 use task::DecomposedTask;
 use team_plan::{TeamPlan, ground_act, team_plan_after};
 use timed::{ScheduleError, TimedTask};
@@ -93,11 +98,16 @@ pub struct Score {
 }
 
 impl Plan {
-    /// Starts each step as early as the steps that it depends on allow.
-    pub fn new(task: &DecomposedTask<'_>, draft: Draft, origin: Origin) -> Result<Plan, Invalid> {
+    /// Starts each step as early as the steps that it depends on allow. The draft begins at the start of the task's model.
+    pub fn new(
+        task: &DecomposedTask<'_>,
+        draft: impl Borrow<Draft>,
+        origin: Origin,
+    ) -> Result<Plan, Invalid> {
+        let draft = draft.borrow();
         let (model, request, goal) = (task.model, task.request, task.final_goal());
         let invalid = |why: String| Invalid { why, lots: BTreeSet::new() };
-        let trace = task.trace(&draft.steps, &draft.state);
+        let trace = task.trace_of(draft);
         let trace = trace.ok_or_else(|| invalid("the sub-tasks undo each other's goals".into()))?;
         let mut end = model.whole(&draft.state);
         let mut after_running = running::orderings(model, &request.subgoals, &task.lots, &trace);
@@ -105,9 +115,9 @@ impl Plan {
         let schedule = if model.timing.is_empty() {
             let demands =
                 Demands { goal: &goal.ground, orderings: &trace.orderings, milestones: &trace.milestones };
-            let order = order(model, &model.start, &on_channels(task, &draft.steps), &demands);
-            let order = order.map_err(|violation| invalid(violation.to_string()))?;
-            let awaited = running::awaited(model, &draft.steps, &after_running);
+            let (steps, durations) = (on_channels(task, &draft.steps), draft.durations.clone());
+            let order = order_applied(model, &model.start, steps, durations, &draft.footprints, &demands);
+            let awaited = running::awaited(model, &draft.steps, &draft.footprints, &after_running);
             let ends = Vec::from_iter(running::occupations(model).iter().map(|it| it.left));
             team_plan_after(&model.team, &order, &awaited, &ends)
         } else {
@@ -126,7 +136,7 @@ impl Plan {
             end = timed::end_state(team, timing, start, request.now, &schedule).unwrap_or(end);
             schedule
         };
-        Ok(Plan { steps: draft.steps, schedule, trace, end, origin, bound: 0.0 })
+        Ok(Plan { steps: draft.steps.clone(), schedule, trace, end, origin, bound: 0.0 })
     }
 
     /// The plan of steps that have their times already, and may have to overlap.

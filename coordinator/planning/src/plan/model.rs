@@ -18,6 +18,7 @@ use lamma_structure::{Objective, Statics, fillers};
 
 use super::availability::Pending;
 use super::derived::inline_in_moves;
+use super::numbering::{Map, Numbering};
 use super::request::{Request, RunningStep};
 use super::resource::Occupation;
 use super::time_limit::TimeLimit;
@@ -68,8 +69,9 @@ pub struct Model {
     /// What is minimised, and why the metric is not, if there is one.
     pub objective: Objective,
     pub unused_metric: Option<String>,
-    members: BTreeMap<Name, usize>,
-    actions: Mutex<BTreeMap<GroundAct, Arc<GroundAction>>>,
+    pub(super) numbering: Numbering,
+    members: Map<Name, usize>,
+    actions: Mutex<Map<GroundAct, Arc<GroundAction>>>,
 }
 
 fn part_of(state: &WorldState, is_kept: impl Fn(&GroundAtom) -> bool) -> WorldState {
@@ -149,6 +151,7 @@ impl Model {
             running: request.running.clone(),
             occupations: OnceLock::new(),
             time_limit: TimeLimit::start(request.is_online.then_some(request.time)),
+            numbering: Numbering::default(),
             actions: Mutex::default(),
             unused_metric: objective.as_ref().err().map(ToString::to_string),
             objective: objective.unwrap_or_default(),

@@ -11,10 +11,12 @@ use lamma_planner::partial_order::{PartialOrder, TeamStep};
 use lamma_planner::{GroundCondition, WorldState};
 
 use super::access::{Accesses, Mode, Resource};
-use super::causal::{Explanation, Links};
+use super::causal::{Explanation, Link};
 use super::counters::counters;
+use super::footprint::Footprint;
 use super::milestone::{Interleaved, Milestone};
 use super::model::Model;
+use super::numbering::{AtomId, Map};
 
 /// Up to so many steps times robots, constraints that follow from others are removed.
 const MOST_REDUCED: usize = 2_000_000;
@@ -38,8 +40,27 @@ pub fn order(
     steps: &[TeamStep],
     demands: &Demands<'_>,
 ) -> Result<PartialOrder, Violation> {
-    let interleaved = Interleaved::new(model, steps, demands.milestones);
-    let (mut before, durations) = precedence(model, start, &interleaved.steps, demands.goal)?;
+    let (mut state, mut durations, mut footprints) = (start.clone(), Vec::new(), Vec::new());
+    for step in steps {
+        durations.push(model.interpreter.duration(&state, &step.action)?);
+        footprints.push(Footprint::apply(model, &mut state, step)?);
+    }
+    Ok(order_applied(model, start, steps.to_vec(), durations, &footprints, demands))
+}
+
+/// The same for steps that have been applied already.
+pub(super) fn order_applied(
+    model: &Model,
+    start: &WorldState,
+    steps: Vec<TeamStep>,
+    durations: Vec<f64>,
+    footprints: &[Footprint],
+    demands: &Demands<'_>,
+) -> PartialOrder {
+    let interleaved = Interleaved::new(model, &steps, demands.milestones);
+    let explanation =
+        Explanation::new(model, start, &interleaved.steps, interleaved.spread(footprints), demands.goal);
+    let mut before = precedence(model, start, &interleaved.steps, &explanation);
     for &(earlier, later) in &interleaved.orderings {
         before[later].insert(earlier);
     }
@@ -47,22 +68,20 @@ pub fn order(
     for &(earlier, later) in demands.orderings.iter().filter(|(earlier, later)| earlier < later) {
         before[later].insert(earlier);
     }
-    reduce(steps, &mut before);
-    let durations = interleaved.of_own_steps(durations);
-    Ok(PartialOrder { steps: steps.to_vec(), durations, before, links: Vec::new() })
+    reduce(&steps, &mut before);
+    PartialOrder { steps, durations, before, links: Vec::new() }
 }
 
-/// For each step, those that its conditions and the goal make it wait for, and its duration.
+/// For each step, those that its conditions and the goal make it wait for.
 fn precedence(
     model: &Model,
     start: &WorldState,
     steps: &[TeamStep],
-    goal: &GroundCondition,
-) -> Result<(Vec<BTreeSet<usize>>, Vec<f64>), Violation> {
-    let explanation = Explanation::new(model, start, steps, goal)?;
+    explanation: &Explanation<'_>,
+) -> Vec<BTreeSet<usize>> {
     let mut before = vec![BTreeSet::new(); steps.len()];
-    for (fact, links) in &explanation.links {
-        protect(steps, links, explanation.threats.get(fact).map_or(&[], Vec::as_slice), &mut before);
+    for (links, threats) in explanation.needed_facts() {
+        protect(steps, links, threats, &mut before);
     }
     let counters = counters(model, start, steps, &explanation.accesses);
     counters.values().flatten().for_each(|&(earlier, later)| before[later].extend([earlier]));
@@ -72,15 +91,15 @@ fn precedence(
         |resource| counters.contains_key(resource),
         &mut before,
     );
-    Ok((before, explanation.durations))
+    before
 }
 
 /// Orders the producers of one fact before their consumers. A threat stays after the consumers before it, and before the
 /// next producer; one between a producer and a consumer has been confronted.
-fn protect(steps: &[TeamStep], links: &Links, threats: &[usize], before: &mut Precedence) {
+fn protect(steps: &[TeamStep], links: &[Link], threats: &[usize], before: &mut Precedence) {
     // For each producer, the last consumer of each robot. The goal has no robot.
     let mut consumers: BTreeMap<Option<usize>, BTreeMap<Option<usize>, usize>> = BTreeMap::new();
-    for (&consumer, &producer) in links {
+    for &Link { consumer, producer } in links {
         let robot = steps.get(consumer).map(|step| step.agent);
         consumers.entry(producer).or_default().insert(robot, consumer);
         if let Some(before) = before.get_mut(consumer) {
@@ -112,11 +131,11 @@ struct Users {
 /// Steps that use a robot, derived facts or a number other than a counter in conflicting ways keep their order.
 fn keep_conflicts_in_order(
     steps: &[TeamStep],
-    accesses: &[Accesses],
-    is_counter: impl Fn(&Resource) -> bool,
+    accesses: &[Accesses<AtomId>],
+    is_counter: impl Fn(&Resource<AtomId>) -> bool,
     before: &mut Precedence,
 ) {
-    let mut users: BTreeMap<&Resource, Users> = BTreeMap::new();
+    let mut users: Map<&Resource<AtomId>, Users> = Map::default();
     for (at, (step, accesses)) in steps.iter().zip(accesses).enumerate() {
         for (resource, mode) in accesses.iter().filter(|(resource, _)| !is_counter(resource)) {
             let users = users.entry(resource).or_default();
@@ -152,62 +171,21 @@ fn reduce(steps: &[TeamStep], before: &mut Precedence) {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
-    use lamma_pddl::{Name, Source, parse_domain, parse_problem};
-    use lamma_planner::{GroundAct, Literal};
+    use lamma_planner::Literal;
     use lamma_tiers::{Tier, in_both_tiers};
 
     use super::*;
-    use crate::plan::request::Request;
-    use crate::team::{Member, Team};
-
-    /// Conditional effects of both kinds, a disjunction, a number, a counter and a derived fact.
-    const DOMAIN: &str = "(define (domain d) (:requirements :adl :numeric-fluents :derived-predicates)
-      (:types bot spot) (:predicates (at ?r - bot ?s - spot) (lit ?s - spot) (wet ?s - spot) (shiny ?s - spot))
-      (:functions (water) (rags))
-      (:derived (shiny ?s - spot) (and (wet ?s) (not (lit ?s))))
-      (:action go :parameters (?r - bot ?s - spot)
-        :effect (and (forall (?o - spot) (and (not (at ?r ?o)) (when (and (lit ?o) (lit ?s)) (at ?r ?o)))) (at ?r ?s)))
-      (:action flip :parameters (?r - bot ?s - spot) :precondition (and (at ?r ?s) (< (rags) 3))
-        :effect (and (increase (rags) 1) (when (lit ?s) (not (lit ?s))) (when (not (lit ?s)) (lit ?s))))
-      (:action pour :parameters (?r - bot ?s - spot) :precondition (or (at ?r ?s) (lit ?s) (> (water) 2))
-        :effect (and (when (> (water) 0) (and (wet ?s) (decrease (water) 1))) (when (< (water) 1) (not (at ?r ?s)))))
-      (:action mop :parameters (?r - bot ?s - spot) :precondition (and (shiny ?s) (>= (rags) 2))
-        :effect (and (decrease (rags) 1.5) (not (wet ?s)) (increase (water) 2))))";
-    const PROBLEM: &str = "(define (problem p) (:domain d) (:objects a b c - bot x y z - spot)
-      (:init (at a x) (lit y) (= (water) 3) (= (rags) 1)) (:goal (and)))";
+    use crate::plan::walks::{Walker, requests};
 
     in_both_tiers!(every_interleaving_of_a_random_walk_is_valid_and_reaches_its_goal);
     fn every_interleaving_of_a_random_walk_is_valid_and_reaches_its_goal(tier: Tier) {
-        let mut seed = 1_u64;
-        let mut below = |count: usize| {
-            seed = seed.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);
-            (seed >> 33) as usize % count
-        };
-        // Without the axiom, `lit` and `wet` are linked only.
-        let plain = DOMAIN.replace("(:derived (shiny ?s - spot) (and (wet ?s) (not (lit ?s))))", "");
-        let plain = plain.replace("(and (shiny ?s)", "(and (wet ?s)");
+        let mut walker = Walker(1);
         let (mut parallel, mut all) = (0.0, 0.0);
-        for text in [DOMAIN, &plain] {
-            let domain = Arc::new(parse_domain(&Source::new("d", text)).unwrap().value);
-            let problem = parse_problem(&Source::new("p", PROBLEM)).unwrap().value;
-            let members =
-                ["a", "b", "c"].map(|name| Member { name: Name::new(name), domain: domain.clone() });
-            let team =
-                Team { members: members.into(), domain, objects: problem.objects, ..Team::of_names([]) };
-            let start = team.interpreter().unwrap().initial(&problem.init).unwrap();
-            let model = Model::new(&Request::new(Arc::new(team), start)).unwrap();
+        for request in requests() {
+            let model = Model::new(&request).unwrap();
             for _ in 0..tier.pick(10, 300) {
-                let (mut state, mut steps) = (model.start.clone(), Vec::new());
-                while steps.len() < 14 {
-                    let args = [["a", "b", "c"][below(3)], ["x", "y", "z"][below(3)]];
-                    let step = model.step(&GroundAct::new(["go", "flip", "pour", "mop"][below(4)], args));
-                    steps.extend(
-                        step.filter(|step| model.interpreter.apply(&mut state, &step.action).is_ok()),
-                    );
-                }
-                let facts = state.facts.iter().filter(|_| below(2) == 0);
+                let (steps, state) = walker.walk(&model);
+                let facts = state.facts.iter().filter(|_| walker.below(2) == 0);
                 let literals =
                     facts.map(|atom| GroundCondition::Literal(Literal { atom: atom.clone(), holds: true }));
                 let goal = GroundCondition::And(literals.collect());
@@ -219,7 +197,7 @@ mod tests {
                     while done.len() < steps.len() {
                         let is_ready = |at: &usize| !done.contains(at) && order.before[*at].is_subset(&done);
                         let ready = Vec::from_iter((0..steps.len()).filter(is_ready));
-                        let next = ready[below(ready.len())];
+                        let next = ready[walker.below(ready.len())];
                         model.interpreter.apply(&mut now, &steps[next].action).unwrap();
                         done.insert(next);
                     }

@@ -72,7 +72,7 @@ fn uses_until_end(
 
 /// The earliest start of a step beside the running ones. The caller sees to the units of the counters in `pools`.
 pub(crate) fn release(model: &Model, action: &GroundAction, pools: &[&GroundAtom]) -> f64 {
-    let mut uses = Accesses::new();
+    let mut uses: Accesses = Accesses::new();
     reads(model, &action.precondition, None, &mut uses);
     for effect in action.effects.iter().filter(|effect| effect.condition.is_true()) {
         writes(model, &effect.outcome, &mut uses);

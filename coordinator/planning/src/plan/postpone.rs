@@ -63,7 +63,7 @@ impl<'a> Use<'a> {
         let before = running(plan).filter(|time| *time > duration + NOISE)?;
         let sequences = (self.on + 1..self.off).rev().flat_map(|at| self.sequences(at));
         let drafts = sequences.filter_map(|acts| Draft::of(task.model, &acts));
-        let valid = drafts.filter(|draft| task.trace(&draft.steps, &draft.state).is_some()).take(MOST_TRIES);
+        let valid = drafts.filter(|draft| task.trace_of(draft).is_some()).take(MOST_TRIES);
         let plans =
             valid.filter_map(|it| Plan::new(task, without_needless_steps(task, it), plan.origin).ok());
         let rated = plans.filter_map(|other| {

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::ast::GroundAtom;
 
-/// What steps can contend for.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Resource {
+/// What steps can contend for. `A` identifies an atom, by its names or by its number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub(crate) enum Resource<A = GroundAtom> {
     /// A fact or a number.
-    Atom(GroundAtom),
+    Atom(A),
     Robot(usize),
     /// All derived facts together.
     Derived,
@@ -33,7 +33,7 @@ impl Mode {
     }
 }
 
-pub(crate) type Accesses = BTreeSet<(Resource, Mode)>;
+pub(crate) type Accesses<A = GroundAtom> = BTreeSet<(Resource<A>, Mode)>;
 
 /// What a step of an earlier plan still uses.
 pub(crate) struct Occupation {

@@ -8,7 +8,8 @@ use lamma_planner::GroundAct;
 use lamma_planner::interpreter::Outcome;
 use lamma_planner::partial_order::TeamStep;
 
-use super::access::{accesses, reads, reads_number, writes};
+use super::access::{numbered, reads, reads_number, writes};
+use super::footprint::Footprint;
 use super::lots::Lot;
 use super::model::Model;
 use super::request::RunningStep;
@@ -35,7 +36,7 @@ fn possible_accesses(model: &Model, act: &GroundAct) -> Accesses {
     let action = model.statics().instantiate(&model.interpreter, act);
     let Some(action) = action.or_else(|| model.interpreter.instantiate(act).ok()) else { return accesses };
     reads(model, &action.precondition, None, &mut accesses);
-    reads_number(&action.duration, &mut accesses);
+    reads_number(model, &action.duration, &mut accesses);
     for effect in &action.effects {
         // The state is that after the step, so a conditional effect may have happened if its fact holds there.
         let may_happen = match &effect.outcome {
@@ -85,31 +86,30 @@ pub(crate) fn orderings(
 pub(crate) fn awaited(
     model: &Model,
     steps: &[TeamStep],
+    footprints: &[Footprint],
     orderings: &[(usize, usize)],
 ) -> Vec<BTreeSet<usize>> {
     let mut all = vec![BTreeSet::new(); steps.len()];
     if model.running.is_empty() {
         return all;
     }
-    let mut users: BTreeMap<&Resource, Vec<(usize, Mode)>> = BTreeMap::new();
+    let mut users: BTreeMap<_, Vec<(usize, Mode)>> = BTreeMap::new();
     for (position, running) in occupations(model).iter().enumerate() {
-        for (resource, mode) in &running.accesses {
-            users.entry(resource).or_default().push((position, *mode));
+        for (resource, mode) in numbered(model, &running.accesses) {
+            users.entry(resource).or_default().push((position, mode));
         }
     }
     for &(position, step) in orderings {
         all[step].insert(position);
     }
-    let (mut state, mut waited) = (model.start.clone(), BTreeSet::new());
-    for (step, awaited) in steps.iter().zip(&mut all) {
-        for (resource, mode) in accesses(model, &state, step) {
+    let mut waited = BTreeSet::new();
+    for ((step, footprint), awaited) in steps.iter().zip(footprints).zip(&mut all) {
+        for (resource, mode) in &footprint.accesses {
             let rivals =
-                users.get(&resource).into_iter().flatten().filter(|(_, other)| mode.conflicts(*other));
+                users.get(resource).into_iter().flatten().filter(|(_, other)| mode.conflicts(*other));
             awaited.extend(rivals.map(|(position, _)| position));
         }
         awaited.retain(|&position| waited.insert((step.agent, position)));
-        // The caller has checked that the steps are possible.
-        let _ = model.interpreter.apply(&mut state, &step.action);
     }
     all
 }

@@ -7,6 +7,7 @@ use lamma_planner::WorldState;
 use lamma_planner::partial_order::TeamStep;
 
 use super::allocation::AllocationRule;
+use super::draft::Draft;
 use super::lots::Lot;
 use super::model::Model;
 use super::request::{LeftOut, Request};
@@ -108,8 +109,16 @@ impl<'a> DecomposedTask<'a> {
 
     /// Where these steps, which lead to `end`, reach the wanted lots; `None` if they miss one.
     pub fn trace(&self, steps: &[TeamStep], end: &WorldState) -> Option<Trace> {
-        let holds = self.lasting().all(|lot| self.lots[lot].holds(self.model, end));
-        let trace = holds.then(|| Trace::new(self.model, &self.request.subgoals, &self.lots, steps))?;
+        self.traced(end, || Trace::new(self.model, &self.request.subgoals, &self.lots, steps))
+    }
+
+    /// The same for a draft that begins at the model's start.
+    pub fn trace_of(&self, draft: &Draft) -> Option<Trace> {
+        self.traced(&draft.state, || draft.trace(self.model, &self.request.subgoals, &self.lots))
+    }
+
+    fn traced(&self, end: &WorldState, trace: impl FnOnce() -> Trace) -> Option<Trace> {
+        let trace = self.lasting().all(|lot| self.lots[lot].holds(self.model, end)).then(trace)?;
         self.wanted().all(|lot| trace.achievers[lot].is_some()).then_some(trace)
     }
 }

@@ -3,13 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_planner::GroundCondition;
 use lamma_planner::partial_order::TeamStep;
-use lamma_planner::{GroundAction, GroundCondition};
 
-use super::access::{Accesses, Resource, accesses, read, reads, written};
+use super::access::{Accesses, Resource, read, reads, written};
+use super::footprint::Footprint;
 use super::lots::Lot;
 use super::milestone::{Milestone, needs_milestone};
 use super::model::Model;
+use super::numbering::{AtomId, Map};
 use crate::mission::understand::Subgoal;
 
 #[derive(Clone)]
@@ -28,7 +30,21 @@ pub struct Trace {
 }
 
 impl Trace {
+    /// The trace of steps from the model's start, which are applied whether or not their preconditions hold.
     pub fn new(model: &Model, subgoals: &[Subgoal], lots: &[Lot], steps: &[TeamStep]) -> Self {
+        let mut state = model.start.clone();
+        let footprints = Vec::from_iter(steps.iter().map(|step| Footprint::force(model, &mut state, step)));
+        Trace::of(model, subgoals, lots, steps, &footprints)
+    }
+
+    /// The same for steps that have been applied already.
+    pub(crate) fn of(
+        model: &Model,
+        subgoals: &[Subgoal],
+        lots: &[Lot],
+        steps: &[TeamStep],
+        footprints: &[Footprint],
+    ) -> Self {
         let mut trace = Trace {
             achievers: vec![None; lots.len()],
             serves: vec![BTreeSet::new(); steps.len()],
@@ -36,7 +52,7 @@ impl Trace {
             is_in_order: true,
             milestones: Vec::new(),
         };
-        let mut watchers: BTreeMap<Resource, Vec<usize>> = BTreeMap::new();
+        let mut watchers: Map<Resource<AtomId>, Vec<usize>> = Map::default();
         let mut open: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); subgoals.len()];
         for (index, lot) in lots.iter().enumerate() {
             let mut watched = Accesses::new();
@@ -53,11 +69,14 @@ impl Trace {
         let (lots_of, needs_milestone) = (open.clone(), needs_milestone(subgoals));
         // By sub-goal, and by the resources that nothing has changed since: indices of milestones.
         let mut milestone_of: BTreeMap<usize, usize> = BTreeMap::new();
-        let mut supported: BTreeMap<Resource, Vec<usize>> = BTreeMap::new();
-        let (mut state, mut writer) = (model.start.clone(), BTreeMap::new());
+        let mut supported: Map<Resource<AtomId>, Vec<usize>> = Map::default();
+        // Only what the lots read is kept up to date in this state.
+        let (mut state, mut writer) = (model.start.clone(), Map::default());
+        let reads_derived = watchers.contains_key(&Resource::<AtomId>::Derived);
+        let is_watched = |id: AtomId| reads_derived || watchers.contains_key(&Resource::Atom(id));
         let mut consumer: Vec<Option<usize>> = vec![None; steps.len()];
-        let achievers = |lot: &Lot, state: &_, writer: &BTreeMap<Resource, usize>| -> BTreeSet<usize> {
-            let mut used = Accesses::new();
+        let achievers = |lot: &Lot, state: &_, writer: &Map<Resource<AtomId>, usize>| -> BTreeSet<usize> {
+            let mut used = Accesses::<AtomId>::new();
             reads(model, &lot.ground, Some(state), &mut used);
             read(&used).filter_map(|resource| writer.get(resource).copied()).collect()
         };
@@ -88,7 +107,7 @@ impl Trace {
                     let mut used = Accesses::new();
                     reads(model, &goal, Some(&state), &mut used);
                     for resource in read(&used) {
-                        supported.entry(resource.clone()).or_default().push(trace.milestones.len());
+                        supported.entry(*resource).or_default().push(trace.milestones.len());
                     }
                     let after = subgoal.after.iter().filter_map(|p| milestone_of.get(p).copied()).collect();
                     milestone_of.insert(lot.subgoal, trace.milestones.len());
@@ -97,27 +116,22 @@ impl Trace {
                 }
                 touched.extend(followers[lot.subgoal].iter().flat_map(|&s| &open[s]));
             }
-            let Some(step) = steps.get(at) else { break };
-            let used = accesses(model, &state, step);
-            for &producer in read(&used).filter_map(|resource| writer.get(resource)) {
+            let Some(footprint) = footprints.get(at) else { break };
+            for &producer in read(&footprint.accesses).filter_map(|resource| writer.get(resource)) {
                 consumer[producer].get_or_insert(at);
             }
-            for resource in written(&used) {
-                writer.insert(resource.clone(), at);
+            let mut undone = BTreeSet::new();
+            for resource in written(&footprint.accesses) {
+                writer.insert(*resource, at);
                 touched.extend(watchers.get(resource).into_iter().flatten());
-                for milestone in supported.remove(resource).into_iter().flatten() {
-                    let Milestone { subgoal, undoers, .. } = &mut trace.milestones[milestone];
-                    if undoers.insert(at) {
-                        trace.orderings.extend(marks[*subgoal].iter().map(|&before| (before, at)));
-                    }
-                }
+                undone.extend(supported.swap_remove(resource).into_iter().flatten());
             }
-            if model.interpreter.apply(&mut state, &step.action).is_err() {
-                // A step of a timed plan may rely on another that runs meanwhile.
-                let mut forced = GroundAction::clone(&step.action);
-                forced.precondition = GroundCondition::TRUE;
-                let _ = model.interpreter.apply(&mut state, &forced);
+            for milestone in undone {
+                let Milestone { subgoal, undoers, .. } = &mut trace.milestones[milestone];
+                undoers.insert(at);
+                trace.orderings.extend(marks[*subgoal].iter().map(|&before| (before, at)));
             }
+            footprint.redo(model, &mut state, is_watched);
             // The apple has left the sink before the tap has run, so it has to be put there again.
             for &index in &touched {
                 let lot = &lots[index];

@@ -136,7 +136,7 @@ impl Classes {
         let (mut entry, mut needs, mut deadline) = (Vec::new(), Vec::new(), f64::INFINITY);
         let mut now = state.clone();
         for (at, step) in bid.steps.iter().enumerate() {
-            for resource in read(&accesses(model, &now, step)) {
+            for resource in read(&accesses::<GroundAtom>(model, &now, step)) {
                 let Resource::Atom(fact) = resource else { continue };
                 if at == first && fact.args.contains(robot) && now.facts.contains(fact) {
                     entry.push(anonymous(fact, robot));

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
 use lamma_planner::partial_order::TeamStep;
 use lamma_timeline::PlannedStep;
@@ -35,7 +36,7 @@ pub(super) fn work_steps<'p>(model: &Model, plan: &'p Plan) -> Vec<WorkStep<'p>>
 }
 
 fn robots_of(model: &Model, step: &TeamStep) -> BTreeSet<usize> {
-    let busy = occupied(model, step).into_iter().filter_map(|(resource, _)| match resource {
+    let busy = occupied::<GroundAtom>(model, step).into_iter().filter_map(|(resource, _)| match resource {
         Resource::Robot(member) => Some(member),
         Resource::Atom(_) | Resource::Derived => None,
     });

@@ -11,7 +11,6 @@ use crate::auction::bidding::barred::Bar;
 use crate::auction::bidding::market::Market;
 use crate::plan::draft::Draft;
 use crate::plan::lots::Lot;
-use crate::plan::trace::Trace;
 use crate::proof::relaxation::{is_unreachable, is_unreachable_from};
 
 impl Market<'_> {
@@ -19,7 +18,7 @@ impl Market<'_> {
     pub(super) fn bar_for(&self, lot: &Lot) -> Option<Bar> {
         let position = self.fatal_step(lot)?;
         let (step, lots) = (&self.draft.steps[position], &self.task.lots);
-        let trace = Trace::new(self.model, &self.request.subgoals, lots, &self.draft.steps);
+        let trace = self.draft.trace(self.model, &self.request.subgoals, lots);
         let served = Vec::from_iter(trace.serves[position].iter().map(|&served| &lots[served]));
         let is_alike = |member: &usize| self.classes.class[*member] == self.classes.class[step.agent];
         let members = BTreeSet::from_iter(self.request.available.iter().copied().filter(is_alike));

@@ -60,8 +60,10 @@ impl Market<'_> {
         let subgoals = &self.request.subgoals;
         // Tracing takes long in a large plan, and lots that hold are not sold in any case.
         let is_done = self.task.wanted().all(|lot| self.task.lots[lot].holds(self.model, &self.draft.state));
-        let steps = if is_done { &[] } else { &self.draft.steps[..] };
-        let kept = Trace::new(self.model, subgoals, &self.task.lots, steps).achievers;
+        let kept = match is_done {
+            true => Trace::new(self.model, subgoals, &self.task.lots, &[]).achievers,
+            false => self.draft.trace(self.model, subgoals, &self.task.lots).achievers,
+        };
         let (depths, needs_milestone) = (depths(subgoals), needs_milestone(subgoals));
         let deepest = depths.iter().copied().max().unwrap_or(0);
         for depth in 0..=deepest {
@@ -141,7 +143,7 @@ impl Market<'_> {
         {
             return Ok(());
         }
-        let trace = Trace::new(self.model, &self.request.subgoals, lots, &self.draft.steps);
+        let trace = self.draft.trace(self.model, &self.request.subgoals, lots);
         let Some(&missed) = own.iter().find(|&&lot| trace.achievers[lot].is_none()) else { return Ok(()) };
         if !self.may_start(missed) {
             return Ok(());

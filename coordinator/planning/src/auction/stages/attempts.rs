@@ -183,12 +183,12 @@ impl<'a> Attempts<'a> {
         {
             market.bundle().await;
         }
-        let mut draft = market.draft.clone();
         // Recharging for later work is not needless.
-        if draft.state.values.is_empty() && !market.is_scheduled && !self.request.has_own_planner {
-            draft = without_needless_steps(&market.task, draft);
-        }
-        let plan = Plan::new(&market.task, draft, if market.joint { Origin::Joint } else { Origin::Robots });
+        let may_be_shortened =
+            market.draft.state.values.is_empty() && !market.is_scheduled && !self.request.has_own_planner;
+        let shortened = may_be_shortened.then(|| without_needless_steps(&market.task, market.draft.clone()));
+        let origin = if market.joint { Origin::Joint } else { Origin::Robots };
+        let plan = Plan::new(&market.task, shortened.as_ref().unwrap_or(&market.draft), origin);
         let in_order = |plan: Plan| match market.broken_order(&plan) {
             Some(why) => Err(Invalid { why, lots: BTreeSet::new() }),
             None => Ok(plan),
