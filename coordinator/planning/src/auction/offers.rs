@@ -92,17 +92,21 @@ async fn bid_for(
     let (wanted, goals) = tender::jobs(&market, &analysis, &Vec::from_iter(unplanned));
     let mut catalogue = tender::recipes(&market, &analysis, &goals).await;
     let count = missions.last().map_or(0, |last| last + 1);
-    let offers = (0..count).map(|mission| {
-        let own = (0..lots.len()).filter(|&lot| missions[lots[lot].subgoal] == mission);
+    let mut lots_of = vec![Vec::new(); count];
+    for (index, lot) in lots.iter().enumerate() {
+        lots_of[missions[lot.subgoal]].push(index);
+    }
+    let job_of = BTreeMap::from_iter(JobId::each(wanted).map(|(job, lot)| (lot, job)));
+    let offers = lots_of.iter().enumerate().map(|(mission, own)| {
+        let own = own.iter().copied();
         if let Some(plan) = plans.get(&mission) {
             let mut eligible = request.available.clone();
             for lot in own.clone() {
-                let able = market.task.eligible(lots[lot].subgoal);
-                eligible.retain(|member| able.contains(member));
+                eligible.retain(|&member| market.task.may_work_on(lots[lot].subgoal, member));
             }
             return analysis.offers_of_plan(plan, &Lot::all(own.map(|lot| &lots[lot])), &eligible);
         }
-        let job = |lot: usize| (lot, wanted.iter().position(|other| *other == lot).map(JobId));
+        let job = |lot: usize| (lot, job_of.get(&lot).copied());
         let offers = jobs_of(&market, &mut catalogue, &Vec::from_iter(own.clone().map(job)))?;
         let objects = own.flat_map(|lot| &lots[lot].objects).cloned().collect();
         sparing_offers(request, &model, offers, &objects)
@@ -149,7 +153,7 @@ fn jobs_of(
     let lots = Vec::from_iter(own.iter().map(|&(lot, _)| &market.task.lots[lot]));
     if let [lot] = lots[..] {
         // A lot that asks only for a robot's own place or charge needs no bid.
-        let errand = analysis.own_errand(lot, &market.task.eligible(lot.subgoal));
+        let errand = analysis.own_errand(lot, &|member| market.task.may_work_on(lot.subgoal, member));
         // A robot that only passes a place has not reached it, so it is sent there all the same.
         let must_stand = |offer: &Offer| matches!(offer.recipes[..], [ref only] if matches!(only[0].errand, Errand::Stand));
         if lot.holds(market.model, analysis.world.state) {
@@ -162,8 +166,9 @@ fn jobs_of(
     // A mission for both a robot's charge and its place has one lot for the two, or one for each.
     if let Some(first) = lots.first()
         && lots.len() <= 2
-        && let Some(offers) =
-            analysis.recharge_and_stand(&Lot::all(lots.iter().copied()), &market.task.eligible(first.subgoal))
+        && let Some(offers) = analysis.recharge_and_stand(&Lot::all(lots.iter().copied()), &|member| {
+            market.task.may_work_on(first.subgoal, member)
+        })
     {
         return Some(offers);
     }

@@ -381,7 +381,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         let asked =
             record.bids.keys().chain(record.refusals.keys()).filter_map(|&member| analysis.robot_of(member));
         if !is_wide {
-            for robot in asked.chain(self.catalogue.able(job)).filter(may_bid) {
+            for robot in asked.filter(may_bid).chain(self.catalogue.able(job, may_bid)) {
                 classes.insert(class(&self.catalogue, robot));
                 if is_by_kind && classes.len() == self.kinds {
                     return Vec::new();

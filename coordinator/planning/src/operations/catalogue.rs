@@ -101,12 +101,13 @@ impl<'a> Catalogue<'a> {
         self.groups[robot]
     }
 
-    /// The robots that have a part in some recipe of a job, and can get there. One may come several times.
-    pub fn able(&self, job: JobId) -> impl Iterator<Item = RobotId> {
+    /// For each mode in the recipes of a job: a wanted robot that can get there. A mode's robots are of one group, so
+    /// it stands for them all.
+    pub fn able(&self, job: JobId, is_wanted: impl Fn(&RobotId) -> bool) -> impl Iterator<Item = RobotId> {
         let map = &self.analysis.map;
         let modes =
             self.recipes[job].iter().flat_map(|recipe| &recipe.subjobs).flat_map(|subjob| &subjob.modes);
-        modes.flat_map(move |mode| {
+        modes.filter_map(move |mode| {
             // Kinds of robot may have different facts for one place.
             let has_places = move |&robot: &RobotId| {
                 let mut places = mode.operations.iter().filter_map(|operation| operation.demands.place);
@@ -114,7 +115,7 @@ impl<'a> Catalogue<'a> {
                     map.starts[robot] == Some(place) || !map.graph(robot).incoming[place].is_empty()
                 })
             };
-            mode.robots.iter().copied().filter(has_places)
+            mode.robots.iter().copied().find(|robot| is_wanted(robot) && has_places(robot))
         })
     }
 
@@ -156,7 +157,7 @@ impl<'a> Catalogue<'a> {
                 recipe
                     .subjobs
                     .iter()
-                    .all(|subjob| subjob.modes.iter().any(|mode| mode.robots.contains(robot)))
+                    .all(|subjob| subjob.modes.iter().any(|mode| mode.robots.binary_search(robot).is_ok()))
             };
             actions(&recipe.chain) == actions(&chain) && chain.robots().iter().all(has)
         };

@@ -77,7 +77,7 @@ pub(super) struct Partition {
 
 impl Partition {
     fn parts(&mut self, eligible: &Eligible, groups: &[usize]) -> Vec<Arc<[RobotId]>> {
-        if self.of != *eligible {
+        if !Arc::ptr_eq(&self.of, eligible) && self.of != *eligible {
             *self = Partition { of: eligible.clone(), parts: by_group(eligible.iter().copied(), groups) };
         }
         self.parts.clone()

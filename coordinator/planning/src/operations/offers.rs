@@ -121,8 +121,11 @@ impl Catalogue<'_> {
         };
         let recipes: Vec<Vec<Stage>> = usable.iter().map(stages).collect::<Option<_>>()?;
         let is_personal = goal.lot.objects.iter().any(|object| analysis.owner(object).is_some());
-        let robots =
-            if is_personal { Vec::from_iter(usable.first()?.chain.robots()) } else { goal.eligible.to_vec() };
+        let robots = if is_personal {
+            usable.first()?.chain.robots().into_iter().collect()
+        } else {
+            goal.eligible.clone()
+        };
         let is_restricted = is_personal || robots.len() < analysis.members.len();
         let members = is_restricted.then(|| robots.iter().map(|&robot| analysis.members[robot]).collect());
         let carrier = carrier.map(|robot| analysis.members[robot]);
@@ -170,8 +173,8 @@ pub(super) fn stage_at(analysis: &Analysis<'_>, errand: Errand, place: Option<Pl
 }
 
 impl Analysis<'_> {
-    /// The job for a lot that asks only for the place or charge of one of the `eligible` members. It needs no bid.
-    pub fn own_errand(&self, lot: &Lot, eligible: &[usize]) -> Option<Offer> {
+    /// The job for a lot that asks only for the place or charge of an eligible member. It needs no bid.
+    pub fn own_errand(&self, lot: &Lot, is_eligible: &dyn Fn(usize) -> bool) -> Option<Offer> {
         let mut robots = Vec::from_iter(lot.objects.iter().filter_map(|object| self.robot(object)));
         let meaning = match &conjuncts(&lot.ground)[..] {
             [GroundCondition::Literal(only)] if self.model.derived.contains(&only.atom.predicate) => {
@@ -184,7 +187,7 @@ impl Analysis<'_> {
             [robot] => places.or_else(|| self.chargers(robot, lot))?,
             _ => places?,
         };
-        robots.retain(|&robot| eligible.contains(&self.members[robot]));
+        robots.retain(|&robot| is_eligible(self.members[robot]));
         let members = Some(robots.iter().map(|&robot| self.members[robot]).collect());
         let recipes = Vec::from_iter(recipes.into_iter().take(MOST_CHOICES).map(|stage| vec![stage]));
         (!recipes.is_empty() && !robots.is_empty()).then(|| Offer::new(recipes, members, lot))
@@ -192,7 +195,7 @@ impl Analysis<'_> {
 
     /// The jobs for a lot that asks for both the charge and the place of a robot: a recharge if it needs one, and then the way
     /// there. It recharges even if no place is free.
-    pub fn recharge_and_stand(&self, lot: &Lot, eligible: &[usize]) -> Option<Vec<Offer>> {
+    pub fn recharge_and_stand(&self, lot: &Lot, is_eligible: &dyn Fn(usize) -> bool) -> Option<Vec<Offer>> {
         let parts =
             conjuncts(&lot.ground).into_iter().map(|it| Lot::new(self.model, lot.subgoal, it.clone()));
         let (charges, places): (Vec<Lot>, Vec<Lot>) = parts.partition(|part| self.goal(part, &[]).is_none());
@@ -200,11 +203,11 @@ impl Analysis<'_> {
         if place.objects.iter().any(|object| self.is_thing(object)) {
             return None;
         }
-        let stand = self.own_errand(place, eligible);
+        let stand = self.own_errand(place, is_eligible);
         if charge.holds(self.model, self.world.state) {
             return Some(vec![stand?]);
         }
-        let mut offers = vec![self.own_errand(charge, eligible)?];
+        let mut offers = vec![self.own_errand(charge, is_eligible)?];
         offers.extend(stand.map(|stand| Offer { after: [0].into(), ..stand }));
         Some(offers)
     }

@@ -91,14 +91,17 @@ impl<'a> DecomposedTask<'a> {
 
     /// Who may work on a sub-goal.
     pub fn eligible(&self, subgoal: usize) -> Vec<usize> {
+        self.request.available.iter().copied().filter(|&member| self.may_work_on(subgoal, member)).collect()
+    }
+
+    /// Whether an available member may work on a sub-goal.
+    pub fn may_work_on(&self, subgoal: usize, member: usize) -> bool {
         let advice = &self.request.subgoals[subgoal].advice;
-        let advised = self.is_advised(subgoal);
-        let may = |member: &usize| match self.named.get(&subgoal) {
-            _ if self.request.excluded.contains(&(subgoal, *member)) => false,
-            Some(named) => named.contains(member),
-            None => !advised || self.model.team.members[*member].is_one_of(advice),
-        };
-        self.request.available.iter().copied().filter(may).collect()
+        match self.named.get(&subgoal) {
+            _ if self.request.excluded.contains(&(subgoal, member)) => false,
+            Some(named) => named.contains(&member),
+            None => !self.is_advised(subgoal) || self.model.team.members[member].is_one_of(advice),
+        }
     }
 
     /// Who may prepare for the robots that a sub-goal is kept to.
