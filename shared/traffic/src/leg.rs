@@ -6,8 +6,8 @@
 use lamma_roadmap::{LeastCharge, Pose, PoseGraph};
 
 use crate::action::{Action, FOREVER, Kind, Link, State};
-use crate::distances::{Distances, Metric, Table};
 use crate::problem::{ANY_POSE, Objective, Robot, Stop, StopId, Time};
+use crate::target::{Metric, Target, Targets};
 use crate::work::Work;
 
 /// Absorbs rounding in sums of energies.
@@ -19,9 +19,9 @@ pub(crate) struct Leg {
     pub origin: usize,
     /// `None` on the last leg.
     pub stop: Option<Link>,
-    pub time: Table,
-    pub cost: Table,
-    energy: Table,
+    pub time: Target,
+    pub cost: Target,
+    energy: Target,
     /// The charge needed on arrival, to get to the next refill or the end.
     reserve: f64,
     /// Where turns use energy: the charge for this leg and the later ones, with their turns.
@@ -35,11 +35,17 @@ pub(crate) struct Leg {
 impl Leg {
     /// The time it takes without traffic.
     pub fn travel(&self) -> Time {
-        self.time_from(self.origin)
+        ticks(self.time.length)
     }
 
+    /// See [`Target::distance`].
     pub fn time_from(&self, place: usize) -> Time {
-        (self.time.from(place) as Time).min(FOREVER)
+        ticks(self.time.distance(place))
+    }
+
+    /// See [`Target::bound`].
+    pub fn least_time_from(&self, place: usize) -> Time {
+        ticks(self.time.bound(place))
     }
 
     /// Whether the path and the charge suffice to go on from `state`.
@@ -53,9 +59,14 @@ impl Leg {
     }
 
     fn is_feasible_without_turns(&self, state: &State) -> bool {
-        self.time.from(state.place).is_finite()
-            && state.charge + CHARGE_TOLERANCE >= self.energy.from(state.place) + self.reserve
+        self.time.bound(state.place).is_finite()
+            && (state.charge == f64::INFINITY
+                || state.charge + CHARGE_TOLERANCE >= self.energy.distance(state.place) + self.reserve)
     }
+}
+
+fn ticks(time: f64) -> Time {
+    (time as Time).min(FOREVER)
 }
 
 /// The charge needed on arriving at a stop in a pose, for the stop and the legs after it.
@@ -72,7 +83,7 @@ fn charge_on_arrival(stop: &Stop, next: &Leg, pose: Pose) -> f64 {
 pub(crate) fn legs_of(
     robot: &Robot,
     objective: Objective,
-    distances: &mut Distances,
+    targets: &mut Targets,
     poses: Option<&PoseGraph>,
     work: &Work,
 ) -> Vec<Leg> {
@@ -88,20 +99,21 @@ pub(crate) fn legs_of(
                 later.map_or(0.0, |(stop, next)| charge_on_arrival(stop, next, pose))
             })
         });
-        let mut table = |metric| match target {
+        let origin = robot.stops[..index].last().map_or(robot.start, |stop| stop.exit);
+        let mut target_by = |metric| match target {
             // Without a battery, a table of energies would cost a search and decide nothing.
             Some(target) if has_battery || metric != Metric::Energy => {
-                distances.to(robot.graph, metric, target, work)
+                targets.of_leg(robot.graph, metric, (origin, target), work)
             }
-            _ => distances.zero.clone(),
+            _ => targets.anywhere.clone(),
         };
         let (reserve, later_cost) = stop.zip(legs.last()).map_or((0.0, 0.0), |(stop, next)| {
-            let onward =
-                if stop.refill.is_some() { 0.0 } else { next.energy.from(next.origin) + next.reserve };
-            ((stop.energy + onward).max(0.0), next.cost.from(next.origin) + next.later_cost)
+            let onward = if stop.refill.is_some() { 0.0 } else { next.energy.length + next.reserve };
+            ((stop.energy + onward).max(0.0), next.cost.length + next.later_cost)
         });
+        let time = target_by(Metric::Time);
         legs.push(Leg {
-            origin: robot.stops[..index].last().map_or(robot.start, |stop| stop.exit),
+            origin,
             stop: stop.map(|stop| Link {
                 kind: Kind::Stop { index, refill: stop.refill },
                 from: stop.place,
@@ -114,9 +126,9 @@ pub(crate) fn legs_of(
                 cost: 0.0,
                 energy: stop.energy,
             }),
-            time: table(Metric::Time),
-            cost: table(if objective == Objective::Cost { Metric::Cost } else { Metric::Time }),
-            energy: table(Metric::Energy),
+            cost: if objective == Objective::Cost { target_by(Metric::Cost) } else { time.clone() },
+            time,
+            energy: target_by(Metric::Energy),
             reserve,
             with_turns,
             later_cost,
@@ -133,8 +145,8 @@ pub(crate) fn is_feasible_alone(robot: &Robot, legs: &[Leg]) -> bool {
     let can_turn = legs.first().is_none_or(|leg| leg.is_feasible(&state));
     can_turn
         && legs.iter().all(|leg| {
-            let feasible = leg.is_feasible_without_turns(&state);
-            state.charge -= leg.energy.from(state.place);
+            let feasible = leg.time.length.is_finite() && leg.is_feasible_without_turns(&state);
+            state.charge -= leg.energy.distance(state.place);
             if let Some(link) = &leg.stop {
                 state = state.after(&Action { link, start: 0 });
             }

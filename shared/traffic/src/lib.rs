@@ -24,7 +24,6 @@
 mod action;
 mod attempts;
 mod critical_path;
-mod distances;
 mod improve;
 mod kept;
 mod lacam;
@@ -39,6 +38,7 @@ mod reservations;
 mod retime;
 mod search;
 mod service;
+mod target;
 #[cfg(test)]
 mod tests;
 mod trips;

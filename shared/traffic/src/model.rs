@@ -10,9 +10,9 @@ use lamma_roadmap::{Pose, PoseGraph, Turn, turn_from};
 
 use crate::action::{Kind, Link, State};
 use crate::critical_path::{self, Timing};
-use crate::distances::Distances;
 use crate::leg::{Leg, is_feasible_alone, legs_of};
 use crate::problem::{ANY_POSE, Graph, NoRoutes, Objective, Place, Problem, Robot, StopId, Time, UNLIMITED};
+use crate::target::Targets;
 use crate::work::Work;
 
 pub(crate) struct Model<'p> {
@@ -55,14 +55,14 @@ impl<'p> Model<'p> {
             capacity.push(limited((&(zone.capacity as u32), &inside)));
         }
 
-        let mut distances = Distances::new(&graphs, places);
+        let mut targets = Targets::new(&graphs, places);
         let poses = Vec::from_iter(problem.graphs.iter().map(|graph| PoseGraph::new(graph, places)));
         let mut legs = Vec::new();
         for (index, robot) in problem.robots.iter().enumerate() {
             if work.was_cancelled() {
                 return Err(NoRoutes::Cancelled);
             }
-            let own = legs_of(robot, problem.objective, &mut distances, poses[robot.graph].as_ref(), work);
+            let own = legs_of(robot, problem.objective, &mut targets, poses[robot.graph].as_ref(), work);
             let rides_are_open = robot.stops.iter().all(|stop| stop.exit == stop.place || open[stop.exit]);
             if !rides_are_open || !is_feasible_alone(robot, &own) {
                 return Err(NoRoutes::Unreachable { robot: index });
@@ -131,7 +131,7 @@ impl<'p> Model<'p> {
     /// The cost of the robot's route without traffic.
     pub fn least_cost(&self, robot: usize) -> f64 {
         let first = &self.legs[robot][0];
-        first.cost.from(first.origin) + first.later_cost
+        first.cost.length + first.later_cost
     }
 
     /// Whether the robot has done its stops and may stay at `place`.

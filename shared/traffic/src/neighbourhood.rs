@@ -56,8 +56,8 @@ fn direct_route(
         let stop = leg.stop.as_ref().filter(|stop| stop.from == state.place);
         let lengths = model.moves(robot, state.place).iter().map(|link| {
             let length = match criterion {
-                Criterion::Time => link.duration as f64 + leg.time.from(link.to),
-                Criterion::Cost => link.cost + leg.cost.from(link.to),
+                Criterion::Time => link.duration as f64 + leg.time.bound(link.to),
+                Criterion::Cost => link.cost + leg.cost.bound(link.to),
             };
             ((length.to_bits(), random.bits()), link)
         });

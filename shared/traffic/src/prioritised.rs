@@ -159,7 +159,9 @@ impl<'m, 'w> Planner<'m, 'w> {
         if self.model.objective == Objective::Service {
             return (planned - head_starts[leg], planned);
         }
-        (arrival - self.model.legs[robot][leg].time_from(place) - head_starts[leg], planned)
+        let way = &self.model.legs[robot][leg];
+        let travel = if place == way.origin { way.travel() } else { way.least_time_from(place) };
+        (arrival - travel - head_starts[leg], planned)
     }
 
     fn plan_leg(&mut self, robot: usize) -> bool {

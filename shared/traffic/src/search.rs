@@ -17,6 +17,12 @@ use crate::problem::{Time, UNLIMITED};
 use crate::reservations::Reservations;
 use crate::work::Work;
 
+/// In a larger team, a robot does not park at the nearest place at any price. Routes then pass each place so often that
+/// the search for it would visit thousands of safe intervals.
+const LARGE_TEAM: usize = 500;
+/// In a large team: the moves that a parking robot expects to make for each robot that is still to pass its place.
+const MOVES_PER_PASSER: usize = 2;
+
 /// Bounds on the start of a stop.
 #[derive(Clone, Copy)]
 pub(crate) struct Window {
@@ -29,7 +35,7 @@ pub(crate) struct Window {
 pub(crate) enum Goal<'a> {
     /// At its end.
     End,
-    /// At the nearest place from which it can go on later.
+    /// At the nearest place from which it can go on later, or in a [`LARGE_TEAM`] at a near one.
     Park { avoid: &'a dyn Fn(usize) -> bool },
 }
 
@@ -54,6 +60,8 @@ pub(crate) struct Query<'a> {
 struct Label<'m> {
     state: State,
     cost: f64,
+    /// The number of links that lead to it.
+    depth: u32,
     /// The end of its safe interval.
     until: Time,
     /// The label before it, and the link from there.
@@ -75,6 +83,7 @@ pub(crate) struct Search<'m, 'w> {
     latest_labels: Vec<Option<usize>>,
     /// For each leg of the query, the window of its stop or of the arrival at the goal.
     windows: Vec<Window>,
+    moves_per_passer: f64,
 }
 
 impl<'m, 'w> Search<'m, 'w> {
@@ -88,6 +97,10 @@ impl<'m, 'w> Search<'m, 'w> {
             offsets: vec![None; model.capacity.len()],
             latest_labels: Vec::new(),
             windows: Vec::new(),
+            moves_per_passer: std::env::var("LAMMA_MOVES_PER_PASSER")
+                .ok()
+                .and_then(|it| it.parse().ok())
+                .unwrap_or(MOVES_PER_PASSER as f64),
         }
     }
 
@@ -204,7 +217,7 @@ impl<'m, 'w> Search<'m, 'w> {
         let (distance, total_cost) = if parking {
             (0, cost)
         } else {
-            (leg.time_from(state.place), cost + leg.cost.from(state.place) + leg.later_cost)
+            (leg.least_time_from(state.place), cost + leg.cost.bound(state.place) + leg.later_cost)
         };
         let arrival = (state.time + distance).max(window.earliest);
         // A robot that is ready only after the deadline may still stay where it is.
@@ -246,7 +259,13 @@ impl<'m, 'w> Search<'m, 'w> {
         let stops_left = stops_left.min(u16::MAX.into()) as u128;
         // By time, fewer stops left come first: the search goes on from the first arrival at a stop, and returns to
         // later ones only if that leads nowhere.
+        let depth = parent.map_or(0, |(parent, _)| self.labels[parent].depth + 1);
         let rank = match query.criterion {
+            // The estimate leads to quiet places and to late intervals, so the search grows with the route that it finds.
+            Criterion::Time if parking && self.model.robots.len() > LARGE_TEAM => {
+                let passers = safe.len() - interval - usize::from(safe[safe.len() - 1].until == FOREVER);
+                bits(f64::from(depth) + self.moves_per_passer * passers as f64) << 32 | time
+            }
             Criterion::Time if parking => stops_left << 64 | total << 32 | time,
             Criterion::Time => stops_left << 64 | time << 32 | total,
             Criterion::Cost => total << 48 | stops_left << 32 | time,
@@ -259,6 +278,7 @@ impl<'m, 'w> Search<'m, 'w> {
         self.labels.push(Label {
             state,
             cost,
+            depth,
             until: safe[interval].until,
             parent,
             sibling,

@@ -3,5 +3,6 @@
 mod builders;
 mod cases;
 mod checker;
+mod large;
 mod properties;
 mod reassign;
