@@ -50,6 +50,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "lamma-pddl",
             "lamma-planner",
             "lamma-protocol",
+            "lamma-roadmap",
             "lamma-roles",
             "lamma-bidding",
             "lamma-structure",

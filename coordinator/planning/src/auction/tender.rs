@@ -50,6 +50,11 @@ const PROVISIONAL_JOBS: f64 = 12.0;
 /// Under hidden state, a repair keeps at least this part of [`REPAIR`].
 const LEAST_PROVISIONAL: f64 = 0.1;
 
+/// A standing team of so many robots bids only for [`SAMPLES`] of an enquiry's jobs of one form, if their recipes serve
+/// for the others. A smaller team has the time to bid for each.
+const MANY_ROBOTS: usize = 100;
+const SAMPLES: usize = 3;
+
 /// The bids of one auction.
 struct Tender<'a, 'm> {
     market: &'a Market<'m>,
@@ -71,6 +76,8 @@ struct Tender<'a, 'm> {
     groups: usize,
     /// Up to so many bids, everybody is asked.
     small: usize,
+    /// Whether a job may get the recipes of another, instead of bids.
+    reuses_recipes: bool,
 }
 
 /// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
@@ -190,7 +197,9 @@ pub(super) async fn recipes<'a>(
     analysis: &'a Analysis<'a>,
     goals: &'a [Goal],
 ) -> Catalogue<'a> {
-    let mut tender = Tender { small: 0, ..Tender::new(market, analysis, goals) };
+    // Only a bid takes the hints of constraints into account.
+    let reuses_recipes = analysis.members.len() >= MANY_ROBOTS && market.request.hinted.is_none();
+    let mut tender = Tender { small: 0, reuses_recipes, ..Tender::new(market, analysis, goals) };
     let _unfit = tender.collect(&[]).await;
     tender.catalogue
 }
@@ -232,6 +241,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             still_works: OnceLock::new(),
             kinds: BTreeSet::from_iter(analysis.members.iter().map(|&member| market.kinds[member])).len(),
             small: SMALL,
+            reuses_recipes: false,
         }
     }
 
@@ -316,6 +326,9 @@ impl<'a, 'm> Tender<'a, 'm> {
                 }
             }
             jobs.retain(|&job| !self.bid_records[job].is_kept);
+            if self.reuses_recipes {
+                self.ask_for_samples(&jobs).await;
+            }
             for (round, (most, is_wide)) in ROUNDS.into_iter().enumerate() {
                 // Jobs that need several robots are commoner than those that need more of the world.
                 if is_wide {
@@ -338,6 +351,19 @@ impl<'a, 'm> Tender<'a, 'm> {
                 Err(self.cause(job))
             }
             _ => Ok(()),
+        }
+    }
+
+    /// Has the robots bid for a few jobs of each form, and gives the others their recipes where those work.
+    async fn ask_for_samples(&mut self, jobs: &[JobId]) {
+        let mut classes = self.catalogue.by_form(jobs);
+        classes.retain(|class| class.len() > SAMPLES);
+        let samples = Vec::from_iter(classes.iter().flat_map(|class| &class[..SAMPLES]).copied());
+        for (most, _) in ROUNDS.into_iter().filter(|(_, is_wide)| !is_wide) {
+            self.ask(&samples, most, false, false).await;
+        }
+        for (samples, others) in classes.iter().map(|class| class.split_at(SAMPLES)) {
+            self.catalogue.reuse(samples, others);
         }
     }
 

@@ -34,7 +34,7 @@ pub(crate) struct Catalogue<'a> {
     pub goals: &'a [Goal],
     pub(super) recipes: Vec<Vec<Recipe>>,
     pub paths: Paths<'a>,
-    index: Index<'a>,
+    pub(super) index: Index<'a>,
     pub(super) sandbox: Sandbox<'a>,
     capacities: Capacities,
     /// For each robot: its group in the sandbox's state.

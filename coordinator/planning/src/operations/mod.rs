@@ -20,6 +20,7 @@ mod outline;
 mod problem;
 mod reserve;
 mod resources;
+mod reuse;
 mod robot_states;
 mod sandbox;
 mod searching;

@@ -6,12 +6,14 @@
 //!
 //! What matters is a guess. A job without a bid is offered again with a wider excerpt, and at last with the whole world.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_bidding::internal::{Outline, Way};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, TypedName};
 use lamma_planner::Literal;
+use lamma_roadmap::LocalSearch;
 use lamma_structure::{Paths, Place, RobotId, personal};
 
 use super::analysis::{Analysis, Goal};
@@ -28,6 +30,8 @@ const UNPLACED: usize = 24;
 const WIDER: usize = 5;
 /// The most places between which ways are given. The number of ways grows with its square.
 const MOST_PLACES: usize = 40;
+/// Of more landmarks than this, such as the loads of a large team, the nearest are found by a search around the anchor.
+const MANY_LANDMARKS: usize = 256;
 /// The least price of a unit of time, so that the quicker of two equally cheap ways wins.
 const LEAST_TIME_PRICE: f64 = 1e-3;
 
@@ -62,8 +66,9 @@ pub(super) struct Index<'a> {
     global: Vec<&'a GroundAtom>,
     /// The places by their first object.
     places: BTreeMap<&'a Name, Vec<Place>>,
-    /// By predicate: the facts about one place and no job's object, such as docks and stations.
+    /// By predicate: the facts about one place and no job's object, such as docks and stations, sorted by place.
     landmarks: BTreeMap<&'a Name, Vec<(Place, &'a GroundAtom)>>,
+    search: RefCell<LocalSearch>,
     /// The objects that have no place, no owner and no goal: stages, numbers, machines.
     unplaced: Vec<&'a Name>,
     /// Whether some work takes robots along, and so needs the places on the way.
@@ -84,6 +89,7 @@ impl<'a> Index<'a> {
             global: Vec::new(),
             places: BTreeMap::new(),
             landmarks: BTreeMap::new(),
+            search: RefCell::default(),
             unplaced: Vec::new(),
             has_carrying: moved.into_iter().any(|to| map.roles.positions.contains_key(&to.predicate)),
         };
@@ -115,12 +121,53 @@ impl<'a> Index<'a> {
                 index.landmarks.entry(&atom.predicate).or_default().push((*place, atom));
             }
         }
+        index.landmarks.values_mut().for_each(|landmarks| landmarks.sort_by_key(|(place, _)| *place));
         let objects = world.objects.iter().map(|object| &object.name);
         let is_taken = |object: &Name| {
             placed.contains(object) || wanted.contains(object) || analysis.owner(object).is_some()
         };
         index.unplaced = objects.filter(|object| analysis.is_thing(object) && !is_taken(object)).collect();
         index
+    }
+
+    /// The relevant facts and numbers about an object.
+    pub fn about(&self, object: &Name) -> &[&'a GroundAtom] {
+        self.about.get(object).map_or(&[], Vec::as_slice)
+    }
+
+    /// The types that an object is declared with; none for a constant.
+    pub fn types_of(&self, object: &Name) -> &'a [Name] {
+        self.declared.get(object).map_or(&[], |declared| &declared.types)
+    }
+
+    /// Landmarks with their times to an anchor, the nearest first: at least so many, if that many have a way there.
+    fn nearest(
+        &self,
+        landmarks: &[(Place, &'a GroundAtom)],
+        paths: &mut Paths<'_>,
+        (graph, anchor): (usize, Place),
+        count: usize,
+    ) -> Vec<(u32, &'a GroundAtom)> {
+        let (map, mut near) = (&self.analysis.map, Vec::new());
+        if landmarks.len() <= MANY_LANDMARKS {
+            let way_from = paths.to(graph, anchor);
+            near.extend(landmarks.iter().filter_map(|&(place, fact)| Some((way_from(place)?.time, fact))));
+        } else {
+            let (graph, mut search) = (&map.graphs[graph], self.search.borrow_mut());
+            search.begin(map.places.len(), [anchor.0]);
+            while let Some((place, time)) = search.settle()
+                && near.get(count - 1).is_none_or(|&(last, _)| time <= f64::from(last))
+            {
+                let later = &landmarks[landmarks.partition_point(|(other, _)| other.0 < place)..];
+                let here = later.iter().take_while(|(other, _)| other.0 == place);
+                near.extend(here.map(|&(_, fact)| (time as u32, fact)));
+                for edge in graph.incoming[place].iter().map(|&edge| &graph.edges[edge]) {
+                    search.relax(edge.from.0, time + (edge.time + edge.preparation) as f64);
+                }
+            }
+        }
+        near.sort();
+        near
     }
 
     /// The robots that share a fact with the goal's objects, or else the first that a chain of facts links to them, as a list of
@@ -365,18 +412,13 @@ impl<'v> View<'v> {
         let analysis = self.index.analysis;
         for &anchor in anchors {
             for landmarks in index.landmarks.values() {
-                let way_from = paths.to(graph, anchor);
-                let mut near: Vec<(u32, &GroundAtom)> = landmarks
-                    .iter()
-                    .filter_map(|&(place, fact)| Some((way_from(place)?.time, fact)))
-                    .collect();
+                let mut near = index.nearest(landmarks, paths, (graph, anchor), NEAREST * breadth);
                 // What most places of a large map have, such as the spot that a pose is on, is not worth a detour. Each
                 // neighbour would bring its own places along, and the ways grow with their square.
                 let is_common = landmarks.len() > MOST_PLACES.max(analysis.map.places.len() / 2);
                 if is_common && breadth == 1 && near.iter().any(|(time, _)| *time == 0) {
                     near.retain(|(time, _)| *time == 0);
                 }
-                near.sort_by_key(|(time, _)| *time);
                 let is_here = near.first().is_some_and(|(time, fact)| *time == 0 && fact.args.len() == 1);
                 let wanted = if is_here { 1 } else { NEAREST * breadth };
                 for arg in near.iter().take(wanted).flat_map(|(_, fact)| &fact.args) {
