@@ -50,6 +50,11 @@ const PROVISIONAL_JOBS: f64 = 12.0;
 /// Under hidden state, a repair keeps at least this part of [`REPAIR`].
 const LEAST_PROVISIONAL: f64 = 0.1;
 
+/// A standing team of so many robots bids only for [`SAMPLES`] of an enquiry's jobs of one form, if their recipes serve
+/// for the others. A smaller team has the time to bid for each.
+const MANY_ROBOTS: usize = 100;
+const SAMPLES: usize = 3;
+
 /// The bids of one auction.
 struct Tender<'a, 'm> {
     market: &'a Market<'m>,
@@ -71,6 +76,8 @@ struct Tender<'a, 'm> {
     groups: usize,
     /// Up to so many bids, everybody is asked.
     small: usize,
+    /// Whether a job may get the recipes of another, instead of bids.
+    reuses_recipes: bool,
 }
 
 /// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
@@ -106,8 +113,9 @@ pub(super) async fn hold(
     if request.replanning.is_none() && (!kept.is_empty() || analysis.has_arrivals) {
         budget.factor *= repair_share(request.uncertainty.as_deref(), goals.len());
     }
-    let solution = solve(&mut tender.catalogue, &frame, budget)?;
-    let trial = market.draft.trial(model, &solution.acts).ok_or(Unfit::InvalidPlan)?;
+    let mut solution = solve(&mut tender.catalogue, &frame, budget)?;
+    let (steps, end) = (std::mem::take(&mut solution.steps), std::mem::take(&mut solution.end));
+    let trial = market.draft.trial_of(model, steps, end).ok_or(Unfit::InvalidPlan)?;
     let is_confirmed = tender.confirm(&solution).await;
     let is_open = |job: &JobId| {
         !goals[*job].lot.holds(model, &trial.state) && tender.market.withheld(lots[job.0]).is_none()
@@ -189,7 +197,9 @@ pub(super) async fn recipes<'a>(
     analysis: &'a Analysis<'a>,
     goals: &'a [Goal],
 ) -> Catalogue<'a> {
-    let mut tender = Tender { small: 0, ..Tender::new(market, analysis, goals) };
+    // Only a bid takes the hints of constraints into account.
+    let reuses_recipes = analysis.members.len() >= MANY_ROBOTS && market.request.hinted.is_none();
+    let mut tender = Tender { small: 0, reuses_recipes, ..Tender::new(market, analysis, goals) };
     let _unfit = tender.collect(&[]).await;
     tender.catalogue
 }
@@ -231,6 +241,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             still_works: OnceLock::new(),
             kinds: BTreeSet::from_iter(analysis.members.iter().map(|&member| market.kinds[member])).len(),
             small: SMALL,
+            reuses_recipes: false,
         }
     }
 
@@ -315,6 +326,9 @@ impl<'a, 'm> Tender<'a, 'm> {
                 }
             }
             jobs.retain(|&job| !self.bid_records[job].is_kept);
+            if self.reuses_recipes {
+                self.ask_for_samples(&jobs).await;
+            }
             for (round, (most, is_wide)) in ROUNDS.into_iter().enumerate() {
                 // Jobs that need several robots are commoner than those that need more of the world.
                 if is_wide {
@@ -337,6 +351,19 @@ impl<'a, 'm> Tender<'a, 'm> {
                 Err(self.cause(job))
             }
             _ => Ok(()),
+        }
+    }
+
+    /// Has the robots bid for a few jobs of each form, and gives the others their recipes where those work.
+    async fn ask_for_samples(&mut self, jobs: &[JobId]) {
+        let mut classes = self.catalogue.by_form(jobs);
+        classes.retain(|class| class.len() > SAMPLES);
+        let samples = Vec::from_iter(classes.iter().flat_map(|class| &class[..SAMPLES]).copied());
+        for (most, _) in ROUNDS.into_iter().filter(|(_, is_wide)| !is_wide) {
+            self.ask(&samples, most, false, false).await;
+        }
+        for (samples, others) in classes.iter().map(|class| class.split_at(SAMPLES)) {
+            self.catalogue.reuse(samples, others);
         }
     }
 
@@ -380,7 +407,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         let asked =
             record.bids.keys().chain(record.refusals.keys()).filter_map(|&member| analysis.robot_of(member));
         if !is_wide {
-            for robot in asked.chain(self.catalogue.able(job)).filter(may_bid) {
+            for robot in asked.filter(may_bid).chain(self.catalogue.able(job, may_bid)) {
                 classes.insert(class(&self.catalogue, robot));
                 if is_by_kind && classes.len() == self.kinds {
                     return Vec::new();
