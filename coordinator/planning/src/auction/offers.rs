@@ -197,3 +197,113 @@ fn jobs_of(
     }
     Some(offers)
 }
+
+#[cfg(test)]
+mod tests {
+    use lamma_bidding::Bidder;
+    use lamma_pddl::{Source, parse_condition, parse_domain, parse_problem};
+
+    use super::*;
+    use crate::auction::{Auction, Progress};
+    use crate::mission::understand::MissionSpec;
+    use crate::team::{Member, Team};
+
+    const DOMAIN: &str = "(define (domain d) (:requirements :typing :negative-preconditions)
+      (:types bot tote place)
+      (:predicates (at ?r - bot ?p - place) (lane ?a ?b - place) (in ?t - tote ?p - place) (holds ?r - bot ?t - tote)
+        (empty ?r - bot) (sealed ?t - tote) (clean ?t - tote) (sink ?p - place))
+      (:action drive :parameters (?r - bot ?a ?b - place) :precondition (and (at ?r ?a) (lane ?a ?b))
+        :effect (and (not (at ?r ?a)) (at ?r ?b)))
+      (:action load :parameters (?r - bot ?t - tote ?p - place)
+        :precondition (and (at ?r ?p) (in ?t ?p) (empty ?r) (not (sealed ?t)))
+        :effect (and (holds ?r ?t) (not (in ?t ?p)) (not (empty ?r))))
+      (:action unload :parameters (?r - bot ?t - tote ?p - place) :precondition (and (at ?r ?p) (holds ?r ?t))
+        :effect (and (in ?t ?p) (empty ?r) (not (holds ?r ?t))))
+      (:action unseal :parameters (?r - bot ?t - tote ?p - place) :precondition (and (at ?r ?p) (in ?t ?p) (sealed ?t))
+        :effect (not (sealed ?t)))
+      (:action wash :parameters (?r - bot ?t - tote ?p - place) :precondition (and (at ?r ?p) (holds ?r ?t) (sink ?p))
+        :effect (clean ?t)))";
+    const PLACES: usize = 400;
+
+    /// Robots at the start of a corridor with a sink at each end. Each place has the tote of its number, and one is sealed.
+    fn request(robots: usize) -> Request {
+        let each = |count: usize, text: &dyn Fn(usize) -> String| String::from_iter((0..count).map(text));
+        let text = format!(
+            "(define (problem p) (:domain d) (:objects island - place {}{}) (:init (sink p0) (sink p399) (sealed t70) {}{}{})
+               (:goal (and)))",
+            each(PLACES, &|n| format!("p{n} - place t{n} - tote ")),
+            each(robots, &|n| format!("r{n} - bot ")),
+            each(PLACES, &|n| format!("(in t{n} p{n})")),
+            each(PLACES - 1, &|n| format!("(lane p{n} p{0}) (lane p{0} p{n})", n + 1)),
+            each(robots, &|n| format!("(at r{n} p0) (empty r{n})")),
+        );
+        let domain = Arc::new(parse_domain(&Source::new("d", DOMAIN)).unwrap().value);
+        let problem = parse_problem(&Source::new("p", text.as_str())).unwrap().value;
+        let members =
+            (0..robots).map(|n| Member { name: Name::new(format!("r{n}")), domain: domain.clone() });
+        let team =
+            Team { members: members.collect(), domain, objects: problem.objects, ..Team::of_names([]) };
+        let start = team.interpreter().unwrap().initial(&problem.init).unwrap();
+        Request::new(Arc::new(team), start)
+    }
+
+    /// For each goal the steps of its recipes without their robot, if it has jobs; and the calls that were sent.
+    fn enquire(robots: usize, goals: &[String]) -> (Vec<Option<String>>, Vec<String>) {
+        let subgoal =
+            |goal: &String| MissionSpec::of_goal(&parse_condition(goal).unwrap()).subgoals.remove(0);
+        let request =
+            Request { subgoals: goals.iter().map(subgoal).collect(), is_online: true, ..request(robots) };
+        let (domain, cancel) = (request.team.domain.clone(), Arc::new(AtomicBool::new(false)));
+        let enquiry =
+            Enquiry { request, missions: (0..goals.len()).collect(), plans: BTreeMap::new(), survey: None };
+        let (mut progress, mut sent) =
+            (Auction::for_offers(enquiry, cancel.clone()).resume(Vec::new()), Vec::new());
+        let offers = loop {
+            progress = match progress {
+                Progress::Done(offers) => break offers.unwrap(),
+                Progress::Stage(auction, _) => auction.resume(Vec::new()),
+                Progress::Calls(auction, calls) => {
+                    sent.extend(calls.iter().map(|(_, call)| call.clone()));
+                    let bid = |call: &str| Bidder::default().bid_within(&domain, call, 5_000, None, &cancel);
+                    auction.resume(calls.iter().map(|(_, call)| bid(call)).collect())
+                }
+            };
+        };
+        let step = |stage: &Stage| match &stage.errand {
+            Errand::Act(act) => format!("{} {:?};", act.action, &act.args[1..]),
+            other => format!("{other:?};"),
+        };
+        let steps =
+            |jobs: &Vec<Offer>| jobs.iter().flat_map(|job| &job.recipes).flatten().map(step).collect();
+        (offers.missions.iter().map(|jobs| jobs.as_ref().map(steps)).collect(), sent)
+    }
+
+    #[test]
+    fn a_large_team_bids_for_three_jobs_of_a_form_and_gets_the_recipes_that_bids_give() {
+        // The seventh tote is sealed, and no lane leads to the island.
+        let mut goals = Vec::from_iter((1..=10).map(|n| format!("(in t{} p{})", 10 * n, 10 * n + 25)));
+        goals.push("(in t200 island)".into());
+        let ((by_bids, all_calls), (by_copies, calls)) = (enquire(99, &goals), enquire(100, &goals));
+        assert_eq!(by_copies, by_bids);
+        assert_eq!(by_copies[9].as_deref(), Some("load [t100, p100];unload [t100, p125];"));
+        assert!(
+            by_copies[6].as_ref().is_some_and(|steps| steps.starts_with("unseal")) && by_copies[10].is_none()
+        );
+        assert_eq!(calls.len(), all_calls.len() - 6);
+    }
+
+    #[test]
+    fn a_recipe_with_a_choice_of_stations_is_not_copied() {
+        let goals = [10, 20, 30, 390].map(|n| format!("(and (clean t{n}) (in t{n} p{n}))"));
+        let ((by_bids, all_calls), (offers, calls)) = (enquire(99, &goals), enquire(100, &goals));
+        assert!(offers[3].as_ref().is_some_and(|steps| steps.contains("wash [t390, p399]")), "{offers:?}");
+        assert_eq!((offers, calls.len()), (by_bids, all_calls.len()));
+    }
+
+    #[test]
+    fn a_call_shows_only_the_nearest_of_many_loads() {
+        let (_, calls) = enquire(1, &["(in t100 p300)".into()]);
+        let shown = (0..PLACES).filter(|n| calls[0].contains(&format!("(in t{n} p{n})")));
+        assert_eq!(Vec::from_iter(shown), [99, 100, 101, 299, 300]);
+    }
+}
