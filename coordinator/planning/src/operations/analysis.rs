@@ -6,7 +6,7 @@
 //! move, turn, refill or preparation of a move.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use lamma_bidding::schema::{atoms, objects_in};
 use lamma_pddl::Name;
@@ -30,6 +30,8 @@ pub(crate) struct Analysis<'a> {
     structure: Structure,
     /// For each robot, its number in the team.
     pub members: Vec<usize>,
+    /// Those of them that can move. Computed on demand.
+    mobile: OnceLock<Arc<BTreeSet<usize>>>,
     /// By member.
     pub delays: &'a BTreeMap<usize, Delay>,
     /// The last plan's steps, from whose routes the router starts.
@@ -209,6 +211,7 @@ impl<'a> Analysis<'a> {
             robots: RobotId::each(&world.robots).map(|(at, robot)| (robot.name.clone(), at)).collect(),
             places: map.all_places().flat_map(|place| map.objects(place)).cloned().collect(),
             owners: BTreeMap::new(),
+            mobile: OnceLock::new(),
             relevant: model.premises.clone(),
             omitted: Vec::new(),
             finds: super::searching::expected_finds(request, model, map),
@@ -309,6 +312,17 @@ impl<'a> Analysis<'a> {
     /// The robot that a member is, if it is available.
     pub fn robot_of(&self, member: usize) -> Option<RobotId> {
         self.robot(self.model.team.members.get(member).map(|member| &member.name)?)
+    }
+
+    /// The members that these robots are.
+    pub fn members_of(&self, robots: impl IntoIterator<Item = RobotId>) -> Arc<BTreeSet<usize>> {
+        Arc::new(robots.into_iter().map(|robot| self.members[robot]).collect())
+    }
+
+    /// The members among these robots that can move. The set for the whole team is made only once.
+    pub fn mobile_members(&self, robots: &Eligible) -> Arc<BTreeSet<usize>> {
+        let mobile = || self.members_of(robots.iter().copied().filter(|&robot| self.map.is_mobile(robot)));
+        if robots.len() == self.members.len() { self.mobile.get_or_init(mobile).clone() } else { mobile() }
     }
 
     pub fn name(&self, robot: RobotId) -> &Name {

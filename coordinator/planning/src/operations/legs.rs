@@ -7,6 +7,7 @@
 //! one job's part of the goal.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundAct;
@@ -119,12 +120,12 @@ impl Leg {
                 .all(|(atom, change)| *change == 0.0 || !analysis.is_own(atom, self.robot) || is_unread(atom))
     }
 
-    /// This leg as a job that any of these robots may take.
+    /// This leg as a job that any of these members may take.
     fn offer(
         &self,
         analysis: &Analysis<'_>,
         steps: &[(RobotId, Work)],
-        robots: &[RobotId],
+        members: Arc<BTreeSet<usize>>,
         lot: &Lot,
     ) -> Option<Offer> {
         let stages = self.steps.iter().map(|&at| stage(analysis, self.robot, &steps[at].1));
@@ -137,7 +138,7 @@ impl Leg {
         Some(Offer {
             after: self.after.clone(),
             partner: self.partner.map(|(leg, robot)| (leg, analysis.name(robot).clone())),
-            ..Offer::new(vec![stages], Some(robots.iter().map(|&it| analysis.members[it]).collect()), lot)
+            ..Offer::new(vec![stages], Some(members), lot)
         })
     }
 }
@@ -152,12 +153,13 @@ impl Analysis<'_> {
         mut carrier: Option<RobotId>,
     ) -> Option<Vec<Offer>> {
         let legs = legs(self, replayed)?;
-        let moving = Vec::from_iter(goal.eligible.iter().copied().filter(|&robot| self.map.is_mobile(robot)));
+        let moving = self.mobile_members(&goal.eligible);
         let offer = |leg: &Leg| {
-            let is_open = moving.contains(&leg.robot) && leg.is_open_to_all(self, &legs, replayed, &goal.lot);
-            let robots = if is_open { &moving[..] } else { &[leg.robot] };
+            let is_open = moving.contains(&self.members[leg.robot])
+                && leg.is_open_to_all(self, &legs, replayed, &goal.lot);
+            let members = if is_open { moving.clone() } else { self.members_of([leg.robot]) };
             let carrier = carrier.take_if(|carrier| *carrier == leg.robot).map(|robot| self.members[robot]);
-            Some(Offer { carrier, ..leg.offer(self, steps, robots, &goal.lot)? })
+            Some(Offer { carrier, ..leg.offer(self, steps, members, &goal.lot)? })
         };
         legs.iter().map(offer).collect()
     }
@@ -191,7 +193,7 @@ impl Analysis<'_> {
         let after = BTreeSet::from_iter(0..offers.len());
         for (robot, place) in BTreeMap::from_iter(self.ends(lot)) {
             let stages: Vec<Stage> = vec![stage_at(self, Errand::Stand, Some(place))];
-            let own = Offer::new(vec![stages], Some([self.members[robot]].into()), lot);
+            let own = Offer::new(vec![stages], Some(self.members_of([robot])), lot);
             offers.push(Offer { after: after.clone(), ..own });
         }
         Some(offers)

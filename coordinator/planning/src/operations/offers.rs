@@ -1,6 +1,7 @@
 //! Bids as jobs for the dispatcher: work steps with their places, which one robot sees through from beginning to end.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
@@ -49,8 +50,8 @@ pub struct Stage {
 pub struct Offer {
     /// Its alternative sequences of stages.
     pub recipes: Vec<Vec<Stage>>,
-    /// The members that may do it, if not all.
-    pub members: Option<BTreeSet<usize>>,
+    /// The members that may do it, if not all. Offers share a large set.
+    pub members: Option<Arc<BTreeSet<usize>>>,
     /// The member that holds its load already.
     pub carrier: Option<usize>,
     /// The objects that its goal names.
@@ -62,7 +63,7 @@ pub struct Offer {
 }
 
 impl Offer {
-    pub(super) fn new(recipes: Vec<Vec<Stage>>, members: Option<BTreeSet<usize>>, lot: &Lot) -> Offer {
+    pub(super) fn new(recipes: Vec<Vec<Stage>>, members: Option<Arc<BTreeSet<usize>>>, lot: &Lot) -> Offer {
         Offer {
             recipes,
             members,
@@ -127,7 +128,7 @@ impl Catalogue<'_> {
             goal.eligible.clone()
         };
         let is_restricted = is_personal || robots.len() < analysis.members.len();
-        let members = is_restricted.then(|| robots.iter().map(|&robot| analysis.members[robot]).collect());
+        let members = is_restricted.then(|| analysis.members_of(robots.iter().copied()));
         let carrier = carrier.map(|robot| analysis.members[robot]);
         (!recipes.is_empty()).then(|| Offer { carrier, ..Offer::new(recipes, members, &goal.lot) })
     }
@@ -188,7 +189,7 @@ impl Analysis<'_> {
             _ => places?,
         };
         robots.retain(|&robot| is_eligible(self.members[robot]));
-        let members = Some(robots.iter().map(|&robot| self.members[robot]).collect());
+        let members = Some(self.members_of(robots.iter().copied()));
         let recipes = Vec::from_iter(recipes.into_iter().take(MOST_CHOICES).map(|stage| vec![stage]));
         (!recipes.is_empty() && !robots.is_empty()).then(|| Offer::new(recipes, members, lot))
     }

@@ -182,10 +182,12 @@ impl Request {
         facts: impl Iterator<Item = GroundAtom>,
         own: &BTreeSet<Name>,
     ) -> BTreeSet<GroundAtom> {
-        let is_foreign = |object: &Name| !own.contains(object) && self.team.member(object).is_none();
-        let foreign =
-            facts.filter(|fact| fact.args.iter().all(is_foreign) && self.state.facts.contains(fact));
-        self.goal_facts.among(&foreign.collect())
+        let foreign = facts
+            .filter(|fact| !fact.args.iter().any(|it| own.contains(it)) && self.state.facts.contains(fact));
+        let mut asked = self.goal_facts.among(&foreign.collect());
+        // This comes last, since it searches the whole team.
+        asked.retain(|fact| !self.team.mentions_other(fact, None));
+        asked
     }
 
     /// Whether the plan is wanted quickly rather than well, since more work will soon replace it.

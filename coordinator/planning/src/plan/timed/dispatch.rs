@@ -167,7 +167,7 @@ fn place<'a>(
                         task.channels.choose(start, |channel| latest.get(&channel).map(|&(_, free)| free))
                     })
                 }
-                false => act.args.first().and_then(|name| task.team.member(name)),
+                false => act.args.first().and_then(|name| task.member(name)),
             };
             let member = member.ok_or_else(|| ScheduleError::NoActor(act.clone()))?;
             let end = start + Time::from_units(duration.unwrap_or(task.instant()));

@@ -53,6 +53,7 @@ pub struct TimedTask<'a> {
     pub channels: Channels,
     /// The steps of earlier plans that count as done in `start`.
     pub running: Vec<Running>,
+    members: BTreeMap<&'a Name, usize>,
 }
 
 impl<'a> TimedTask<'a> {
@@ -63,7 +64,8 @@ impl<'a> TimedTask<'a> {
         values.extend(start.values.clone());
         let start = WorldState { facts: start.facts.clone(), values };
         let (temporal, channels) = (!timing.is_empty(), Channels::of(team));
-        Ok(TimedTask { team, timed, temporal, start, now, channels, running: Vec::new() })
+        let members = team.members.iter().enumerate().map(|(at, member)| (&member.name, at)).collect();
+        Ok(TimedTask { team, timed, temporal, start, now, channels, running: Vec::new(), members })
     }
 
     /// The task at the state and time from which the request wants a plan.
@@ -76,9 +78,14 @@ impl<'a> TimedTask<'a> {
         Ok(TimedTask { channels: request.channels.clone(), running: running.collect(), ..timed })
     }
 
+    /// [`Team::member`] without a search of the team.
+    pub fn member(&self, name: &Name) -> Option<usize> {
+        self.members.get(name).copied()
+    }
+
     /// The robots that an action occupies.
     pub fn actors(&self, act: &GroundAct) -> Vec<Name> {
-        self.team.participants(act).iter().filter(|arg| self.team.member(arg).is_some()).cloned().collect()
+        self.team.participants(act).iter().filter(|arg| self.member(arg).is_some()).cloned().collect()
     }
 
     /// How long an instantaneous action takes.
