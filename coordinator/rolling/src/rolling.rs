@@ -288,7 +288,11 @@ impl RollingPlan {
             return false;
         };
         let robots = job.offer.members.as_ref().map(|members| {
-            members.iter().filter(|&&it| Some(it) != job.waiter()).filter_map(|&it| site.robot(it)).collect()
+            let mut robots = self.site.robots_among(members);
+            if let Some(waiter) = job.waiter().and_then(|member| self.site.robot(member)) {
+                Arc::make_mut(&mut robots).remove(&waiter);
+            }
+            robots
         });
         let urgency = self.urgencies.get(&job.mission).copied().unwrap_or_default();
         self.dispatcher.insert(id, dispatch::Job { recipes, robots, urgency }, begun);

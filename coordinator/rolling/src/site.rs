@@ -32,6 +32,8 @@ pub(super) struct Site {
     robots: BTreeMap<usize, RobotId>,
     /// By graph of the map.
     restrictions: Vec<Restrictions>,
+    /// The last set of members that was translated, with its robots.
+    last_set: (Arc<BTreeSet<usize>>, Arc<BTreeSet<RobotId>>),
 }
 
 fn start_level(graph: &Graph) -> f64 {
@@ -63,6 +65,7 @@ impl Site {
             start_levels: map.graphs.iter().map(start_level).collect(),
             robots: robots.collect(),
             restrictions: Restrictions::of(&map.graphs),
+            last_set: Default::default(),
             survey,
         }
     }
@@ -73,6 +76,15 @@ impl Site {
 
     pub fn robot(&self, member: usize) -> Option<RobotId> {
         self.robots.get(&member).copied()
+    }
+
+    /// The robots among some members. The jobs of one enquiry share their set, which may be a large part of the team.
+    pub fn robots_among(&mut self, members: &Arc<BTreeSet<usize>>) -> Arc<BTreeSet<RobotId>> {
+        if self.last_set.0 != *members {
+            let robots = members.iter().filter_map(|&member| self.robot(member)).collect();
+            self.last_set = (members.clone(), Arc::new(robots));
+        }
+        self.last_set.1.clone()
     }
 
     pub fn robot_ids(&self) -> impl Iterator<Item = RobotId> + use<> {

@@ -1,6 +1,7 @@
 //! Jobs, and the visits that robots make for them.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use crate::ids::{JobId, Place, RobotId};
 use crate::roadmap::Time;
@@ -32,8 +33,8 @@ pub struct Urgency {
 pub struct Job {
     /// The alternative sequences of stops that do it.
     pub recipes: Vec<Vec<Stop>>,
-    /// The robots that may do it, if not all.
-    pub robots: Option<BTreeSet<RobotId>>,
+    /// The robots that may do it, if not all. Jobs share a large set.
+    pub robots: Option<Arc<BTreeSet<RobotId>>>,
     /// How soon it is wanted.
     pub urgency: Urgency,
 }
