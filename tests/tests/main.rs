@@ -8,3 +8,4 @@ mod protocol;
 mod recovery;
 mod sweep;
 mod true_world;
+mod work;

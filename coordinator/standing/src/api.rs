@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 pub use super::alarm::{Alarm, AlarmCause};
 use super::metrics::Metrics;
+use super::overload::Overload;
 pub use super::stay::Stay;
 use lamma_planning::mission::result::{OutcomeKind, Reading, TidyResult};
 
@@ -460,6 +461,9 @@ pub struct Answer {
     /// For `status`: what needs a person now, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub alarms: Vec<Alarm>,
+    /// For `status`: set while the coordinator cannot keep up with the team.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overload: Option<Overload>,
 }
 
 /// A change of a mission's state or of the team's, a step that is overdue, or an alarm.

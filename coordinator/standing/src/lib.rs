@@ -33,6 +33,7 @@ mod lifecycle;
 mod metrics;
 mod missions;
 mod outbox;
+mod overload;
 mod pacing;
 mod planning;
 mod progress;
@@ -46,7 +47,7 @@ mod vocabulary;
 
 use lamma_machine::machine::service::{Activity, Service};
 use lamma_machine::machine::work::{Done, WorkDone};
-use lamma_machine::machine::{Coordinator, map_job};
+use lamma_machine::machine::{Coordinator, map_job, tally};
 use lamma_protocol::internal::{ApiObject, Entry, Input, Output, released_methods};
 use lamma_protocol::{JobId, Machine, Tick};
 
@@ -73,6 +74,7 @@ pub use metrics::{Metrics, Shares, Times};
 pub use missions::{MAX_FINISHED, MAX_OPEN};
 use missions::{Mission, Missions};
 use outbox::Outbox;
+pub use overload::Overload;
 use pacing::Turns;
 use planning::{Planning, Rounds};
 
@@ -84,15 +86,16 @@ pub mod internal {
 
     use lamma_protocol::AgentId;
 
-    use super::Standing;
     pub use super::chores::{IDLE_ROBOT, IdleRule};
     pub use super::jobs::{is_long_plan, is_rule_reading};
     pub use super::journal::{open_missions, standstill_record};
     pub use super::lifecycle::goals::SPOKEN_UNIT;
     pub use super::reference::OpenMissions;
+    use super::{Answer, Overload, Standing};
     pub use lamma_machine::language::reference::ReadTurn;
     pub use lamma_machine::language::rule::{NoRule, RuleMeaning, RuleReading};
     pub use lamma_machine::language::turn::{TurnMeaning, TurnReader, TurnReading, Words};
+    pub use lamma_machine::machine::tally;
     pub use lamma_machine::machine::work::{run_rule_reading, run_turn_reading, run_without_model};
     use lamma_planning::team::Team;
 
@@ -131,6 +134,22 @@ pub mod internal {
     /// The team with its present objects; `None` until the arbiter has said which exist.
     pub fn team(standing: &Standing) -> Option<&Arc<Team>> {
         standing.cx.objects.map(|_| standing.cx.core.team())
+    }
+
+    /// The answer to `status` without an id.
+    pub fn status(standing: &Standing) -> Answer {
+        let Standing { cx, missions, clients, dispatching, .. } = standing;
+        clients.status(cx, missions, dispatching, None).unwrap_or_default()
+    }
+
+    /// Set while the dispatcher has long been behind with its work.
+    pub fn overload(standing: &Standing) -> Option<Overload> {
+        standing.dispatching.overload(&standing.cx.core)
+    }
+
+    /// A number that changes whenever [`robots`] may have.
+    pub fn roster_revision(standing: &Standing) -> u64 {
+        standing.cx.core.roster_revision()
     }
 
     /// The members of [`team`] that have not been removed.
@@ -201,6 +220,33 @@ impl Standing {
     /// The open missions and the last [`MAX_FINISHED`] finished ones.
     pub fn missions(&self) -> impl Iterator<Item = &MissionStatus> {
         self.missions.all()
+    }
+
+    fn take_input(&mut self, now: Tick, input: Input<'_, StandingDone>) {
+        let Standing { cx, missions, .. } = self;
+        let now = now.after_us(self.clock_lag_us);
+        cx.core.set_now(now);
+        missions.set_now(now);
+        match input {
+            Input::Message(topic, packet) => cx.core.input(Input::Message(topic, packet)),
+            Input::Frame(frame) => cx.core.input(Input::Frame(frame)),
+            Input::PeerHint(agent) => cx.core.input(Input::PeerHint(agent)),
+            Input::Timeout => {
+                cx.core.input(Input::Timeout);
+                endings::enforce_time_limits(&cx.core, &cx.progress, missions)
+                    .carry_out(&mut cx.core, &mut cx.epochs);
+            }
+            Input::Done(job, done) => self.receive(job, done),
+        }
+        self.clients.follow_arbiter(&mut self.cx, &mut self.missions, &mut self.outbox, &self.dispatching);
+        let size = self.cx.core.team().members.len() + self.missions.count();
+        let is_due = self.turns.admits(self.cx.now(), size, self.clients.awaits_arbiter());
+        if is_due {
+            self.take_turn();
+        } else {
+            self.follow_grants();
+        }
+        self.publish(is_due);
     }
 
     /// Hands what a worker or a client has sent to the part that waits for it.
@@ -377,30 +423,7 @@ impl Machine for Standing {
     released_methods!();
 
     fn handle_typed(&mut self, now: Tick, input: Input<'_, StandingDone>) {
-        let Standing { cx, missions, .. } = self;
-        let now = now.after_us(self.clock_lag_us);
-        cx.core.set_now(now);
-        missions.set_now(now);
-        match input {
-            Input::Message(topic, packet) => cx.core.input(Input::Message(topic, packet)),
-            Input::Frame(frame) => cx.core.input(Input::Frame(frame)),
-            Input::PeerHint(agent) => cx.core.input(Input::PeerHint(agent)),
-            Input::Timeout => {
-                cx.core.input(Input::Timeout);
-                endings::enforce_time_limits(&cx.core, &cx.progress, missions)
-                    .carry_out(&mut cx.core, &mut cx.epochs);
-            }
-            Input::Done(job, done) => self.receive(job, done),
-        }
-        self.clients.follow_arbiter(&mut self.cx, &mut self.missions, &mut self.outbox, &self.dispatching);
-        let size = self.cx.core.team().members.len() + self.missions.count();
-        let is_due = self.turns.admits(self.cx.now(), size, self.clients.awaits_arbiter());
-        if is_due {
-            self.take_turn();
-        } else {
-            self.follow_grants();
-        }
-        self.publish(is_due);
+        tally::counted(|| self.take_input(now, input));
     }
 
     fn poll_typed(&mut self) -> Option<Output<StandingJob>> {
@@ -411,7 +434,7 @@ impl Machine for Standing {
     fn poll_timeout(&self) -> Option<Tick> {
         let of_turn = [self.cx.epochs.due_at(), self.dispatching.dispatches_at(&self.cx.core)];
         let of_turn = of_turn.into_iter().flatten().min().map(|at| self.turns.pacing.not_before(at));
-        let all = [self.cx.core.next_timeout(), self.turns.pacing.owed_at(), of_turn];
+        let all = [tally::counted(|| self.cx.core.next_timeout()), self.turns.pacing.owed_at(), of_turn];
         all.into_iter().flatten().min().map(|at| Tick(at.0.saturating_sub(self.clock_lag_us)))
     }
 }

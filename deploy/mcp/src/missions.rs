@@ -140,6 +140,9 @@ robot
         overview["alarms"] =
             json!(first(status.alarms.iter().map(|it| json!(beginning(&it.reason))).collect(), LISTED));
     }
+    if let Some(overload) = &status.overload {
+        overview["overload"] = json!(overload.reason);
+    }
     overview
 }
 

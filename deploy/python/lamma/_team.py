@@ -148,6 +148,15 @@ class Alarm:
 
 
 @dataclass(frozen=True)
+class Overload:
+    """The coordinator is `delay_ms` behind. With `age_ms`, all but the missions' states and reasons is that old."""
+
+    delay_ms: int
+    reason: str
+    age_ms: int | None = None
+
+
+@dataclass(frozen=True)
 class Status:
     """The open and recently finished missions, and the robots."""
 
@@ -158,6 +167,7 @@ class Status:
     metrics: Metrics | None = None
     rounds: str | None = None
     alarms: list[Alarm] = field(default_factory=list)
+    overload: Overload | None = None
 
 
 @dataclass(frozen=True)
@@ -405,6 +415,7 @@ class Team:
             _metrics(answer["metrics"]) if "metrics" in answer else None,
             answer.get("rounds"),
             [Alarm(**_known(alarm, Alarm)) for alarm in answer.get("alarms", [])],
+            Overload(**_known(answer["overload"], Overload)) if "overload" in answer else None,
         )
 
     def _ask(self, kind: str, **fields: object) -> Any:

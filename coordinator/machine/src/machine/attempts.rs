@@ -15,8 +15,8 @@ use lamma_protocol::internal::Stage;
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 
-use crate::machine::Coordinator;
 use crate::machine::phase::Phase;
+use crate::machine::{Coordinator, tally};
 
 /// After this many failures in a row, plans avoid a ground action. A lower limit leads to a detour sooner, even if the
 /// fault would have passed.
@@ -30,7 +30,7 @@ const FAILURES_AT_A_RATE: u32 = 100;
 impl Coordinator {
     /// The attempts that are not in doubt: those that run, and those that are granted ahead.
     pub(crate) fn running_attempts(&self) -> impl Iterator<Item = &Attempt> {
-        self.fleet.view.status().attempts.iter().filter(|attempt| attempt.doubt.is_none())
+        self.fleet.view.status().attempts.iter().map(tally::visit).filter(|attempt| attempt.doubt.is_none())
     }
 
     /// The state from which this epoch's plan goes on: steps that were carried over from earlier epochs count as done.
@@ -186,11 +186,14 @@ impl Coordinator {
             named_objects(goal).contains(name)
                 || ground.is_ok_and(|it| it.literals().iter().any(|literal| literal.atom.args.contains(name)))
         };
-        self.fleet.view.status().readiness.iter().find_map(|(agent, readiness)| {
-            let why = readiness.unavailable.as_ref().filter(|_| !readiness.watches.is_empty())?;
-            let name = self.name_of(*agent);
-            is_named(&Name::new(&name)).then(|| format!("{name} has not confirmed the goal: {why}"))
-        })
+        let has_watches =
+            |agent| self.fleet.view.status().readiness.get(agent).is_some_and(|it| !it.watches.is_empty());
+        self.fleet.roster.unavailable.iter().filter(|(agent, _)| has_watches(*agent)).find_map(
+            |(agent, why)| {
+                let name = self.name_of(*agent);
+                is_named(&Name::new(&name)).then(|| format!("{name} has not confirmed the goal: {why}"))
+            },
+        )
     }
 
     /// A search that left out a failing action, or a robot that is in doubt or not available, proves nothing about the task.

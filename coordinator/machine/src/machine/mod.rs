@@ -31,6 +31,8 @@ mod running;
 pub mod service;
 pub(crate) mod state;
 mod stopwatch;
+#[doc(hidden)]
+pub mod tally;
 mod withheld;
 pub mod work;
 
@@ -113,6 +115,7 @@ pub struct Coordinator {
     hidden: Arc<Hidden>,
     arrivals: arrivals::Arrivals,
     care: conduct::Care,
+    objects: objects::Objects,
     fleet: Fleet,
     mission: MissionState,
     phase: Phase,
@@ -146,6 +149,7 @@ impl Coordinator {
             hidden: Arc::default(),
             arrivals: arrivals::Arrivals::default(),
             care: conduct::Care::default(),
+            objects: objects::Objects::default(),
             fleet: Fleet::new(members),
             mission: MissionState::new(config.understanding()),
             phase: Phase::Joining,

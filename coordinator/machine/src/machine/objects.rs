@@ -4,8 +4,8 @@
 //! or a declared object rebuilds the team; any other is applied in place. A *slot* is a member's index, which a later
 //! robot may reuse.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, OnceLock};
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Domain, Init, TypedName};
@@ -15,7 +15,18 @@ use lamma_protocol::AgentId;
 use lamma_protocol::internal::{Object, is_channel};
 
 use crate::fleet::Followed;
-use crate::machine::Coordinator;
+use crate::machine::{Coordinator, tally};
+
+/// What spares a pass over all objects.
+#[derive(Default)]
+pub(super) struct Objects {
+    /// Built when it is first needed.
+    by_name: OnceLock<BTreeMap<Name, TypedName>>,
+    /// The generation that the team has.
+    generation: u64,
+    /// How often the team has been rebuilt, which any change of its robots requires.
+    pub rebuilds: u64,
+}
 
 /// Changes among the added objects, such as the loads of a stream of orders.
 struct Edits {
@@ -26,11 +37,18 @@ struct Edits {
 }
 
 impl Coordinator {
+    pub(super) fn declaration_of(&self, name: &Name) -> Option<&TypedName> {
+        let all =
+            || self.config.team.objects.iter().map(|object| (object.name.clone(), object.clone())).collect();
+        self.objects.by_name.get_or_init(all).get(name)
+    }
+
     pub(super) fn follow_objects(&mut self) {
         let followed = match self.object_edits() {
             Some(edits) => self.edit_objects(edits),
             None => self.rebuild_team(),
         };
+        self.objects.generation = self.fleet.view.generation().unwrap_or(0);
         if let Err(error) = followed {
             self.fault(format!("the simulator's objects do not match the domain: {error}"));
         }
@@ -46,16 +64,24 @@ impl Coordinator {
         let is_same = |own: &TypedName, new: &Object| {
             own.name.as_str() == new.name && own.types.iter().map(Name::as_str).eq([new.object_type.as_str()])
         };
-        let mut after = changes.added.iter().peekable();
+        let known = team.objects.get(followed.first_added..)?;
+        // Each change is one generation. So if there are as many more objects as generations, none has been removed.
+        let has_only_grown = changes.added.len() as u64 + self.objects.generation
+            == known.len() as u64 + changes.generation
+            && known
+                .last()
+                .is_none_or(|last| changes.added.get(known.len() - 1).is_some_and(|new| is_same(last, new)));
+        let unchanged = if has_only_grown { known.len() } else { 0 };
+        let mut after = changes.added[unchanged..].iter().peekable();
         let mut removed = Vec::new();
-        for own in team.objects.get(followed.first_added..)? {
+        for own in known[unchanged..].iter().map(tally::visit) {
             if after.next_if(|new| is_same(own, new)).is_none() {
                 removed.push(own.name.clone());
             }
         }
         let added = Vec::from_iter(after.map(|object| TypedName::new(&object.name, &object.object_type)));
-        let is_member = |name: &Name| team.member(name).is_some();
-        if removed.iter().any(is_member) || added.iter().any(|object| is_member(&object.name)) {
+        let edited = BTreeSet::from_iter(removed.iter().chain(added.iter().map(|object| &object.name)));
+        if team.members.iter().any(|member| edited.contains(&member.name)) {
             return None;
         }
         Some(Edits { first_added: followed.first_added, removed, added })
@@ -67,7 +93,7 @@ impl Coordinator {
         self.edit_interpreters(&domain, &removed, &added)?;
         let removed = BTreeSet::from_iter(removed);
         let objects = &mut Arc::make_mut(&mut self.config.team).objects;
-        let earlier = objects.split_off(first_added);
+        let earlier = objects.split_off(if removed.is_empty() { objects.len() } else { first_added });
         objects.extend(earlier.into_iter().filter(|object| !removed.contains(&object.name)).chain(added));
         Ok(())
     }
@@ -111,6 +137,7 @@ impl Coordinator {
         }
         self.change_interpreters(&team)?;
         self.fleet.followed = Some(followed);
+        self.objects.rebuilds += 1;
 
         let places =
             (0..).map(AgentId).zip(&team.members).filter(|(agent, _)| !team.is_channel(agent.index()));
@@ -143,6 +170,10 @@ impl Coordinator {
         added: &[TypedName],
     ) -> Result<(), InterpretError> {
         self.interpreter.change_objects(domain, removed, added)?;
+        if let Some(by_name) = self.objects.by_name.get_mut() {
+            removed.iter().for_each(|name| drop(by_name.remove(name)));
+            by_name.extend(added.iter().map(|object| (object.name.clone(), object.clone())));
+        }
         match self.timed.get_mut() {
             Some(Some(timed)) => timed.change_objects(domain, removed, added),
             _ => Ok(()),

@@ -68,9 +68,10 @@ impl IdleRobots {
         cx.robots
             .ranges
             .follow_limits(cx.robots.chargers.dead(), cx.core.rules().map(|rule| rule.id.clone()).collect());
+        let in_step = cx.core.members_in_step();
         for agent in cx.core.agents().into_iter().filter(|_| has_batteries) {
             // A robot with work has no step while it waits for its turn in traffic.
-            if cx.core.has_attempt(agent)
+            if in_step.contains(&agent)
                 || cx.progress.has_work(missions, agent)
                 || cx.progress.steps_ahead(missions, agent).next().is_some()
             {
@@ -87,10 +88,11 @@ fn apply_idle_rule(cx: &Context, missions: &mut Missions, state: &WorldState) ->
     let mut commands = Commands::default();
     let Some(rule) = cx.settings.idle.clone() else { return commands };
     let available = cx.core.roster().available();
+    let in_step = cx.core.members_in_step();
     let between_turns = robots_between_turns(&cx.progress, missions);
     for agent in cx.core.agents() {
         let chore = Chore::Idle(agent);
-        if !available.contains(&agent.index())
+        if available.binary_search(&agent.index()).is_err()
             || cx.robots.leaving.contains(&agent)
             || cx.progress.has_work(missions, agent)
         {
@@ -105,7 +107,7 @@ fn apply_idle_rule(cx: &Context, missions: &mut Missions, state: &WorldState) ->
         }
         let has_chore = [chore, Chore::SetDown(agent)].iter().any(|it| missions.get(it.key()).is_some());
         let name = cx.core.name_of(agent);
-        if has_chore || cx.core.has_attempt(agent) || between_turns.contains(&name) {
+        if has_chore || in_step.contains(&agent) || between_turns.contains(&name) {
             continue;
         }
         // The rule may not fit this kind of robot.
@@ -133,7 +135,7 @@ fn apply_idle_rule(cx: &Context, missions: &mut Missions, state: &WorldState) ->
 /// detour.
 fn robots_between_turns(progress: &Progress, missions: &Missions) -> BTreeSet<String> {
     let mut robots = BTreeSet::new();
-    for turn in missions.submitted() {
+    for turn in missions.unusual(|mission| mission.series.is_some()) {
         let Some(series) = turn.series.and_then(|key| missions.get(key)) else { continue };
         let mut own = series.status.robots.iter().chain(&turn.status.robots).peekable();
         if own.peek().is_some()

@@ -76,7 +76,7 @@ impl SetDowns {
                 continue;
             };
             let goal = all(facts.into_iter().map(|atom| condition_of(&Literal { atom, holds: true })));
-            for key in missions.keys(|mission| !mission.is_chore() && mission.names(&object)) {
+            for key in Vec::from_iter(missions.naming(&object).map(|mission| mission.key)) {
                 missions.edit(key, |mission| mission.has_set_down = true);
             }
             let robot = core.name_of(carrier);
@@ -94,7 +94,7 @@ fn halted_loads(
     vocabulary: &Vocabulary,
     missions: &mut Missions,
 ) -> BTreeMap<AgentId, Load> {
-    let halted = missions.submitted().filter(|mission| mission.phase().is_halted());
+    let halted = missions.unusual(|mission| mission.phase().is_halted());
     let mut objects = BTreeSet::from_iter(halted.flat_map(Mission::objects));
     if objects.is_empty() && missions.leftovers.abandoned_loads.is_empty() {
         return BTreeMap::new();
@@ -104,7 +104,7 @@ fn halted_loads(
     objects.extend(missions.leftovers.abandoned_loads.iter().cloned());
     let available = core.roster().available();
     loads.retain(|load| objects.contains(&load.object) && available.contains(&load.carrier.index()));
-    loads.retain(|load| !missions.submitted().any(|it| it.is_active() && it.names(&load.object)));
+    loads.retain(|load| !missions.naming(&load.object).any(Mission::is_active));
     loads.into_iter().rev().map(|load| (load.carrier, load)).collect()
 }
 

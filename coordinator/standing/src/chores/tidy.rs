@@ -10,7 +10,7 @@ use lamma_planning::mission::understand::MissionSpec;
 
 use crate::api::{Objective, Submission};
 use crate::lifecycle::tidying::settle;
-use crate::missions::{Chore, Mission, Missions, Setback};
+use crate::missions::{Chore, Missions, Setback};
 
 #[derive(Debug, Default)]
 pub(crate) struct Tidying {
@@ -39,7 +39,7 @@ impl Tidying {
         let has_changed = std::mem::replace(&mut self.generation, generation) != generation;
         self.setbacks.retain(|(literal, _)| owed.contains(literal) && !has_changed);
 
-        let is_busy = missions.submitted().any(Mission::is_active);
+        let is_busy = missions.active_count() > 0;
         if let Some(chore) = missions.get(Chore::Tidy.key()) {
             let is_owed = self.current.as_ref().is_some_and(|literal| owed.contains(literal));
             if !chore.is_running() && (is_busy || !is_owed) {

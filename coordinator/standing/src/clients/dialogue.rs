@@ -53,7 +53,7 @@ fn is_blocked(mission: &Mission) -> bool {
 pub(super) fn unfree_robots(core: &ServiceView, missions: &Missions) -> BTreeSet<Name> {
     let roster = core.roster();
     let away = roster.off_duty.iter().chain(&roster.halted).map(|agent| Name::new(core.name_of(*agent)));
-    let series = missions.submitted().filter(|mission| mission.is_series());
+    let series = missions.unusual(Mission::is_series);
     let bound = series.flat_map(Mission::subgoals).flat_map(|subgoal| &subgoal.meant_for);
     away.chain(bound.map(Name::new)).collect()
 }
@@ -328,7 +328,7 @@ impl Dialogue {
             return Err(Rejection::BadRequest(format!("{id} has no open question: it is {}", status.state)));
         }
         let chosen = self.chosen(key, &status, response)?;
-        check_room(missions.submitted().count() - usize::from(is_offered))?;
+        check_room(missions.count() - usize::from(is_offered))?;
         status.answers.push(words.to_owned());
         let key = self.reopen(missions, key, status);
         let commands = match chosen {

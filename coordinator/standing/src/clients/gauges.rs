@@ -18,10 +18,13 @@ pub(super) fn add_gauges(
     agents: &[AgentId],
     statuses: &mut [RobotStatus],
 ) {
-    let Some(state) = cx.core.world_state() else { return };
+    let Some(facts) = cx.core.view().facts() else { return };
+    // Only batteries need a copy of the whole state.
+    let has_batteries = !cx.vocabulary.structure.consumables.is_empty();
+    let state = has_batteries.then(|| cx.core.world_state()).flatten().unwrap_or_default();
     let (team, vocabulary) = (cx.core.team(), &cx.vocabulary);
     let members = BTreeMap::from_iter(team.members.iter().map(|member| &member.name).zip(0_usize..));
-    let positions = vocabulary.roles.facts(&state.facts, |role| *role == Role::Position);
+    let positions = vocabulary.roles.facts(facts, |role| *role == Role::Position);
     let mut places: BTreeMap<usize, Vec<&str>> = BTreeMap::new();
     for position in
         positions.filter_map(|fact| vocabulary.roles.position(fact, |name| members.contains_key(name)))

@@ -29,6 +29,8 @@ use super::api::{Request, Ticket};
 pub(super) struct Clients {
     /// Requests that wait for the arbiter's objects, for the removal of a robot, or for an earlier rule.
     deferred: Vec<(Ticket, Request)>,
+    /// The revision of the roster whose removed robots have been forgotten.
+    roster: Option<u64>,
     pauses: Pauses,
     interventions: Interventions,
     rules: RuleDesk,

@@ -37,10 +37,12 @@ pub(super) fn forget_removed_robots(
 pub(super) fn ground_goals_again(cx: &Context, missions: &mut Missions, is_first_look: bool) -> Commands {
     let mut commands = Commands::default();
     // An object that a mission names is not removed, unless the world's files were edited while the team was down.
-    let may_differ = |it: &Mission| {
-        is_first_look || it.is_chore() || it.subgoals().any(|subgoal| subgoal.goal.has_quantifier())
+    let is_quantified = |it: &Mission| it.subgoals().any(|subgoal| subgoal.goal.has_quantifier());
+    let may_differ = match is_first_look {
+        true => Vec::from_iter(missions.open()),
+        false => missions.unusual(is_quantified).chain(missions.chores()).collect(),
     };
-    for key in missions.keys(|mission| !mission.is_withdrawing() && may_differ(mission)) {
+    for key in Vec::from_iter(may_differ.iter().filter(|it| !it.is_withdrawing()).map(|it| it.key)) {
         if let Err(why) = note_subjects(&cx.core, &cx.vocabulary, missions, key) {
             commands.append(withdraw(&cx.core, &cx.progress, missions, key, Some(why)));
         }
@@ -70,11 +72,11 @@ pub(super) fn may_remove(cx: &Context, missions: &Missions, text: &str) -> Resul
     let name = Name::new(text);
     let team = cx.core.team();
     let refuse = |why: String| Err(Rejection::BadRequest(format!("{text} cannot be removed: {why}")));
-    if !team.objects.iter().chain(&team.domain.constants).any(|object| object.name == name) {
+    if !cx.core.interpreter().has_object(&name) {
         let hint = hint(text, team.objects.iter().map(|object| &object.name));
         return Err(Rejection::NotFound(format!("the world has no object {text:?}{hint}")));
     }
-    if let Some(mission) = missions.submitted().find(|mission| mission.names(&name)) {
+    if let Some(mission) = missions.naming(&name).next() {
         return refuse(format!(
             "mission {} refers to it; wait for that mission to end, or cancel it",
             mission.id()

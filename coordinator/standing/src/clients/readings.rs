@@ -56,7 +56,7 @@ impl Readings {
         if free == 0 || !cx.core.view().is_readable() {
             return;
         }
-        let mut due = Vec::from_iter(missions.submitted().filter(|mission| self.is_due(mission)));
+        let mut due = Vec::from_iter(missions.unusual(|mission| self.is_due(mission)));
         if due.is_empty() {
             return;
         }
@@ -111,7 +111,7 @@ impl Readings {
 /// Gives each unread instruction a `Preview` of the names and rules in its words, so that unrelated PDDL goals need not
 /// wait for the model.
 fn preview_new_instructions(missions: &mut Missions, dialogue: &Dialogue) {
-    for key in missions.keys(|mission| is_unread(mission) && mission.preview.is_none()) {
+    for key in missions.unusual_keys(|mission| is_unread(mission) && mission.preview.is_none()) {
         let sets_rule = dialogue.awaits_rule(key);
         missions.note(key, |mission| {
             mission.preview =

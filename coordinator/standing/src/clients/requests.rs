@@ -166,7 +166,7 @@ impl Clients {
         }
     }
 
-    fn status(
+    pub fn status(
         &self,
         cx: &Context,
         missions: &Missions,
@@ -182,8 +182,16 @@ impl Clients {
         add_gauges(cx, dispatching.plan(), &agents, &mut robots);
         let metrics = id.is_none().then(|| self.meter.metrics(&cx.core, missions));
         let rounds = dispatching.why_rounds(&cx.core, missions).filter(|_| id.is_none());
-        let alarms = cx.robots.alarms.clone();
-        Ok(Answer { missions: listed, robots, metrics, rounds, alarms, ..list_rules(&cx.core, missions) })
+        let (alarms, overload) = (cx.robots.alarms.clone(), dispatching.overload(&cx.core));
+        Ok(Answer {
+            missions: listed,
+            robots,
+            metrics,
+            rounds,
+            alarms,
+            overload,
+            ..list_rules(&cx.core, missions)
+        })
     }
 
     /// The language model has read an instruction.
@@ -232,7 +240,12 @@ impl Clients {
     ) {
         let before = std::mem::replace(&mut cx.objects, cx.core.view().generation());
         if before != cx.objects {
-            let mut commands = forget_removed_robots(&cx.core, &mut cx.robots, missions);
+            let has_other_robots =
+                self.roster.replace(cx.core.roster_revision()) != Some(cx.core.roster_revision());
+            let mut commands = match has_other_robots {
+                true => forget_removed_robots(&cx.core, &mut cx.robots, missions),
+                false => Commands::default(),
+            };
             commands.append(ground_goals_again(cx, missions, before.is_none()));
             commands.carry_out(&mut cx.core, &mut cx.epochs);
         }

@@ -1,11 +1,14 @@
 //! A standing team's robots as `status` shows them, and how they go on and off duty for `join` and `leave`.
 
+use std::collections::BTreeMap;
+
 use lamma_machine::machine::service::{Service, ServiceView};
 use lamma_pddl::ast::{Comparison, Condition, NumericExpr};
 use lamma_pddl::{Name, suggest};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::Hold;
+use lamma_protocol::status::Attempt;
 use lamma_rolling::Outage;
 
 use crate::api::{HoldState, Rejection, RobotState, RobotStatus};
@@ -13,7 +16,7 @@ use crate::context::Context;
 use crate::missions::{Chore, Mission, Missions, Phase, Reason};
 use crate::progress::Progress;
 use crate::robots::Robots;
-use crate::vocabulary::{Load, Vocabulary};
+use crate::vocabulary::Vocabulary;
 
 /// The robots, and those channels of the equipment that need an operator.
 pub(super) fn listed_agents(core: &ServiceView) -> Vec<AgentId> {
@@ -31,8 +34,23 @@ pub(super) fn listed_agents(core: &ServiceView) -> Vec<AgentId> {
 
 pub(super) fn robot_statuses(cx: &Context, missions: &Missions, agents: &[AgentId]) -> Vec<RobotStatus> {
     let loads = cx.loads(cx.core.view().last_known_facts());
+    let mut parts = BTreeMap::from_iter(agents.iter().map(|agent| (*agent, Parts::default())));
+    for load in &loads {
+        parts.entry(load.carrier).and_modify(|own| own.load.push(&load.object));
+    }
+    for attempt in cx.core.view().status().attempts.iter().rev() {
+        parts.entry(attempt.agent).and_modify(|own| own.attempt = Some(attempt));
+    }
     let held_up = held_up_missions(missions);
-    agents.iter().map(|agent| robot_status(cx, missions, *agent, &loads, &held_up)).collect()
+    agents.iter().map(|agent| robot_status(cx, missions, *agent, &parts[agent], &held_up)).collect()
+}
+
+/// A robot's part of the world state.
+#[derive(Default)]
+struct Parts<'a> {
+    /// The first that is open.
+    attempt: Option<&'a Attempt>,
+    load: Vec<&'a Name>,
 }
 
 fn chore_of(missions: &Missions, agent: AgentId) -> Option<String> {
@@ -93,16 +111,16 @@ fn robot_status(
     cx: &Context,
     missions: &Missions,
     agent: AgentId,
-    loads: &[Load],
+    Parts { attempt, load }: &Parts<'_>,
     held_up: &[&Mission],
 ) -> RobotStatus {
     let (roster, view, robots) = (cx.core.roster(), cx.core.view(), &cx.robots);
-    let attempt = view.status().attempts.iter().find(|attempt| attempt.agent == agent);
+
     let step =
         attempt.map(|attempt| &attempt.act).or_else(|| cx.progress.steps_ahead(missions, agent).next());
     let lost = roster.lost_reason(agent);
     let name = cx.core.name_of(agent);
-    let load = Vec::from_iter(loads.iter().filter(|it| it.carrier == agent).map(|it| &it.object));
+
     let (state, reason) = if let Some(doubt) = attempt.and_then(|attempt| attempt.doubt.clone()) {
         (RobotState::InDoubt, Some(doubt))
     } else if let Some(why) = lost {
@@ -125,7 +143,7 @@ fn robot_status(
         (RobotState::Busy, chore_of(missions, agent))
     } else if let Some(why) = robots.ranges.why_stranded(agent) {
         (RobotState::Stranded, Some(why.into()))
-    } else if let Some(waiting) = waiting_state(&Name::new(&name), &load, held_up) {
+    } else if let Some(waiting) = waiting_state(&Name::new(&name), load, held_up) {
         waiting
     } else {
         let setback = missions
@@ -204,7 +222,7 @@ pub(super) fn release_leavers(
     let has_wanted_load = |agent: AgentId| {
         let Some(facts) = core.view().facts() else { return true };
         let mut own = vocabulary.loads(core, facts).into_iter().filter(|load| load.carrier == agent);
-        own.any(|load| missions.submitted().any(|mission| mission.competes() && mission.names(&load.object)))
+        own.any(|load| missions.naming(&load.object).any(Mission::competes))
     };
     let is_done = |agent: &AgentId| {
         !progress.has_work(missions, *agent) && !core.has_attempt(*agent) && !has_wanted_load(*agent)

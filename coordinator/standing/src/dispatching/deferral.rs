@@ -26,13 +26,13 @@ pub(super) fn has_company(missions: &Missions, key: Key) -> bool {
 pub(super) fn defer_early_missions(core: &ServiceView, missions: &mut Missions) {
     let now = core.logical_time();
     let due_later = |mission: &Mission| mission.not_before.filter(|due| *due > now);
-    for key in missions.keys(|it| it.phase().is_admissible() && due_later(it).is_some()) {
+    for key in missions.unusual_keys(|it| it.phase().is_admissible() && due_later(it).is_some()) {
         if let Some(due) = missions.get(key).and_then(due_later).filter(|_| has_company(missions, key)) {
             missions.note(key, |mission| mission.escalation.reserved.clear());
             missions.apply(key, Event::TooEarly(due));
         }
     }
-    for key in missions.keys(|mission| matches!(mission.phase(), Phase::Deferred(_))) {
+    for key in missions.unusual_keys(|mission| matches!(mission.phase(), Phase::Deferred(_))) {
         if missions.get(key).and_then(due_later).is_none() || !has_company(missions, key) {
             missions.apply(key, Event::Released);
         }
@@ -51,11 +51,11 @@ pub(super) fn holds_logical_clock(
         let is_next = |it: &Mission| it.escalation.approach.is_whole() && eligible.contains(&it.key);
         // A step that hangs may keep that plan waiting for good.
         return unavailable.stuck_steps().next().is_none()
-            && missions.submitted().any(|it| it.is_being_planned() || is_next(it));
+            && missions.has_unusual(|it| it.is_being_planned() || is_next(it));
     }
     // Simulated steps need not take any longer than a search.
     let is_due = |it: &Mission| it.is_being_planned() && it.not_before.is_some();
-    !core.view().status().has_executors && missions.submitted().any(is_due)
+    !core.view().status().has_executors && missions.has_unusual(is_due)
 }
 
 #[cfg(test)]

@@ -164,7 +164,7 @@ impl Dispatching {
         if !self.has_news {
             return true;
         }
-        let is_alone = missions.submitted().filter(|mission| mission.is_active()).count() == 1;
+        let is_alone = missions.active_count() == 1;
         if !is_alone && epochs.allows(core, Cause::Admission) && self.end_scheduled_plans(missions) {
             return !epochs.request(core, Cause::Admission);
         }
@@ -176,7 +176,8 @@ impl Dispatching {
 
     /// Hands the missions that have had the team to themselves to the dispatcher. Says whether steps have to be taken back.
     fn end_scheduled_plans(&self, missions: &mut Missions) -> bool {
-        let scheduled = missions.keys(|it| it.competes() && it.escalation.approach == Approach::Scheduled);
+        let scheduled =
+            missions.unusual_keys(|it| it.competes() && it.escalation.approach == Approach::Scheduled);
         for &key in &scheduled {
             missions.set_approach(key, Approach::Bids);
             missions.drop_plan(key);
@@ -222,8 +223,8 @@ impl Dispatching {
             needs_plan && it.prepared().is_none() && self.plan.is_some()
         });
         let has_got_company =
-            |it: &&Mission| !is_alone && matches!(it.phase(), Phase::Planning { is_alone: true });
-        let keys = unplanned.chain(missions.submitted().filter(has_got_company)).map(|mission| mission.key);
+            |it: &Mission| !is_alone && matches!(it.phase(), Phase::Planning { is_alone: true });
+        let keys = unplanned.chain(missions.unusual(has_got_company)).map(|mission| mission.key);
         for key in Vec::from_iter(keys) {
             request_plan(core, missions, key);
         }

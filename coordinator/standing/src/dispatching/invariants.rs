@@ -17,7 +17,7 @@ fn invariants_of(mission: &Mission) -> impl Iterator<Item = Formula> {
 
 /// The missions whose invariants are in force. One that waits behind another has to let that one pass.
 pub(super) fn guarding(missions: &Missions) -> impl Iterator<Item = &Mission> {
-    missions.submitted().filter(|mission| {
+    missions.unusual(|mission| {
         (mission.history.has_had_plan || mission.has_begun())
             && mission.competes()
             && invariants_of(mission).next().is_some()

@@ -24,7 +24,6 @@ use crate::commands::Commands;
 use crate::context::Context;
 use crate::epochs::Cause;
 use crate::lifecycle::loads::note_origins;
-use crate::missions::admission::rank;
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions, Phase};
 use crate::outbox::Outbox;
@@ -62,17 +61,25 @@ fn stages_of(missions: &[&Mission]) -> (MissionSpec, Vec<usize>) {
     (task, owners)
 }
 
-/// Whether a new mission is so urgent that it should not wait for the robots' committed steps.
-fn preempts(cx: &Context, missions: &Missions, plan: &RollingPlan, mission: &Mission) -> bool {
+/// The lowest rank among the missions that have committed steps, which is lowest for a chore. `None` if there are none, or a
+/// robot is idle, so that no new mission has to wait for them.
+fn lowest_rank_in_the_way(core: &ServiceView, missions: &Missions, plan: &RollingPlan) -> Option<i64> {
+    if plan.has_idle_robot(&core.roster().available()) {
+        return None;
+    }
+    let moving = plan.moving().into_iter().filter_map(|key| missions.get(key));
+    moving.map(|other| if other.is_chore() { i64::MIN } else { other.rank() }).min()
+}
+
+/// Whether a new mission is so urgent that it should not wait for committed steps of this rank.
+fn preempts(cx: &Context, mission: &Mission, rank: i64) -> bool {
     if mission.history.has_had_jobs || mission.is_chore() {
         return false;
     }
     let step_ms = cx.core.tempo().usual().map(|usual| usual.step_us / 1e3);
     let soon_ms = TIGHT_STEPS * step_ms.into_iter().chain(cx.time_unit_ms()).fold(0.0, f64::max);
     let is_tight = mission.due().is_some_and(|due| due.since_us(cx.now()) as f64 <= 1e3 * soon_ms);
-    let mut moving = plan.moving().into_iter().filter_map(|key| missions.get(key));
-    moving.any(|other| is_tight || other.is_chore() || rank(other) < rank(mission))
-        && !plan.has_idle_robot(&cx.core.roster().available())
+    is_tight || rank < mission.rank()
 }
 
 impl Dispatching {
@@ -92,12 +99,11 @@ impl Dispatching {
             return true;
         };
         if missions
-            .submitted()
-            .any(|it| is_planned_work(it) && matches!(it.phase(), Phase::Planned { wait: None, .. }))
+            .has_unusual(|it| is_planned_work(it) && matches!(it.phase(), Phase::Planned { wait: None, .. }))
         {
             return false;
         }
-        let order = |it: &Mission| (Reverse(rank(it)), it.due().unwrap_or(Tick(u64::MAX)));
+        let order = |it: &Mission| (Reverse(it.rank()), it.due().unwrap_or(Tick(u64::MAX)));
         for other in &plan.sequenced() - &plan.moving() {
             if missions.is(other, |it| !it.has_begun() && order(own) < order(it)) {
                 self.renew_bids(other);
@@ -125,7 +131,7 @@ impl Dispatching {
         let survey = self.current_survey(core);
         // On a new map, blocked missions may have become possible.
         let retries = survey.is_none();
-        let is_retried = |it: &&Mission| retries && is_stale_and_blocked(it) && it.bans().is_empty();
+        let is_retried = |it: &Mission| retries && is_stale_and_blocked(it) && it.bans().is_empty();
         let needs_jobs = |mission: &&Mission| match mission.escalation.approach {
             Approach::Bids => true,
             Approach::PlannedWork => mission.prepared().is_some(),
@@ -133,7 +139,7 @@ impl Dispatching {
         };
         let most = MOST_MISSIONS.max(core.team().members.len() / ROBOTS_PER_MISSION);
         let mut wanted = Vec::from_iter(self.without_jobs(missions).filter(needs_jobs).take(most));
-        wanted.extend(missions.submitted().filter(is_retried).take(MOST_MISSIONS));
+        wanted.extend(missions.unusual(is_retried).take(MOST_MISSIONS));
         if wanted.is_empty() && survey.is_some() {
             return;
         }
@@ -240,13 +246,27 @@ impl Dispatching {
         }
         // What has failed for want of a way or a robot may work in the world as it is now.
         let is_current = self.current_survey(&cx.core).is_some();
+        let is_untouched = |it: &Mission| {
+            it.escalation.approach.makes_jobs() && !it.objects().any(|it| changed.contains(&it))
+        };
+        let Some(plan) = &self.plan else { return commands };
+        // Both read the whole plan, and so are done once for all missions.
+        let in_the_way = lowest_rank_in_the_way(&cx.core, missions, plan);
+        let offered = keys.iter().zip(&jobs).filter_map(|(key, jobs)| jobs.as_ref().and(Some(*key)));
+        let placed =
+            offered.filter(|key| missions.is(*key, |it| is_untouched(it) && it.phase().is_admissible()));
+        let placed = Vec::from_iter(placed);
+        note_origins(&cx.core, missions, &placed, &plan.state().facts);
         for (key, jobs) in keys.into_iter().zip(jobs) {
-            let is_untouched = |it: &Mission| {
-                it.escalation.approach.makes_jobs() && !it.objects().any(|it| changed.contains(&it))
-            };
             match jobs {
                 _ if !missions.is(key, is_untouched) => {}
-                Some(jobs) => commands.append(self.place(cx, missions, key, jobs)),
+                Some(jobs) => {
+                    let preempts =
+                        in_the_way.is_some_and(|rank| missions.is(key, |it| preempts(cx, it, rank)));
+                    if self.place(cx, missions, key, jobs) && preempts {
+                        commands.request_epoch(Cause::Admission);
+                    }
+                }
                 None if is_current => self.escalate(cx, missions, key),
                 None => {}
             }
@@ -254,19 +274,19 @@ impl Dispatching {
         commands
     }
 
-    fn place(&mut self, cx: &Context, missions: &mut Missions, key: Key, jobs: Vec<Offer>) -> Commands {
-        let mut commands = Commands::default();
+    /// Says whether the mission has entered the plan.
+    fn place(&mut self, cx: &Context, missions: &mut Missions, key: Key, jobs: Vec<Offer>) -> bool {
         if missions.is(key, is_stale_and_blocked) {
             // It may have to wait for another mission about the same objects, so it is bid for again.
             missions.apply(key, Event::Released);
-            return commands;
+            return false;
         }
         let Some(mission) = missions.get(key).filter(|mission| mission.phase().is_admissible()) else {
-            return commands;
+            return false;
         };
-        let Some(mut plan) = self.plan.take() else { return commands };
+        let Some(mut plan) = self.plan.take() else { return false };
         let urgency = urgency(cx, mission, missions.count());
-        let preempts = preempts(cx, missions, &plan, mission);
+
         let bans = mission.bans().to_vec();
         self.note_placed(&cx.core, missions, key, &plan.state().facts);
         missions.note(key, |mission| mission.history.has_had_jobs = true);
@@ -277,10 +297,8 @@ impl Dispatching {
         self.plan = Some(plan);
         if !is_placed {
             self.bid_again(cx, missions, key);
-        } else if preempts {
-            commands.request_epoch(Cause::Admission);
         }
-        commands
+        is_placed
     }
 
     /// A mission enters the rolling plan, in which these facts hold so far.
@@ -293,7 +311,7 @@ impl Dispatching {
     ) {
         self.goal_record.has_news = true;
         self.reviewed_at = Tick(0);
-        note_origins(core, missions, key, facts);
+        note_origins(core, missions, &[key], facts);
         if missions.is(key, |mission| !mission.behind.is_empty()) {
             missions.edit(key, |mission| mission.behind.clear());
         }

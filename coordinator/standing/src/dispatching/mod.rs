@@ -21,6 +21,7 @@ mod situation;
 mod whole_plans;
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use lamma_machine::machine::service::{Activity, Service, ServiceView};
 use lamma_planner::GroundAct;
@@ -39,6 +40,7 @@ use super::missions::admission::independent;
 use super::missions::escalation::Approach;
 use super::missions::{Chore, Event, Key, Mission, Missions, Phase};
 use super::outbox::Outbox;
+use super::overload::Overload;
 use super::pacing::Pacing;
 use super::progress::Progress;
 use super::unavailable::{Closures, Unavailable};
@@ -65,6 +67,8 @@ const LARGE_INTERVAL_PER_STEP: f64 = 0.75;
 const INTERVAL_PER_ROBOT_US: u64 = 1_000;
 /// When the plan has run out of effort, it goes on after this pause, in which requests are answered.
 const BREAK_US: u64 = 1_000;
+/// The team is overloaded once every turn for so long has run out of effort.
+const OVERLOADED_AFTER: Duration = Duration::from_secs(10);
 
 #[derive(Default)]
 pub(super) struct Dispatching {
@@ -89,6 +93,8 @@ pub(super) struct Dispatching {
     pacing: Pacing,
     /// When the plan goes on with the work that one turn had no effort left for.
     resumes_at: Option<Tick>,
+    /// Since when every turn has left such work.
+    behind_since: Option<Tick>,
 }
 
 /// How far the plan has taken note of each source of changes. `None` has it look again.
@@ -149,10 +155,17 @@ impl Dispatching {
             return Some(why.into());
         }
         // A chore gets its round when no mission needs the team.
-        let is_idle = !missions.submitted().any(Mission::is_active);
-        let mut ready = missions.open().filter(|it| it.phase().is_admissible() && it.is_chore() == is_idle);
-        let mission = ready.find(|it| it.escalation.approach == Approach::Round)?;
+        let is_idle = missions.active_count() == 0;
+        let mut waiting = missions.unusual_with_chores(|it| it.escalation.approach == Approach::Round);
+        let mission = waiting.find(|it| it.phase().is_admissible() && it.is_chore() == is_idle)?;
         Some(format!("{} needs a plan for the whole team", mission.id()))
+    }
+
+    pub fn overload(&self, core: &ServiceView) -> Option<Overload> {
+        let since = self.behind_since.filter(|_| core.activity() == Activity::Dispatching)?;
+        let delay = Duration::from_micros(core.now().since_us(since));
+        (delay >= OVERLOADED_AFTER)
+            .then(|| Overload::new("the dispatcher has been behind with jobs and routes", delay))
     }
 
     /// When the input is looked at that has come during the interval, or the plan goes on.
@@ -175,6 +188,7 @@ impl Dispatching {
     pub fn begin(&mut self, cx: &mut Context, missions: &Missions, outbox: &mut Outbox) {
         cx.epochs.spend(&cx.core);
         cx.core.begin_dispatching();
+        self.behind_since = None;
         cx.progress.begin_dispatching(cx.core.epoch(), cx.core.team().members.len());
         self.seen.stuck = cx.unavailable.stuck_steps().cloned().collect();
         self.seen.missions = None;
@@ -395,6 +409,7 @@ impl Dispatching {
         self.set_situation(cx, missions);
         let (Some(plan), Some(semantics)) = (&mut self.plan, cx.core.semantics()) else { return Vec::new() };
         let committed = plan.advance(semantics, &self.enquiries.bidders(), horizon(&cx.core));
+        self.behind_since = plan.is_behind().then(|| self.behind_since.unwrap_or(cx.now()));
         if plan.is_behind() {
             self.seen.world = None;
             self.resumes_at = Some(cx.now().after_us(BREAK_US));

@@ -14,7 +14,6 @@ use lamma_rolling::{Outage, Outlook, Urgency};
 use super::{Dispatching, start};
 use crate::context::Context;
 use crate::lifecycle::verdicts::{await_chargers, block, obstruct, verdict};
-use crate::missions::admission::{is_starved, rank};
 use crate::missions::escalation::Approach;
 use crate::missions::{Event, Key, Mission, Missions, Phase, Reason};
 use crate::unavailable::Unavailable;
@@ -40,7 +39,7 @@ pub(super) fn urgency(cx: &Context, mission: &Mission, open: usize) -> Urgency {
     Urgency {
         priority: match mission {
             _ if mission.is_chore() => i64::MIN,
-            _ if is_starved(mission) => rank(mission),
+            _ if mission.is_starved() => mission.rank(),
             _ => mission.status.submission.priority.into(),
         },
         // Before the pace of steps is known, what is due goes first.
@@ -61,6 +60,7 @@ impl Dispatching {
             self.without_jobs(missions).any(|it| it.escalation.approach == Approach::PlannedWork);
         self.has_news |= lacks_jobs;
         let (Some(plan), Some(semantics)) = (&mut self.plan, cx.core.semantics()) else { return };
+        missions.count_passings();
         let open = missions.count();
         plan.set_urgencies(semantics, |key| Some(urgency(cx, missions.get(key)?, open)));
         let outlooks = plan.outlooks(semantics);
@@ -99,7 +99,7 @@ impl Dispatching {
                 }
                 // The map closes a way that has failed for one robot. One mission at a time has another robot try it.
                 (Outlook::CutOff(outage), _) if self.is_way_of_one(&outage) => {
-                    if missions.submitted().any(|other| other.key != key && is_going_round(other)) {
+                    if missions.has_unusual(|other| other.key != key && is_going_round(other)) {
                         wait(missions, key, Reason::Unavailable(cx.unavailable.describe(&[outage])));
                     } else if is_lasting(&cx.core, &cx.unavailable, &outage) {
                         self.seek_other_way(cx, missions, key);
@@ -199,7 +199,8 @@ fn is_going_round(mission: &Mission) -> bool {
 /// The robots' overdue steps, if every robot on duty has one.
 fn steps_that_hold_up_all(core: &ServiceView) -> Vec<Outage> {
     let available = core.roster().available();
-    let overdue = core.tempo().overdue(core.now()).filter(|it| available.contains(&it.agent.index()));
+    let overdue =
+        core.tempo().overdue(core.now()).filter(|it| available.binary_search(&it.agent.index()).is_ok());
     let steps = Vec::from_iter(overdue.map(|attempt| Outage::Hung(ground_act(&attempt.act))));
     if steps.len() == available.len() { steps } else { Vec::new() }
 }
@@ -229,7 +230,7 @@ fn displaced_by(
     let own = missions.get(key)?;
     let other = missions.get(first).filter(|other| !other.is_chore())?;
     let robot = core.name_of(AgentId(member as u16));
-    let is_more_urgent = rank(other) > rank(own) || other.due().is_some() && own.due().is_none();
+    let is_more_urgent = other.rank() > own.rank() || other.due().is_some() && own.due().is_none();
     (own.has_begun() && is_more_urgent).then(|| Reason::Displaced { mission: other.id().into(), robot })
 }
 

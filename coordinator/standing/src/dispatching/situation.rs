@@ -34,9 +34,12 @@ pub(super) fn horizon(core: &ServiceView) -> usize {
 }
 
 pub(super) fn situation(cx: &Context, missions: &Missions, plan: &RollingPlan) -> Situation {
-    let active = missions.submitted().filter(|mission| mission.is_active());
+    let reserving =
+        missions.unusual(|mission| mission.is_active() && !mission.escalation.reserved.is_empty());
     let is_awaited = |step: &FailingStep| {
-        missions.submitted().flat_map(culprits).any(|it| matches!(it, Outage::Charger(own) if own == step))
+        missions.has_unusual(|mission| {
+            culprits(mission).iter().any(|it| matches!(it, Outage::Charger(own) if own == step))
+        })
     };
     Situation {
         availability: availability(cx, missions, plan),
@@ -45,8 +48,8 @@ pub(super) fn situation(cx: &Context, missions: &Missions, plan: &RollingPlan) -
         unended: unended(&cx.core, &cx.unavailable),
         carried: carried(&cx.core, &cx.unavailable),
         long_step: Sources::long_step(&cx.core),
-        staying: missions.keys(|it| it.stays() && !it.has_later_stage()).into_iter().collect(),
-        reserved: active.flat_map(|mission| &mission.escalation.reserved).cloned().collect(),
+        staying: missions.unusual_keys(|it| it.stays() && !it.has_later_stage()).into_iter().collect(),
+        reserved: reserving.flat_map(|mission| &mission.escalation.reserved).cloned().collect(),
     }
 }
 
@@ -100,8 +103,8 @@ fn availability(cx: &Context, missions: &Missions, plan: &RollingPlan) -> Vec<Av
         let duty = &mut all[attempt.agent.index()].duty;
         *duty = if *duty == Duty::Working { Duty::Stuck } else { Duty::Out };
     }
-    let is_restricted = |mission: &&Mission| !mission.bans().is_empty() || !mission.revoked.is_empty();
-    let restricted = Vec::from_iter(missions.submitted().filter(is_restricted));
+    let is_restricted = |mission: &Mission| !mission.bans().is_empty() || !mission.revoked.is_empty();
+    let restricted = Vec::from_iter(missions.unusual(is_restricted));
     let loads = if restricted.is_empty() { Vec::new() } else { cx.loads(&plan.state().facts) };
     for mission in restricted {
         let objects = BTreeSet::from_iter(mission.objects());

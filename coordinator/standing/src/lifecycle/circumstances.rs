@@ -70,7 +70,7 @@ impl Circumstances {
             it.phase().is_halted() || it.is_being_planned() || matches!(it.phase(), Phase::Checking(_))
         };
         let is_needed = !robots.chargers.is_empty()
-            || !vocabulary.structure.consumables.is_empty() && missions.submitted().any(lacks_plan);
+            || !vocabulary.structure.consumables.is_empty() && missions.has_unusual(lacks_plan);
         let state = is_needed.then(|| core.view().world_state(core.team())).flatten();
         let is_world_as_before = is_only_disturbed && state.is_some() && state == self.state;
         let states = self.state.as_ref().zip(state.as_ref()).filter(|_| is_only_disturbed);
@@ -86,7 +86,7 @@ impl Circumstances {
         if has_other_team {
             commands.request_epoch(Cause::Team);
             // Missions that were left to a planner because bids failed try bids again, now that the robots differ.
-            for key in missions.keys(|mission| mission.escalation.approach == Approach::PlannedWork) {
+            for key in missions.unusual_keys(|mission| mission.escalation.approach == Approach::PlannedWork) {
                 missions.set_approach(key, Approach::Bids);
                 missions.drop_plan(key);
             }
@@ -115,7 +115,13 @@ fn awaits_chargers(mission: &Mission) -> bool {
 fn tell_missions(core: &ServiceView, missions: &mut Missions, is_world_as_before: bool) -> Commands {
     let mut commands = Commands::default();
     let has_doubts = core.doubt(|_| true).is_some();
-    for key in missions.keys(|mission| !mission.is_withdrawing() && !mission.is_chore()) {
+    let is_told = |mission: &Mission| !mission.is_withdrawing() && !mission.is_chore();
+    let waits = |it: &Mission| it.phase().is_halted() || matches!(it.phase(), Phase::Unsettled { .. });
+    let keys = match has_doubts {
+        true => missions.keys(|mission| is_told(mission) && (waits(mission) || !mission.attempts.is_empty())),
+        false => missions.unusual_keys(|mission| is_told(mission) && waits(mission)),
+    };
+    for key in keys {
         let Some(mission) = missions.get(key) else { continue };
         let event = match has_doubts.then(|| core.doubt(|it| mission.attempts.contains(&it.id))).flatten() {
             Some(doubt) => {

@@ -40,9 +40,11 @@ pub(crate) fn complete_reached(
         return Some(());
     }
     let state = core.shared_state()?;
-    for key in keys {
-        let goal = missions.get(key)?.understanding.as_ref()?.final_goal();
-        if !core.holds_despite_open_steps(&state, &goal) {
+    let final_goal = |key: &Key| Some(missions.get(*key)?.understanding.as_ref()?.final_goal());
+    let goals = keys.iter().map(final_goal).collect::<Option<Vec<_>>>()?;
+    let reached = core.hold_despite_open_steps(&state, &goals);
+    for ((key, goal), is_reached) in keys.into_iter().zip(goals).zip(reached) {
+        if !is_reached {
             continue;
         }
         match core.unconfirmed(&goal) {
@@ -105,7 +107,7 @@ fn renew_again_after(missions: &mut Missions, done: Key) {
         let waits = matches!(it.status.state, State::Queued | State::Blocked);
         has_renewed && waits && !it.subjects.is_disjoint(&subjects)
     };
-    for key in missions.keys(is_too_early) {
+    for key in missions.unusual_keys(is_too_early) {
         missions.edit(key, |mission| mission.owes_renewal = true);
         // A round may admit it in this very turn, so it must not stay ready. One with a step in doubt renews afterwards.
         if !missions.is(key, |mission| matches!(mission.phase(), Phase::Unsettled { .. })) {
@@ -146,8 +148,8 @@ pub(crate) fn withdraw(
     reason: Option<Reason>,
 ) -> Commands {
     let mut commands = Commands::default();
-    let has_steps = core.activity() == Activity::Dispatching && progress.has_steps_for(key);
-    if missions.is(key, Mission::is_running) || has_steps {
+    let has_steps = || core.activity() == Activity::Dispatching && progress.has_steps_for(key);
+    if missions.is(key, Mission::is_running) || has_steps() {
         commands.request_epoch(Cause::Withdrawal);
     }
     missions.apply(key, Event::Withdrawn(reason));
@@ -157,7 +159,7 @@ pub(crate) fn withdraw(
 /// Withdraws an open mission, and with a series its open turn, which may be a series itself.
 pub(crate) fn cancel(cx: &Context, missions: &mut Missions, id: &str) -> Commands {
     let mut commands = Commands::default();
-    let mut next = missions.submitted().find(|mission| mission.id() == id).map(|mission| mission.key);
+    let mut next = missions.with_id(id).map(|mission| mission.key);
     while let Some(mission) = next.and_then(|key| missions.get(key)) {
         next = open_turn(missions, mission);
         if !mission.is_withdrawing() {
@@ -173,7 +175,7 @@ pub(crate) fn wind_up(cx: &Context, missions: &mut Missions, mut commands: Comma
     let activity = cx.core.activity();
     let awaits_epoch =
         activity == Activity::Granting || activity.has_plan() && commands.requests_epoch(Cause::Withdrawal);
-    for key in missions.keys(Mission::is_withdrawing) {
+    for key in missions.unusual_keys(Mission::is_withdrawing) {
         let Some(mission) = missions.get(key) else { continue };
         // After a restart it is not known which steps were dispatched.
         let has_steps = || {
@@ -216,7 +218,9 @@ pub(crate) fn enforce_time_limits(
 ) -> Commands {
     let mut commands = Commands::default();
     let now = core.now();
-    for key in missions.keys(|mission| mission.is_out_of_time(now) && !mission.is_withdrawing()) {
+    let mut late = missions.out_of_time(now);
+    late.retain(|key| !missions.is(*key, Mission::is_withdrawing));
+    for key in late {
         commands.append(withdraw(core, progress, missions, key, Some(Reason::TimeLimit)));
     }
     // A client that waits for a blocked mission is answered once the lost robots have had their time to return.
@@ -230,7 +234,7 @@ pub(crate) fn enforce_time_limits(
     // An executor that cannot be started will settle no doubt.
     let is_broken = |agent: &AgentId| roster.report(*agent).is_some_and(|report| report.broken.is_some());
     if roster.in_doubt.iter().all(is_broken) {
-        for key in missions.keys(has_waited) {
+        for key in missions.unusual_keys(has_waited) {
             missions.apply(key, Event::WaitedOut);
         }
     }

@@ -77,7 +77,7 @@ pub(crate) fn check_condition(
     };
     // The other objects of a large world are needed only for the advice in a message.
     let named = named_objects(condition);
-    let mut report = check(team.objects.iter().filter(|it| named.contains(&it.name)).cloned().collect());
+    let mut report = check(named.iter().filter_map(|name| core.declaration_of(name)).cloned().collect());
     if report.errors().next().is_some() {
         report = check(team.objects.clone());
     }

@@ -4,9 +4,10 @@
 //! that restores them. The ended mission's goal facts about the load are *revoked*. A return that is impossible is
 //! *diverted* to any place but the revoked destination.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_machine::machine::service::ServiceView;
+use lamma_machine::machine::tally;
 use lamma_pddl::ast::{Atom, Condition, GroundAtom, Term, TypedName};
 use lamma_pddl::internal::{all, not};
 use lamma_pddl::{Name, parse_condition, parse_ground_atom};
@@ -26,30 +27,44 @@ use crate::vocabulary::Vocabulary;
 pub(crate) const NO_PLACE: &str = "the load cannot be returned or set down elsewhere (submit a mission for it, or report its \
      location with `lamma observe`)";
 
-/// Notes where the objects of a mission's goal are: for each argument of each goal fact, the present fact of that
+/// Notes where the objects of these missions' goals are: for each argument of each goal fact, the present fact of that
 /// predicate about it, if there is exactly one. This does not ask the table of roles, since "put it back" also undoes
 /// changes of objects that are no loads.
 pub(crate) fn note_origins(
     core: &ServiceView,
     missions: &mut Missions,
-    key: Key,
+    keys: &[Key],
     facts: &BTreeSet<GroundAtom>,
 ) {
-    let Some(mission) = missions.get(key).filter(|mission| mission.origins.is_none()) else { return };
-    let mut origins = BTreeSet::new();
-    for goal in ground_goals(core, mission).unwrap_or_default() {
-        for atom in goal.literals().into_iter().map(|literal| &literal.atom) {
-            let first = GroundAtom { predicate: atom.predicate.clone(), args: Vec::new() };
-            let kin = facts.range(first..).take_while(|fact| fact.predicate == atom.predicate);
-            for (at, object) in atom.args.iter().enumerate().filter(|_| atom.args.len() > 1) {
-                let mut own = kin.clone().filter(|fact| fact.args.get(at) == Some(object));
-                if let (Some(only), None) = (own.next(), own.next()) {
-                    origins.insert(only.to_string());
-                }
+    let new = keys.iter().filter_map(|key| missions.get(*key)).filter(|mission| mission.origins.is_none());
+    let wanted = Vec::from_iter(new.map(|mission| (mission.key, goal_arguments(core, mission))));
+    let mut found =
+        BTreeMap::from_iter(wanted.iter().flat_map(|(_, own)| own).map(|it| (it.clone(), Vec::new())));
+    // One pass over the facts of each predicate serves all missions.
+    for predicate in BTreeSet::from_iter(found.keys().map(|(predicate, ..)| predicate.clone())) {
+        let first = GroundAtom { predicate: predicate.clone(), args: Vec::new() };
+        for fact in facts.range(first..).take_while(|fact| fact.predicate == predicate).map(tally::visit) {
+            for (at, object) in fact.args.iter().enumerate() {
+                found.entry((predicate.clone(), at, object.clone())).and_modify(|own| own.push(fact));
             }
         }
     }
-    missions.edit(key, |mission| mission.origins = Some(origins.into_iter().collect()));
+    for (key, own) in wanted {
+        let single = own.iter().map(|argument| &found[argument]).filter(|facts| facts.len() == 1);
+        let origins = BTreeSet::from_iter(single.map(|facts| facts[0].to_string()));
+        missions.edit(key, |mission| mission.origins = Some(origins.into_iter().collect()));
+    }
+}
+
+/// The predicate, position and object of each argument of the goal facts that have several.
+fn goal_arguments(core: &ServiceView, mission: &Mission) -> Vec<(Name, usize, Name)> {
+    let goals = ground_goals(core, mission).unwrap_or_default();
+    let atoms = goals.iter().flat_map(|goal| goal.literals()).map(|literal| &literal.atom);
+    let mut arguments = Vec::new();
+    for GroundAtom { predicate, args } in atoms.filter(|atom| atom.args.len() > 1) {
+        arguments.extend(args.iter().enumerate().map(|(at, object)| (predicate.clone(), at, object.clone())));
+    }
+    arguments
 }
 
 /// Hands in a mission that takes the loads of an ended one back, unless another open mission is about them. A load whose
@@ -64,7 +79,7 @@ pub(crate) fn return_loads(
     let mut loads = vocabulary.loads(core, facts);
     loads.retain(|load| {
         ended.status.robots.contains(&core.name_of(load.carrier))
-            && !missions.submitted().any(|other| other.names(&load.object))
+            && missions.naming(&load.object).next().is_none()
     });
     let strays = stray_loads(core, vocabulary, missions, ended, facts);
     let is_of_load = |origin: &&String| {
@@ -126,7 +141,7 @@ fn stray_loads(
         BTreeSet::from_iter(wanted.into_iter().filter(|fact| facts.contains(fact)).filter_map(lying));
     let moved = origins.filter(|origin| !facts.contains(origin)).filter_map(|origin| lying(&origin));
     let strays = moved.filter(|load| !delivered.contains(load));
-    strays.filter(|load| !missions.submitted().any(|other| other.names(load))).collect()
+    strays.filter(|load| missions.naming(load).next().is_none()).collect()
 }
 
 /// Sends a load that cannot go back to any other place that takes it. Says whether the mission is such a return.
@@ -197,12 +212,12 @@ pub(crate) fn guard_diverted_loads(
 ) -> Vec<Ban> {
     let mut bans = Vec::new();
     let is_held_up = |it: &Mission| !it.revoked.is_empty() && (!it.is_active() || it.history.is_guarded);
-    for key in missions.keys(|it| it.is_diverted || is_held_up(it) && !it.is_withdrawing()) {
+    for key in missions.unusual_keys(|it| it.is_diverted || is_held_up(it) && !it.is_withdrawing()) {
         missions.note(key, |mission| mission.history.is_guarded = true);
         let Some(mission) = missions.get(key) else { continue };
         let loads = vocabulary.loads(core, core.view().last_known_facts());
         let load = loads.iter().map(|load| &load.object).find(|load| mission.names(load));
-        let successor = load.and_then(|load| missions.submitted().find(|it| it.key != key && it.names(load)));
+        let successor = load.and_then(|load| missions.naming(load).find(|it| it.key != key));
         if load.is_some() && successor.is_none() {
             for atom in facts_to_prevent(core, mission) {
                 let condition = condition_of(&Literal { atom, holds: false });

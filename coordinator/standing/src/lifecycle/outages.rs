@@ -5,6 +5,8 @@
 //! *obstructed* while it waits for outages, its *culprits*. In a *trial*, one mission may use a failing step again. A
 //! standing team calls `follow_outages` in each turn.
 
+use std::collections::BTreeSet;
+
 use lamma_machine::machine::service::{Service, ServiceView};
 use lamma_planning::plan::team_plan::ground_act;
 use lamma_rolling::{FailingStep, Outage};
@@ -38,18 +40,20 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
     cx.list_outages(missions);
     tell_of_overdue_steps(&cx.core, &mut cx.robots, missions);
     cx.robots.follow_alarms(&cx.core).into_iter().for_each(|event| missions.events.push(event));
-    for key in missions.keys(|it| !culprits(it).iter().all(|outage| cx.unavailable.lists(outage))) {
+    for key in missions.unusual_keys(|it| !culprits(it).iter().all(|outage| cx.unavailable.lists(outage))) {
         missions.apply(key, Event::Released);
     }
     // Any repair may help: if two lifts hang, a mission names only one as its culprit, but can use either.
     if cx.unavailable.take_repair() {
-        for key in missions.keys(|mission| !culprits(mission).is_empty()) {
+        for key in missions.unusual_keys(|mission| !culprits(mission).is_empty()) {
             missions.apply(key, Event::CircumstancesChanged);
         }
         // After a repair, missions that a fault had sent to a planner try bids again: a search may take far longer, or
         // give up.
         let awaits_planner = |it: &Mission| it.is_being_planned() || matches!(it.phase(), Phase::Checking(_));
-        for key in missions.keys(|mission| mission.escalation.is_due_to_fault && awaits_planner(mission)) {
+        for key in
+            missions.unusual_keys(|mission| mission.escalation.is_due_to_fault && awaits_planner(mission))
+        {
             missions.set_approach(key, Approach::Bids);
         }
     }
@@ -62,7 +66,10 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
 }
 
 fn tell_of_overdue_steps(core: &ServiceView, robots: &mut Robots, missions: &mut Missions) {
-    robots.overdue.retain(|id, _| core.view().status().attempts.iter().any(|attempt| attempt.id == *id));
+    if !robots.overdue.is_empty() {
+        let open = BTreeSet::from_iter(core.view().status().attempts.iter().map(|attempt| &attempt.id));
+        robots.overdue.retain(|id, _| open.contains(id));
+    }
     for attempt in core.tempo().overdue(core.now()) {
         if robots.overdue.contains_key(&attempt.id) {
             continue;
@@ -79,10 +86,10 @@ fn retry_unproved(cx: &Context, missions: &mut Missions) {
         return;
     }
     let is_idle = missions.open().all(|it| !it.is_active() || it.phase().awaits_repair());
-    let is_due = |it: &&Mission| {
+    let is_due = |it: &Mission| {
         !culprits(it).is_empty() && it.history.retry.is_due(cx.now(), cx.progress.steps_ended, is_idle)
     };
-    let due = missions.submitted().find(is_due).map(|mission| mission.key);
+    let due = missions.unusual(is_due).next().map(|mission| mission.key);
     if let Some(key) = due {
         missions.apply(key, Event::Released);
     }
@@ -103,10 +110,10 @@ fn begin_trial(core: &ServiceView, unavailable: &mut Unavailable, missions: &mut
     if unavailable.failing_steps().next().is_none() {
         return;
     }
-    let waits_for_repair = |mission: &&Mission| {
+    let waits_for_repair = |mission: &Mission| {
         !culprits(mission).is_empty() && culprits(mission).iter().all(|it| matches!(it, Outage::Failing(_)))
     };
-    let waiting = Vec::from_iter(missions.submitted().filter(waits_for_repair));
+    let waiting = Vec::from_iter(missions.unusual(waits_for_repair));
     let is_due = |mission: &&Mission| {
         culprits(mission).iter().all(|outage| {
             // A mission that waits alone may have been submitted because of the repair, so only its own failures count.

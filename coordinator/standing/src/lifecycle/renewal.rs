@@ -36,7 +36,7 @@ impl Renewals {
         }
         let is_new =
             |it: &Mission| it.owes_renewal && !it.is_series() && matches!(it.phase(), Phase::Ready(_));
-        for key in missions.keys(is_new) {
+        for key in missions.unusual_keys(is_new) {
             missions.apply(key, Event::Repeats);
         }
         if !core.view().is_readable() {

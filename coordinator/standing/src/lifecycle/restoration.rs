@@ -65,7 +65,7 @@ fn settle_needless(core: &ServiceView, missions: &mut Missions) {
     if missions.unrestored().is_empty() {
         return;
     }
-    for key in missions.keys(|it| it.status.submission.again && !it.owes_renewal && !it.is_series()) {
+    for key in missions.unusual_keys(|it| it.status.submission.again && !it.owes_renewal && !it.is_series()) {
         let Some(mission) = missions.get(key) else { continue };
         for fact in &wanted_facts(core, mission) & missions.unrestored() {
             missions.settle_withdrawn(&fact);

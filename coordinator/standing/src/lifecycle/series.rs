@@ -39,7 +39,7 @@ pub(crate) fn start_due_missions(cx: &Context, missions: &mut Missions, storage_
         Phase::Ready(_) => mission.is_series(),
         _ => false,
     };
-    for key in missions.keys(is_due) {
+    for key in missions.unusual_keys(is_due) {
         let Some(mission) = missions.get(key) else { continue };
         let (period_ms, is_read) = (mission.status.submission.every_ms, mission.understanding.is_some());
         match period_ms {
@@ -50,7 +50,7 @@ pub(crate) fn start_due_missions(cx: &Context, missions: &mut Missions, storage_
             None => drop(missions.apply(key, Event::Due { is_read })),
         }
     }
-    for key in missions.keys(|mission| mission.has_had_all_turns() && !mission.is_withdrawing()) {
+    for key in missions.unusual_keys(|mission| mission.has_had_all_turns() && !mission.is_withdrawing()) {
         end_series(missions, key);
     }
 }
@@ -64,7 +64,7 @@ fn end_unclear_series(missions: &mut Missions) {
         let why = format!("{id} was not understood, so rephrase the series and submit it again: {question}");
         let is_its_series =
             |series: &Mission| series.turns.last > 0 && turn_id(series, series.turns.last) == *id;
-        for key in missions.keys(is_its_series) {
+        for key in missions.unusual_keys(is_its_series) {
             missions.end(key, State::Failed, OutcomeKind::NeedsClarification, Some(why.clone()));
         }
     }
@@ -190,7 +190,7 @@ fn end_series(missions: &mut Missions, key: Key) {
 
 pub(crate) fn open_turn(missions: &Missions, series: &Mission) -> Option<Key> {
     let id = (series.turns.last > 0).then(|| turn_id(series, series.turns.last))?;
-    missions.submitted().rfind(|mission| mission.id() == id).map(|mission| mission.key)
+    missions.with_id(&id).map(|mission| mission.key)
 }
 
 #[cfg(test)]

@@ -46,7 +46,7 @@ pub(crate) fn arriving_robots(
             if mission.granted.staying.is_empty() { &mission.arrived } else { &mission.granted.staying };
         let Some(task) = mission.understanding.as_ref().filter(|_| !robots.is_empty()) else { continue };
         let reaches_stage = mission.stage().all(|(_, subgoal)| core.reaches(projected, &subgoal.goal));
-        if reaches_stage && core.holds_despite_open_steps(projected, &task.final_goal()) {
+        if reaches_stage && core.hold_despite_open_steps(projected, &[task.final_goal()]) == [true] {
             arriving.extend(robots.iter().map(|agent| (mission.key, *agent)));
         }
     }
@@ -201,7 +201,7 @@ impl Stays {
         let is_over = |it: &Mission| it.staying().and_then(|stay| stay.until).is_some_and(|end| end <= now);
         let is_due =
             |it: &Mission| it.staying().is_some() && (is_disturbed || it.places.is_none() || is_over(it));
-        for key in missions.keys(is_due) {
+        for key in missions.unusual_keys(is_due) {
             note_places(&cx.core, &cx.vocabulary, &cx.progress, missions, key);
             let Some(mission) = missions.get(key) else { continue };
             let doubt = is_over(mission).then(|| unconfirmed(&cx.core, mission)).flatten();

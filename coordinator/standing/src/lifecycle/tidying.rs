@@ -119,7 +119,9 @@ pub(crate) fn settle(core: &ServiceView, missions: &mut Missions, key: Key, is_d
         missions.note(key, |mission| mission.status.tidy = Some(report));
     }
     missions.set_untidy(untidy);
-    for other in missions.keys(|it| it.ledger.found().iter().any(|literal| asked.overrides(roles, literal))) {
+    for other in
+        missions.unusual_keys(|it| it.ledger.found().iter().any(|literal| asked.overrides(roles, literal)))
+    {
         missions.keep(other, |mission| mission.ledger.forget(roles, &asked));
     }
 }

@@ -33,7 +33,7 @@ const MOST_RULES: usize = 5;
 
 /// Puts a mission into the queue of the planners.
 pub(crate) fn request_plan(core: &ServiceView, missions: &mut Missions, key: Key) {
-    let is_only_one = missions.submitted().filter(|it| it.is_active()).map(|it| it.key).eq([key]);
+    let is_only_one = missions.active_count() == 1 && missions.is(key, |it| it.is_active() && !it.is_chore());
     let is_alone = is_only_one && core.activity() == Activity::Dispatching;
     missions.apply(key, Event::NeedsPlan { is_alone });
 }

@@ -63,7 +63,7 @@ fn explain_long_searches(now: Tick, unavailable: &Unavailable, missions: &mut Mi
     let note = Some(Reason::PlanningAlone((!faults.is_empty()).then(|| unavailable.describe(&faults))));
     let is_long = |it: &Mission| !faults.is_empty() || it.since().after_ms(PAUSE_MS) <= now;
     let is_silent = |it: &Mission| it.is_being_planned() && it.phase().reason().is_none();
-    for key in missions.keys(|it| is_silent(it) && is_long(it) && it.search_note != note) {
+    for key in missions.unusual_keys(|it| is_silent(it) && is_long(it) && it.search_note != note) {
         missions.edit(key, |mission| mission.search_note.clone_from(&note));
     }
 }

@@ -21,8 +21,11 @@ pub(super) fn add_worker(core: &ServiceView, missions: &mut Missions, key: Key, 
     }
     let now = core.now();
     let members = &core.team().members;
-    let available = core.roster().available().into_iter();
-    let available = Vec::from_iter(available.map(|member| members[member].name.clone()));
+    // Only a mission that names its robots gets a note about them.
+    let names_robots = missions
+        .is(key, |it| it.understanding.iter().any(|task| !task.notes_on_absent(&name, &[]).is_empty()));
+    let available = if names_robots { core.roster().available() } else { Vec::new() };
+    let available = Vec::from_iter(available.into_iter().map(|member| members[member].name.clone()));
     missions.edit(key, |mission| {
         let notes = mission.understanding.iter().flat_map(|it| it.notes_on_absent(&name, &available));
         let new = Vec::from_iter(notes.filter(|note| !mission.status.assumptions.contains(note)));

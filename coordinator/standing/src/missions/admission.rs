@@ -18,10 +18,6 @@ use super::store::Missions;
 use super::unread::Unread;
 use crate::api::State;
 
-/// After this many more urgent missions have finished, the oldest mission behind them outranks all priorities. A lower
-/// limit shortens its wait, but weakens priorities.
-const MAX_OVERTAKEN: u32 = 16;
-
 /// The decision for a round.
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Admission {
@@ -42,17 +38,6 @@ pub(crate) struct Room {
     pub free_robots: usize,
 }
 
-pub(crate) fn is_starved(mission: &Mission) -> bool {
-    mission.ageing.overtaken >= MAX_OVERTAKEN
-}
-
-pub(crate) fn rank(mission: &Mission) -> i64 {
-    if is_starved(mission) {
-        return i64::MAX;
-    }
-    2 * i64::from(mission.status.submission.priority) + i64::from(mission.ageing.is_pressed)
-}
-
 fn is_queued(mission: &Mission) -> bool {
     mission.status.state == State::Queued
 }
@@ -68,7 +53,7 @@ fn in_order(missions: &Missions) -> Vec<&Mission> {
         due_by_subject.extend(mission.subjects.iter().filter_map(|subject| Some((subject, due?))));
         order.push((due.unwrap_or(Tick(u64::MAX)), mission));
     }
-    order.sort_by_key(|(due, mission)| (Reverse(rank(mission)), is_queued(mission), *due, mission.key));
+    order.sort_by_key(|(due, mission)| (Reverse(mission.rank()), is_queued(mission), *due, mission.key));
     order.into_iter().map(|(_, mission)| mission).collect()
 }
 
@@ -78,8 +63,7 @@ struct Claims<'a>(BTreeMap<&'a String, &'a Mission>);
 impl<'a> Claims<'a> {
     /// A mission with a step in doubt keeps its place: another one about its objects would only wait at the arbiter.
     fn of(missions: &'a Missions) -> Self {
-        let unsettled =
-            missions.submitted().filter(|mission| !mission.competes() && !mission.attempts.is_empty());
+        let unsettled = missions.unusual(|mission| !mission.competes() && !mission.attempts.is_empty());
         let claims =
             unsettled.flat_map(|mission| mission.subjects.iter().map(move |subject| (subject, mission)));
         Claims(claims.collect())
@@ -119,7 +103,7 @@ pub(crate) fn independent(missions: &Missions) -> (Vec<Key>, Vec<(Key, Reason)>)
         }
     }
     // A chore (a mission that the team gives itself) gets a planner only while no submitted mission is active.
-    let is_idle = !missions.submitted().any(Mission::is_active);
+    let is_idle = missions.active_count() == 0;
     let is_ready = |chore: &&Mission| match chore.escalation.approach {
         Approach::Bids => true,
         Approach::Round => false,
@@ -133,12 +117,12 @@ pub(crate) fn independent(missions: &Missions) -> (Vec<Key>, Vec<(Key, Reason)>)
 /// The missions whose work is to be done again, each with why it has to wait for an earlier one about the same facts.
 pub(crate) fn renewing(missions: &Missions) -> Vec<(Key, Option<Reason>)> {
     let is_renewing = |mission: &Mission| matches!(mission.phase, Phase::Renewing(_));
-    if !missions.submitted().any(is_renewing) {
+    if !missions.has_unusual(is_renewing) {
         return Vec::new();
     }
     let mut claims = Claims::of(missions);
     // A mission whose step in doubt has just been settled may have set the facts, and would set them again.
-    for mission in missions.submitted().filter(|it| matches!(it.phase, Phase::Unsettled { .. })) {
+    for mission in missions.unusual(|it| matches!(it.phase, Phase::Unsettled { .. })) {
         claims.enter(mission);
     }
     let all = in_order(missions).into_iter().map(|mission| (mission, claims.enter(mission)));
@@ -148,7 +132,7 @@ pub(crate) fn renewing(missions: &Missions) -> Vec<(Key, Option<Reason>)> {
 /// For a round: decides for each waiting mission, in their order. Those in `displaced` wait, for the reason given.
 pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Key, Reason>) -> Admission {
     let order = in_order(missions);
-    let least_running = order.iter().filter(|mission| mission.is_running()).map(|it| rank(it)).min();
+    let least_running = order.iter().filter(|mission| mission.is_running()).map(|it| it.rank()).min();
     let mut admission = Admission::default();
     let mut planned: Vec<&Mission> = Vec::new();
     let mut claims = Claims::of(missions);
@@ -173,7 +157,7 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
         }
         // An ordered mission leaves and rejoins the plan between its steps, which must not preempt the others each time.
         let rejoins = mission.has_begun() && mission.is_ordered();
-        let outranks = !rejoins && least_running.is_some_and(|least| rank(mission) > least);
+        let outranks = !rejoins && least_running.is_some_and(|least| mission.rank() > least);
         let needs_robot =
             !(outranks || mission.has_begun() || mission.status.submission.deadline_ms.is_some());
         let fit = mission.history.retry.fit();
@@ -185,7 +169,7 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
             why.clone()
         } else if unread.holds(&mission.status.submission.objective, &mission.subjects) {
             Reason::Unread
-        } else if tier.is_some_and(|tier| tier != rank(mission)) {
+        } else if tier.is_some_and(|tier| tier != mission.rank()) {
             Reason::MoreUrgent
         } else if planned.len() >= room.capacity {
             Reason::Turn(room.capacity)
@@ -205,14 +189,14 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
         } else if mission.phase.needs_check() {
             Reason::Unchecked
         } else if needs_robot && room.free_robots == 0 {
-            tier = Some(rank(mission));
+            tier = Some(mission.rank());
             Reason::FreeRobot
         } else {
             if fit != Fit::WithOthers {
                 barrier = Some(Reason::OneByOne);
             }
             if fit == Fit::WithOthers || admission.admitted.is_empty() {
-                tier = Some(rank(mission));
+                tier = Some(mission.rank());
                 room.free_robots = room.free_robots.saturating_sub(1);
                 admission.preempts |= outranks;
                 admission.admitted.push(mission.key);
@@ -228,19 +212,11 @@ pub(crate) fn admit(missions: &Missions, mut room: Room, displaced: &BTreeMap<Ke
 /// Ageing: of the missions that `finished` has passed by its rank or its due time, the oldest counts as overtaken once
 /// more.
 pub(crate) fn age(missions: &mut Missions, finished: Key) {
-    let Some(ahead) = missions.get(finished).filter(|it| !is_starved(it) && !it.is_chore()) else { return };
-    let passed_in_queue = |mission: &Mission| {
-        ahead.due().is_some() && is_queued(mission) && mission.key < ahead.key && rank(mission) == rank(ahead)
-    };
-    let is_behind = |it: &&Mission| it.is_active() && (rank(it) < rank(ahead) || passed_in_queue(it));
-    let oldest = missions.submitted().find(is_behind).map(|mission| mission.key);
-    if let Some(key) = oldest {
+    let Some(ahead) = missions.get(finished).filter(|it| !it.is_starved() && !it.is_chore()) else { return };
+    if let Some(key) = missions.oldest_behind(ahead) {
         missions.edit(key, |mission| mission.ageing.overtaken += 1);
     }
-    // Running missions count as passed too: a robot may only be driving towards one, and may turn away again.
-    for key in missions.keys(|mission| mission.key < finished && mission.is_active()) {
-        missions.note(key, |mission| mission.ageing.passed += 1);
-    }
+    missions.note_passing(finished);
 }
 
 #[cfg(test)]
@@ -248,6 +224,7 @@ mod tests {
     use lamma_pddl::ast::Condition;
 
     use super::*;
+    use crate::missions::mission::MAX_OVERTAKEN;
     use crate::missions::phase::Event;
     use crate::{Objective, Submission};
     use lamma_planning::mission::result::OutcomeKind;

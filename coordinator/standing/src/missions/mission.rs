@@ -18,6 +18,7 @@ use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use serde::{Deserialize, Serialize};
 
 use super::escalation::Escalation;
+use super::index::Filing;
 use super::phase::{Phase, Staying};
 use super::prepared::Prepared;
 use super::reason::Reason;
@@ -130,6 +131,7 @@ pub(crate) struct Mission {
     pub escalation: Escalation,
     pub ageing: Ageing,
     pub history: History,
+    pub(super) filing: Filing,
 }
 
 /// The robots that were handed steps for a mission in an epoch that has not been followed to its end.
@@ -146,6 +148,10 @@ impl Granted {
         self.robots.is_empty() && self.staying.is_empty()
     }
 }
+
+/// After this many more urgent missions have finished, the oldest mission behind them outranks all priorities. A lower
+/// limit shortens its wait, but weakens priorities.
+pub(super) const MAX_OVERTAKEN: u32 = 16;
 
 /// What lets a mission go before others of its priority.
 #[derive(Clone, Debug, Default)]
@@ -223,6 +229,7 @@ impl Mission {
             escalation: Escalation::default(),
             ageing: Ageing::default(),
             history: History::default(),
+            filing: Filing::default(),
         }
     }
 
@@ -280,6 +287,18 @@ impl Mission {
     /// See [`Phase::is_active`].
     pub fn is_active(&self) -> bool {
         self.phase.is_active()
+    }
+
+    pub fn is_starved(&self) -> bool {
+        self.ageing.overtaken >= MAX_OVERTAKEN
+    }
+
+    /// Its priority, raised if a deadline presses or it has been overtaken too often.
+    pub fn rank(&self) -> i64 {
+        if self.is_starved() {
+            return i64::MAX;
+        }
+        2 * i64::from(self.status.submission.priority) + i64::from(self.ageing.is_pressed)
     }
 
     pub fn is_series(&self) -> bool {

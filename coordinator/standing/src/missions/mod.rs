@@ -3,6 +3,7 @@
 pub(super) mod admission;
 pub(super) mod escalation;
 mod events;
+mod index;
 mod leftovers;
 pub(super) mod lineup;
 mod mission;

@@ -7,6 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::discriminant;
 
+use lamma_machine::machine::tally;
+use lamma_pddl::Name;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::stages::PlanningStage;
@@ -15,6 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::escalation::{Approach, Escalation};
 use super::events::EventLog;
+use super::index::Index;
 use super::leftovers::{Leftovers, Untidy};
 use super::mission::{Chore, FIRST_CHORE, Key, Mission};
 use super::phase::{Event, Phase};
@@ -56,6 +59,10 @@ pub(crate) struct Missions {
     open: BTreeMap<Key, Mission>,
     /// The keys of the open submitted missions, by id.
     keys: BTreeMap<String, Key>,
+    index: Index,
+    chore_count: usize,
+    /// The missions that have finished, and have yet to be counted as having passed the older ones.
+    passing: Vec<Key>,
     finished: VecDeque<(Key, MissionStatus)>,
     next: Key,
     now: Tick,
@@ -80,29 +87,80 @@ pub(crate) struct Missions {
 impl Missions {
     /// The open missions, oldest first, and then the chores.
     pub fn open(&self) -> impl Iterator<Item = &Mission> {
-        self.open.values()
+        self.open.values().map(tally::visit)
     }
 
     /// The open missions without the chores.
     pub fn submitted(&self) -> impl DoubleEndedIterator<Item = &Mission> {
-        self.open.range(..FIRST_CHORE).map(|(_, mission)| mission)
+        self.open.range(..FIRST_CHORE).map(|(_, mission)| tally::visit(mission))
     }
 
     /// The number of open missions without the chores.
     pub fn count(&self) -> usize {
-        self.open.len() - self.chores().count()
+        self.open.len() - self.chore_count
+    }
+
+    /// The number of active missions without the chores.
+    pub fn active_count(&self) -> usize {
+        self.index.active_count()
     }
 
     pub fn chores(&self) -> impl Iterator<Item = &Mission> {
-        self.open.range(FIRST_CHORE..).map(|(_, mission)| mission)
+        self.open.range(FIRST_CHORE..).map(|(_, mission)| tally::visit(mission))
     }
 
     pub fn keys(&self, wanted: impl Fn(&Mission) -> bool) -> Vec<Key> {
         self.open().filter(|mission| wanted(mission)).map(|mission| mission.key).collect()
     }
 
+    /// The submitted missions that pass a test which no plain order passes, oldest first. See `index::is_plain`.
+    pub fn unusual(&self, wanted: impl Fn(&Mission) -> bool) -> impl Iterator<Item = &Mission> {
+        self.unusual_with_chores(move |mission| !mission.is_chore() && wanted(mission))
+    }
+
+    /// The same, and then the chores that pass it.
+    pub fn unusual_with_chores(&self, wanted: impl Fn(&Mission) -> bool) -> impl Iterator<Item = &Mission> {
+        let is_missed = |mission: &Mission| wanted(mission) && !self.index.unusual.contains(&mission.key);
+        debug_assert!(
+            !tally::uncounted(|| self.open.values().any(is_missed)),
+            "a plain order passes the test"
+        );
+        self.index.unusual.iter().filter_map(|key| self.get(*key)).filter(move |mission| wanted(mission))
+    }
+
+    pub fn has_unusual(&self, wanted: impl Fn(&Mission) -> bool) -> bool {
+        self.unusual(wanted).next().is_some()
+    }
+
+    /// As [`Self::keys`], for a test that no plain order passes.
+    pub fn unusual_keys(&self, wanted: impl Fn(&Mission) -> bool) -> Vec<Key> {
+        self.unusual_with_chores(wanted).map(|mission| mission.key).collect()
+    }
+
+    /// The submitted missions whose goals name an object, oldest first.
+    pub fn naming(&self, object: &Name) -> impl Iterator<Item = &Mission> + use<'_> {
+        self.index.naming(object).filter_map(|key| self.get(key))
+    }
+
+    /// The missions whose time limits have ended, oldest first.
+    pub fn out_of_time(&self, now: Tick) -> BTreeSet<Key> {
+        self.index.expired(now).filter(|key| self.is(*key, |mission| mission.is_out_of_time(now))).collect()
+    }
+
+    /// The oldest active mission that this one goes before, by its rank or by its due time.
+    pub fn oldest_behind(&self, ahead: &Mission) -> Option<Key> {
+        let queued =
+            self.index.oldest_queued(ahead.rank()).filter(|key| ahead.due().is_some() && *key < ahead.key);
+        self.index.oldest_below(ahead.rank()).into_iter().chain(queued).min()
+    }
+
     pub fn get(&self, key: Key) -> Option<&Mission> {
-        self.open.get(&key)
+        self.open.get(&key).map(tally::visit)
+    }
+
+    /// The open mission with this id.
+    pub fn with_id(&self, id: &str) -> Option<&Mission> {
+        self.get(*self.keys.get(id)?)
     }
 
     /// Whether a mission is open, and passes a test.
@@ -120,7 +178,7 @@ impl Missions {
 
     /// The mission for which a robot stays where it is.
     pub fn keeping(&self, agent: AgentId) -> Option<&Mission> {
-        self.submitted().find(|mission| mission.staying().is_some_and(|stay| stay.robots.contains(&agent)))
+        self.unusual(|mission| mission.staying().is_some_and(|stay| stay.robots.contains(&agent))).next()
     }
 
     pub fn all(&self) -> impl DoubleEndedIterator<Item = &MissionStatus> {
@@ -129,7 +187,7 @@ impl Missions {
     }
 
     pub fn find(&self, id: &str) -> Option<&MissionStatus> {
-        let open = self.keys.get(id).and_then(|key| self.get(*key)).map(|mission| &mission.status);
+        let open = self.with_id(id).map(|mission| &mission.status);
         open.or_else(|| self.finished.iter().map(|(_, status)| status).rfind(|it| it.submission.id == id))
     }
 
@@ -181,13 +239,22 @@ impl Missions {
         key
     }
 
-    fn insert(&mut self, mission: Mission) {
-        self.keys.insert(mission.id().into(), mission.key);
+    fn insert(&mut self, mut mission: Mission) {
+        self.remove(mission.key);
+        if mission.is_chore() {
+            self.chore_count += 1;
+        } else {
+            self.keys.insert(mission.id().into(), mission.key);
+        }
+        self.index.file(&mut mission);
+        self.index.file_objects(&mut mission);
         self.open.insert(mission.key, mission);
     }
 
     fn remove(&mut self, key: Key) -> Option<Mission> {
-        let mission = self.open.remove(&key)?;
+        let mut mission = self.open.remove(&key)?;
+        self.index.remove(&mut mission);
+        self.chore_count -= usize::from(mission.is_chore());
         if self.keys.get(mission.id()) == Some(&key) {
             self.keys.remove(mission.id());
         }
@@ -197,7 +264,7 @@ impl Missions {
     pub fn add_chore(&mut self, chore: Chore, submission: Submission, task: MissionSpec) {
         let mut mission = Mission::new(chore.key(), submission, self.now);
         mission.understanding = Some(task);
-        self.open.insert(chore.key(), mission);
+        self.insert(mission);
         self.apply(chore.key(), Event::Understood);
     }
 
@@ -214,26 +281,49 @@ impl Missions {
 
     /// Changes other things about an open mission than its phase.
     pub fn edit(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
-        self.note(key, change);
+        self.keep(key, change);
         self.publish(key, true);
     }
 
-    /// Changes what neither clients, nor admission, nor a restarted team need to know at once.
+    /// Changes what neither clients, nor admission, nor a restarted team need to know at once. That is never its goal.
     pub fn note(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
-        if let Some(mission) = self.open.get_mut(&key) {
-            change(mission);
-        }
+        self.decide(key, change);
     }
 
     /// As [`Self::note`], for a change that returns a decision. `None` if the mission has ended.
     pub fn decide<D>(&mut self, key: Key, change: impl FnOnce(&mut Mission) -> D) -> Option<D> {
-        self.open.get_mut(&key).map(change)
+        let mission = tally::visit(self.open.get_mut(&key)?);
+        let decision = change(mission);
+        self.index.file(mission);
+        Some(decision)
     }
 
     /// Changes what a restarted team has to know, and neither clients nor admission.
     pub fn keep(&mut self, key: Key, change: impl FnOnce(&mut Mission)) {
-        self.note(key, change);
-        self.edited.extend(self.is(key, |mission| !mission.is_chore()).then_some(key));
+        let Some(mission) = self.open.get_mut(&key) else { return };
+        change(mission);
+        self.index.file(mission);
+        self.index.file_objects(mission);
+        self.edited.extend((!mission.is_chore()).then_some(key));
+    }
+
+    /// A mission has finished before the older ones that are active. They learn of it in [`Self::count_passings`].
+    pub fn note_passing(&mut self, finished: Key) {
+        self.passing.push(finished);
+        if self.passing.len() >= self.open.len() {
+            self.count_passings();
+        }
+    }
+
+    /// Brings `Ageing::passed` up to date, in one pass for all missions that have finished. Running missions count as
+    /// passed too: a robot may only be driving towards one, and may turn away again.
+    pub fn count_passings(&mut self) {
+        let mut passing = std::mem::take(&mut self.passing);
+        passing.sort_unstable();
+        let older = self.open.range_mut(..passing.last().copied().unwrap_or(0));
+        for (key, mission) in older.map(tally::visit).filter(|(_, mission)| mission.is_active()) {
+            mission.ageing.passed += (passing.len() - passing.partition_point(|other| other <= key)) as u32;
+        }
     }
 
     /// Raises the revision so that admission is decided again, for a change that the journal does not need.
@@ -292,6 +382,7 @@ impl Missions {
         let Some(mission) = self.open.get_mut(&key) else { return };
         let state = mission.status.state;
         let is_news = mission.show(self.is_paused);
+        self.index.file(mission);
         if is_news {
             mission.since = self.now;
         }

@@ -83,7 +83,7 @@ impl Checks {
             true => (true, i64::from(mission.key <= self.last_checked)),
             false => (false, -i64::from(mission.status.submission.priority)),
         };
-        let mission = missions.submitted().filter(|it| it.phase().needs_check()).min_by_key(turn)?;
+        let mission = missions.unusual(|it| it.phase().needs_check()).min_by_key(turn)?;
         // The loss or return of a robot changes the world state when the arbiter opens the next epoch.
         if !cx.core.has_granted_losses()
             || cx.core.activity() == Activity::Granting

@@ -33,7 +33,8 @@ impl<S> Queue<S> {
     /// The mission whose turn it is, unless a search runs. A mission that has reserved robots goes first, since they
     /// wait for it.
     pub fn next(&self, missions: &Missions) -> Option<Key> {
-        let waiting = missions.open().filter(|mission| mission.is_being_planned() && self.turn.is_none());
+        let waiting =
+            missions.unusual_with_chores(|mission| mission.is_being_planned() && self.turn.is_none());
         waiting
             .min_by_key(|it| (it.escalation.reserved.is_empty(), it.history.retry.overruns()))
             .map(|it| it.key)
@@ -62,7 +63,9 @@ impl<S> Queue<S> {
                     other.history.retry.overruns() <= overruns || !other.escalation.reserved.is_empty();
                 other.key != *key && other.is_being_planned() && has_claim
             };
-            if now < began.after_us(overruns.budget_us(0)) || !missions.open().any(is_next) {
+            if now < began.after_us(overruns.budget_us(0))
+                || missions.unusual_with_chores(is_next).next().is_none()
+            {
                 return None;
             }
             missions.edit(*key, |mission| {

@@ -51,7 +51,10 @@ impl Robots {
 
     /// The robots that get no steps: those that are paused, or stay for a mission.
     pub fn halted(&self, roster: &Members, missions: &Missions) -> BTreeSet<AgentId> {
-        let staying = missions.submitted().filter_map(Mission::staying).flat_map(|stay| &stay.robots);
+        let staying = missions
+            .unusual(|it| it.staying().is_some())
+            .filter_map(Mission::staying)
+            .flat_map(|stay| &stay.robots);
         self.paused.iter().chain(staying).copied().filter(|agent| !roster.is_vacant(*agent)).collect()
     }
 

@@ -8,8 +8,9 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::standing::internal::fresh_rule_id;
 use lamma_team::standing::{
-    Alarm, Answer, Client, ClientError, HoldState, Metrics, MissionStatus, Objective, Pause, Request, Resume,
-    RobotState, RobotStatus, RuleStatus, RuleText, State, Submission, TeamDir, Times, fresh_id,
+    Alarm, Answer, Client, ClientError, HoldState, Metrics, MissionStatus, Objective, Overload, Pause,
+    Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, State, Submission, TeamDir, Times,
+    fresh_id,
 };
 use lamma_team::text::plain;
 use serde_json::json;
@@ -302,6 +303,13 @@ pub(super) fn describe_alarm(alarm: &Alarm) -> String {
     format!("alarm: {}", plain(&alarm.reason))
 }
 
+pub(super) fn describe_overload(overload: &Overload) -> String {
+    let age = overload
+        .age_ms
+        .map(|ms| format!(" (the robots are shown as they were {:.0} s ago)", ms as f64 / 1e3));
+    format!("overloaded{}: {}", age.unwrap_or_default(), plain(&overload.reason))
+}
+
 fn advice_if_overdue(robot: &RobotStatus) -> Option<String> {
     let (_, (step, attempt)) = robot.overdue_ms.zip(robot.step.as_ref().zip(robot.attempt.as_ref()))?;
     Some(plain(&format!(
@@ -344,4 +352,5 @@ fn print(answer: &Answer) {
     if let Some(why) = answer.rounds.as_ref().filter(|_| !answer.missions.is_empty()) {
         say(format_args!("The team is planning in rounds: {}", plain(why)));
     }
+    answer.overload.iter().map(describe_overload).for_each(say);
 }

@@ -11,11 +11,11 @@ use lamma_report::look::reader::Reader;
 use lamma_report::look::team::{Member, State, Team};
 use lamma_team::error::Failure;
 use lamma_team::exit;
-use lamma_team::standing::{Alarm, Answer, Client, Request, RobotState, RobotStatus, TeamDir};
+use lamma_team::standing::{Alarm, Answer, Client, Overload, Request, RobotState, RobotStatus, TeamDir};
 use lamma_team::text::plain;
 use rustix::termios::tcgetwinsize;
 
-use super::client::{describe_alarm, details_of};
+use super::client::{describe_alarm, describe_overload, details_of};
 use crate::cli::{Format, TopArgs};
 
 const HEAD: Style = Style::new().bold();
@@ -32,6 +32,8 @@ struct Shown<'a> {
     robots: &'a [RobotStatus],
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     alarms: &'a [Alarm],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    overload: Option<&'a Overload>,
 }
 
 /// Looks at the run until it is over, or once.
@@ -71,8 +73,13 @@ fn since(unix_us: u64) -> f64 {
 fn show(team: &Team, status: &Answer, format: Format, height: &mut usize) -> bool {
     let mut out = anstream::stdout();
     if format == Format::Json {
-        let json = serde_json::to_string(&Shown { team, robots: &status.robots, alarms: &status.alarms })
-            .unwrap_or_default();
+        let json = serde_json::to_string(&Shown {
+            team,
+            robots: &status.robots,
+            alarms: &status.alarms,
+            overload: status.overload.as_ref(),
+        })
+        .unwrap_or_default();
         return writeln!(out, "{json}").is_ok();
     }
     let size = std::io::stdout().is_terminal().then(|| tcgetwinsize(rustix::stdio::stdout()).ok()).flatten();
@@ -114,7 +121,11 @@ fn table(team: &Team, status: &Answer, width: usize) -> Vec<String> {
         "ROBOT", "STATE", "STEP", "CPU", "MEMORY", "MESSAGES", "RESTARTS", "DOING OR WAITING FOR"
     );
     let mut lines = vec![format!("{HEAD}{}{HEAD:#}", cut(&head, width)), cut(&team.task, width)];
-    lines.extend(status.alarms.iter().map(|it| format!("{BAD}{}{BAD:#}", cut(&describe_alarm(it), width))));
+    // The advice gets a line of its own, which a narrow window would cut off otherwise.
+    let overload = status.overload.iter().map(describe_overload).collect::<String>();
+    let troubles =
+        overload.split_terminator("; ").map(String::from).chain(status.alarms.iter().map(describe_alarm));
+    lines.extend(troubles.map(|text| format!("{BAD}{}{BAD:#}", cut(&text, width))));
     lines.push(format!("{DIM}{}{DIM:#}", cut(&columns, width)));
     let mut seen = Vec::new();
     let statuses = BTreeMap::from_iter(status.robots.iter().map(|robot| (&robot.name, robot)));

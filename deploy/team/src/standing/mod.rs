@@ -11,6 +11,7 @@
 
 mod archive;
 mod arguments;
+mod bulletin;
 mod client;
 mod coordinator;
 mod edits;
@@ -34,8 +35,8 @@ pub use coordinator::coordinate;
 pub use coordinator::coordinate_typed;
 pub use folder::TeamDir;
 pub use lamma_coordinator::standing::{
-    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, Metrics, MissionStatus, Objective, Pause,
-    Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, Shares, State, Stay,
+    Alarm, AlarmCause, Answer, Event, EventKind, HoldState, Metrics, MissionStatus, Objective, Overload,
+    Pause, Rejection, Request, Resume, RobotState, RobotStatus, RuleStatus, RuleText, Shares, State, Stay,
     Submission, Times,
 };
 pub use supervisor::{start, supervise};

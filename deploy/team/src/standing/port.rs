@@ -20,6 +20,7 @@ use tokio::sync::{mpsc, oneshot};
 use tracing::Span;
 
 use super::archive::Archive;
+use super::bulletin::SharedBulletin;
 use super::folder::TeamDir;
 use super::robots;
 use super::server::{Call, serve};
@@ -39,7 +40,11 @@ pub(super) struct ControlPort {
     present: Present,
     /// The robots that the supervisor has been told of.
     roster: Roster,
+    roster_revision: Option<u64>,
     team: TeamDir,
+    bulletin: SharedBulletin,
+    /// The log has been told of the present overload.
+    is_overloaded: bool,
     calls: mpsc::Receiver<Call>,
     waker: Arc<OnceLock<Waker>>,
     next_ticket: u64,
@@ -59,13 +64,17 @@ impl ControlPort {
     pub fn open(team: TeamDir, machine: &Standing, present: Present) -> io::Result<ControlPort> {
         let waker = Arc::new(OnceLock::new());
         let open = machine.missions().filter(|m| !m.state.is_final()).map(|mission| &mission.submission.id);
+        let bulletin = SharedBulletin::new(internal::status(machine), Instant::now());
         Ok(ControlPort {
             present,
             roster: Roster::new(),
+            roster_revision: None,
+            is_overloaded: false,
             archive: Archive::open(team.path())?,
             // The last process may have died between its journal and the archive.
             unarchived: machine.missions().filter(|mission| mission.state.is_final()).cloned().collect(),
-            calls: serve(team.bind()?, waker.clone())?,
+            calls: serve(team.bind()?, waker.clone(), bulletin.clone())?,
+            bulletin,
             team,
             waker,
             next_ticket: 0,
@@ -84,13 +93,20 @@ impl ControlPort {
             return;
         }
         *present = Arc::downgrade(team);
+        let revision = Some(internal::roster_revision(machine));
+        if std::mem::replace(&mut self.roster_revision, revision) == revision {
+            return;
+        }
         let agents = internal::robots(machine);
         let named = agents.iter().map(|agent| (agent.0, team.members[agent.index()].name.as_str()));
         if named.ne(self.roster.iter().map(|(slot, name)| (*slot, name.as_str()))) {
             let roster = robots::roster_of(team, &agents);
             match robots::publish(self.team.path(), team, &roster) {
                 Ok(()) => self.roster = roster,
-                Err(failure) => tracing::error!("cannot start or stop robot processes: {failure}"),
+                Err(failure) => {
+                    self.roster_revision = None;
+                    tracing::error!("cannot start or stop robot processes: {failure}");
+                }
             }
         }
     }
@@ -143,6 +159,10 @@ impl ControlPort {
                 self.waiting.retain(|(_, client)| !client.is_closed());
                 return self.waiting.push((id, client));
             }
+            (Request::Status { .. }, Ok(mut answer)) => {
+                answer.overload = answer.overload.or_else(|| self.bulletin.lock().overload(Instant::now()));
+                Ok(answer)
+            }
             (Request::Join { .. }, Ok(answer)) => {
                 answer.robots.iter().for_each(|robot| robots::retry_executor(self.team.path(), &robot.name));
                 Ok(answer)
@@ -154,6 +174,7 @@ impl ControlPort {
     }
 
     fn changed(&mut self, mission: MissionStatus) {
+        self.bulletin.lock().note_change(mission.clone());
         let id = &mission.submission.id;
         let span = self.mission_spans.entry(id.clone()).or_insert_with(|| mission_span(id));
         tracing::info!(parent: &*span, reason = mission.reason, "{}", mission.state);
@@ -171,6 +192,20 @@ impl ControlPort {
         }
     }
 
+    /// Renews the bulletin if it is old or `is_outdated`, and logs the beginning of an overload.
+    fn follow_load(&mut self, machine: &Standing, is_outdated: bool) {
+        let now = Instant::now();
+        if is_outdated || self.bulletin.lock().is_old(now) {
+            let status = internal::status(machine);
+            self.bulletin.lock().renew(status, now);
+        }
+        let overload = internal::overload(machine).or_else(|| self.bulletin.lock().overload(now));
+        let was_overloaded = std::mem::replace(&mut self.is_overloaded, overload.is_some());
+        if let Some(overload) = overload.filter(|_| !was_overloaded) {
+            tracing::warn!("the team is overloaded: {}", overload.reason);
+        }
+    }
+
     fn stepped(&mut self, robot: String, step: Option<(String, String)>) {
         self.step_spans.remove(&robot);
         let Some((mission, action)) = step else { return };
@@ -179,6 +214,12 @@ impl ControlPort {
         tracing::info!(parent: &span, "dispatched");
         self.step_spans.insert(robot, span);
     }
+}
+
+/// Whether a request may change what `status` says of the whole team.
+fn changes_team(request: &Request) -> bool {
+    use Request::{AddRule, Pause, RemoveRule, Resume};
+    matches!(request, Pause | Resume | AddRule { .. } | RemoveRule { .. })
 }
 
 fn mission_span(id: &str) -> Span {
@@ -195,6 +236,10 @@ impl Port<Standing> for ControlPort {
         // Only those that are there now: a client that is answered here may call again at once.
         for _ in 0..self.calls.len() {
             let Ok((request, client)) = self.calls.try_recv() else { break };
+            // The socket has answered it from the bulletin.
+            if matches!(request, Request::Status { .. }) && client.is_closed() {
+                continue;
+            }
             if let Request::Submit(submission) = &request
                 && let Some(reply) = self.intercept(submission)
             {
@@ -210,15 +255,18 @@ impl Port<Standing> for ControlPort {
     }
 
     fn flush(&mut self, _: Node, machine: &mut Standing) {
+        self.bulletin.lock().note_pass(Instant::now());
         self.follow_objects(machine);
         if Instant::now() >= self.next_storage_poll {
             self.next_storage_poll = Instant::now() + STORAGE_POLL;
             internal::set_storage_fault(machine, self.storage_fault());
         }
+        let mut has_other_team = false;
         while let Some(notice) = machine.poll_notice() {
             match notice {
                 Notice::Answer(ticket, reply) => {
                     if let Some(call) = self.asked.remove(&ticket) {
+                        has_other_team |= changes_team(&call.0);
                         self.answer(call, reply);
                     }
                 }
@@ -226,5 +274,6 @@ impl Port<Standing> for ControlPort {
                 Notice::Step { robot, step } => self.stepped(robot, step),
             }
         }
+        self.follow_load(machine, has_other_team);
     }
 }

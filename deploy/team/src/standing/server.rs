@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::{Arc, OnceLock};
 use std::task::Waker;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use lamma_coordinator::standing::{Rejection, Request};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
@@ -11,6 +11,7 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 use tokio::time::{sleep, timeout};
 
+use super::bulletin::{PATIENCE, SharedBulletin};
 use super::wire::{self, LONG_POLL, MAX_LINE, Reply};
 
 /// Connections at once. Each has one request in flight, which bounds the queue to the coordinator.
@@ -26,6 +27,7 @@ pub(super) type Call = (Request, oneshot::Sender<Reply>);
 #[derive(Clone)]
 struct Link {
     calls: mpsc::Sender<Call>,
+    bulletin: SharedBulletin,
     waker: Arc<OnceLock<Waker>>,
 }
 
@@ -33,12 +35,13 @@ struct Link {
 pub(super) fn serve(
     listener: std::os::unix::net::UnixListener,
     waker: Arc<OnceLock<Waker>>,
+    bulletin: SharedBulletin,
 ) -> io::Result<mpsc::Receiver<Call>> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     listener.set_nonblocking(true)?;
     let listener = runtime.block_on(async { UnixListener::from_std(listener) })?;
     let (calls, receiver) = mpsc::channel(MAX_CLIENTS);
-    let link = Link { calls, waker };
+    let link = Link { calls, bulletin, waker };
     std::thread::Builder::new().name("control".into()).spawn(move || {
         runtime.block_on(async {
             tokio::select! {
@@ -98,9 +101,10 @@ async fn converse(stream: UnixStream, link: &Link) -> io::Result<()> {
             Ok(Request::Wait { id }) => {
                 match timeout(LONG_POLL, link.call(Request::Wait { id: id.clone() })).await {
                     Ok(reply) => reply?,
-                    Err(_) => link.call(Request::Status { id: Some(id) }).await?,
+                    Err(_) => link.status(Some(id)).await?,
                 }
             }
+            Ok(Request::Status { id }) => link.status(id).await?,
             Ok(request) => link.call(request).await?,
             Err(rejection) => Err(rejection),
         };
@@ -116,6 +120,19 @@ async fn send(stream: &mut UnixStream, reply: Reply) -> io::Result<()> {
 }
 
 impl Link {
+    /// The coordinator's answer, or the bulletin's if that takes too long.
+    async fn status(&self, id: Option<String>) -> io::Result<Reply> {
+        let mut call = std::pin::pin!(self.call(Request::Status { id: id.clone() }));
+        if let Ok(reply) = timeout(PATIENCE, &mut call).await {
+            return reply;
+        }
+        let known = self.bulletin.lock().status(id.as_deref(), Instant::now());
+        match known {
+            Some(answer) => Ok(Ok(answer)),
+            None => call.await,
+        }
+    }
+
     async fn call(&self, request: Request) -> io::Result<Reply> {
         let (answer, answered) = oneshot::channel();
         self.calls.send((request, answer)).await.map_err(io::Error::other)?;
@@ -123,5 +140,40 @@ impl Link {
             waker.wake_by_ref();
         }
         answered.await.map_err(io::Error::other)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{BufRead, Write};
+    use std::os::unix::net;
+
+    use lamma_coordinator::standing::Answer;
+
+    use super::*;
+
+    #[test]
+    fn status_answers_while_the_coordinator_takes_no_request_and_says_what_to_do() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("control.sock");
+        let mut status = Answer::default();
+        status.paused = true;
+        let bulletin = SharedBulletin::new(status, Instant::now());
+        let mut calls = serve(net::UnixListener::bind(&path).unwrap(), Arc::default(), bulletin).unwrap();
+
+        let mut client = net::UnixStream::connect(&path).unwrap();
+        client.set_read_timeout(Some(Duration::from_secs(120))).unwrap();
+        client.write_all(&wire::encode_request(&Request::Status { id: None })).unwrap();
+        let mut line = String::new();
+        io::BufReader::new(client).read_line(&mut line).unwrap();
+
+        let answer = wire::decode_reply(line.as_bytes()).unwrap().unwrap();
+        let overload = answer.overload.unwrap();
+        assert!(
+            answer.paused && overload.age_ms.is_some() && overload.reason.contains("--workers auto"),
+            "{line}"
+        );
+        let (_, asker) = calls.try_recv().unwrap();
+        assert!(asker.is_closed(), "the coordinator is spared the answer");
     }
 }

@@ -4,6 +4,7 @@
 
 mod conduct;
 mod dispatch;
+mod open_steps;
 mod queries;
 mod rules;
 

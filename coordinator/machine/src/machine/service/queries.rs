@@ -5,20 +5,18 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Condition, Effect, GroundAtom};
+use lamma_pddl::ast::{Condition, GroundAtom, TypedName};
 use lamma_pddl::durative::DurativeAction;
-use lamma_planner::internal::compares;
-use lamma_planner::interpreter::{Interpreter, Outcome};
-use lamma_planner::{GroundCondition, WorldState};
+use lamma_planner::WorldState;
+use lamma_planner::interpreter::Interpreter;
 use lamma_planning::auction::{KeptStep, Request};
 use lamma_planning::mission::Mission;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::allocation::Cut;
-use lamma_planning::plan::team_plan::{TeamPlan, ground_act};
+use lamma_planning::plan::team_plan::TeamPlan;
 use lamma_planning::team::Team;
 use lamma_protocol::internal::{OperatorInput, Step, encloses_steps, is_channel};
-use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
 use lamma_structure::energy::EnergyPolicy;
@@ -120,6 +118,16 @@ impl ServiceView {
         self.running_attempts().any(|attempt| attempt.agent == agent)
     }
 
+    /// The members for which [`Self::has_attempt`] holds.
+    pub fn members_in_step(&self) -> BTreeSet<AgentId> {
+        self.running_attempts().map(|attempt| attempt.agent).collect()
+    }
+
+    /// A number that changes whenever robots have been added or removed.
+    pub fn roster_revision(&self) -> u64 {
+        self.core.objects.rebuilds
+    }
+
     pub fn roster(&self) -> &Members {
         &self.core.fleet.roster
     }
@@ -138,6 +146,11 @@ impl ServiceView {
 impl ServiceView {
     pub fn interpreter(&self) -> &Interpreter {
         &self.core.interpreter
+    }
+
+    /// One of the team's objects, with its type.
+    pub fn declaration_of(&self, name: &Name) -> Option<&TypedName> {
+        self.core.declaration_of(name)
     }
 
     pub fn view(&self) -> &WorldView {
@@ -170,40 +183,6 @@ impl ServiceView {
 
     pub fn unconfirmed(&self, goal: &Condition) -> Option<String> {
         self.core.unconfirmed(goal)
-    }
-
-    /// Whether a goal holds in the present state, and also while any one robot goes on with its open steps.
-    pub fn holds_despite_open_steps(&self, state: &WorldState, goal: &Condition) -> bool {
-        let interpreter = self.interpreter();
-        let Ok(goal) = interpreter.ground_condition(goal) else { return false };
-        let may_undo = |attempt: &&Attempt| interpreter.has_axioms() || self.affects(&attempt.act, &goal);
-        let attempts = &self.view().status().attempts;
-        let keeps = |agent: AgentId| {
-            let mut after = state.clone();
-            let mut own = attempts.iter().filter(|attempt| attempt.agent == agent);
-            own.all(|attempt| !self.core.conclude(&mut after, attempt) || interpreter.holds(&after, &goal))
-        };
-        self.core.is_certain(state, &goal)
-            && attempts.iter().filter(may_undo).map(|attempt| attempt.agent).all(keeps)
-    }
-
-    /// Whether a step writes a fact that a condition names, or a number while the condition compares any.
-    pub fn affects(&self, act: &Act, condition: &GroundCondition) -> bool {
-        let read = BTreeSet::from_iter(condition.literals().into_iter().map(|literal| &literal.atom));
-        // Most steps of a large team are ruled out by their action alone.
-        let may_write = |effect: &Effect| match effect {
-            Effect::Add(atom) | Effect::Delete(atom) => read.iter().any(|it| it.predicate == atom.predicate),
-            _ => compares(condition),
-        };
-        let schema = self.team().domain.actions.iter().find(|action| action.name == act.action.as_str());
-        if schema.is_some_and(|action| !action.effect.leaves().into_iter().any(may_write)) {
-            return false;
-        }
-        let Ok(action) = self.interpreter().instantiate(&ground_act(act)) else { return true };
-        action.effects.iter().any(|effect| match &effect.outcome {
-            Outcome::Literal(literal) => read.contains(&literal.atom),
-            Outcome::Assign(..) => compares(condition),
-        })
     }
 
     /// The predicates that timed literals change.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::lookahead::takers;
 use crate::context::Context;
-use crate::missions::admission::{Admission, Room, admit, rank};
+use crate::missions::admission::{Admission, Room, admit};
 use crate::missions::{Chore, Event, Key, Mission, Missions, Reason};
 use crate::progress::Progress;
 
@@ -44,7 +44,7 @@ fn displaced(cx: &Context, missions: &Missions) -> BTreeMap<Key, Reason> {
     for load in state.iter().flat_map(|state| cx.loads(&state.facts)) {
         for mission in queued.iter().filter(|mission| mission.names(&load.object)) {
             if let Some(urgent) =
-                cx.progress.missions_of(missions, load.carrier).find(|other| rank(other) > rank(mission))
+                cx.progress.missions_of(missions, load.carrier).find(|other| other.rank() > mission.rank())
             {
                 let robot = cx.core.name_of(load.carrier);
                 displaced.insert(mission.key, Reason::Displaced { mission: urgent.id().into(), robot });

@@ -201,8 +201,8 @@ impl Rounds {
             return;
         }
         let facts = cx.core.view().state().unwrap_or_default();
+        note_origins(&cx.core, missions, &decision.admitted, &facts);
         for key in decision.admitted {
-            note_origins(&cx.core, missions, key, &facts);
             self.begin(missions, key);
         }
     }
