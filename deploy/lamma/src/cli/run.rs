@@ -213,8 +213,8 @@ pub struct CommonArgs {
     /// all remaining jobs) or repair (reallocate only the affected jobs).
     #[arg(long, value_name = "POLICY", default_value = "repair", help_heading = "Faults and recovery")]
     pub recovery: lamma_coordinator::Recovery,
-    /// Number of worker processes that host the robots [default: one per robot].
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024), help_heading = "Execution")]
+    /// Number of worker processes that host the robots, or `auto` for one per core [default: one per robot].
+    #[arg(long, value_name = "N|auto", value_parser = values::workers, help_heading = "Execution")]
     pub workers: Option<u16>,
     /// Execute steps with an external program instead of the simulator. Pass a shell command, which is started once per
     /// robot; `unix:PATH` to connect to a running program; or `vda5050:mqtt://HOST:PORT` to control vehicles through an

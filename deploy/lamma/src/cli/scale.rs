@@ -58,8 +58,8 @@ pub struct ScaleArgs {
     /// The transport between the processes.
     #[arg(long, value_parser = values::transport(), default_value = "iceoryx2")]
     pub bus: Transport,
-    /// Number of worker processes that host the robots [default: one per robot].
-    #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1024))]
+    /// Number of worker processes that host the robots, or `auto` for one per core [default: one per robot].
+    #[arg(long, value_name = "N|auto", value_parser = values::workers)]
     pub workers: Option<u16>,
     /// Number of barrier rounds of the transport benchmark [default: 2000 divided by the team size, from 20 to 200].
     #[arg(long, conflicts_with = "mission", value_parser = clap::value_parser!(u32).range(1..=1000))]

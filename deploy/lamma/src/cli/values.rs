@@ -12,6 +12,7 @@ use lamma_report::export::ExportTo;
 use lamma_report::look::words::Level;
 use lamma_team::Transport;
 use lamma_team::run::world::Privacy;
+use lamma_team::standing::internal::automatic_workers;
 
 /// A parser from rows of name, value and help.
 fn one_of<T: Copy + Send + Sync>(rows: &'static [(&str, T, &str)]) -> impl TypedValueParser<Value = T> {
@@ -25,6 +26,16 @@ pub fn transport() -> impl TypedValueParser<Value = Transport> {
         ("inproc", Transport::Inproc, "One process, one thread per member"),
         ("zenoh", Transport::Zenoh, "Zenoh, between hosts"),
     ])
+}
+
+/// A number of worker processes, or `auto`.
+pub fn workers(text: &str) -> Result<u16, String> {
+    const MOST: u16 = 1_024;
+    if text.trim().eq_ignore_ascii_case("auto") {
+        return Ok(automatic_workers());
+    }
+    let number = text.trim().parse().ok().filter(|number| (1..=MOST).contains(number));
+    number.ok_or_else(|| format!("expected `auto` or a number from 1 to {MOST}"))
 }
 
 pub fn privacy() -> impl TypedValueParser<Value = Privacy> {

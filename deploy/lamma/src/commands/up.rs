@@ -11,7 +11,7 @@ use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::vehicles::check_vehicles;
 use lamma_team::standing::internal::{
-    Likeness, Resumption, likeness, missions_left, prepare, supervise_beside,
+    Likeness, Resumption, likeness, missions_left, prepare, seating_advice, supervise_beside,
 };
 use lamma_team::standing::{TeamDir, start};
 use lamma_team::text::plain;
@@ -53,6 +53,10 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
         (Some(team), None) => team,
         (None, Some(spec)) => {
             check_vehicles(spec)?.iter().for_each(|note| eprintln!("note: {note}"));
+            if let Some(note) = seating_advice(spec).filter(|_| common.bus == lamma_team::Transport::Iceoryx2)
+            {
+                eprintln!("note: {note}");
+            }
             TeamDir::create(&new_folder(common)?, spec.clone(), common.bus)?
         }
         (None, None) => {

@@ -129,7 +129,10 @@ fn the_doctor_says_what_is_there_and_what_to_do() {
     // That one depends on how the tests were started.
     let names: Vec<&str> =
         checks.iter().map(|check| check["name"].as_str().unwrap()).filter(|name| *name != "logout").collect();
-    assert_eq!(names, ["shared memory", "open files", "processes", "dead runs", "clock", "language model"]);
+    assert_eq!(
+        names,
+        ["shared memory", "open files", "processes", "largest team", "dead runs", "clock", "language model"]
+    );
     assert_eq!((code, &found["ok"]), (0, &true.into()), "{found:#}");
     let model = checks.last().unwrap();
     assert!(model["found"].as_str().unwrap().contains("small, large"), "{model}");
@@ -139,7 +142,7 @@ fn the_doctor_says_what_is_there_and_what_to_do() {
     let nobody = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let out = output(&folder, &["doctor", "--lm", &format!("http://{nobody}/v1")]);
     let text = String::from_utf8_lossy(&out.stdout);
-    assert_eq!((out.status.code(), text.lines().count()), (Some(1), 6), "{text}");
+    assert_eq!((out.status.code(), text.lines().count()), (Some(1), 7), "{text}");
     let last = text.lines().last().unwrap();
     assert!(last.starts_with("problem") && last.contains("server is running"), "{text}");
     let mut command = in_memory(&folder, "256K", &["doctor"]);

@@ -70,6 +70,29 @@ fn a_run_with_workers_makes_the_same_plan() {
 }
 
 #[test]
+fn a_fault_among_workers_hits_only_its_robot() {
+    let folder = Folder::new("workers-fault");
+    assert!(output(&folder, &["new", "--world=w", "--robots=40", "--goals=40"]).status.success());
+    let run =
+        ["run", "--world=w", "--no-improve", "--format=json", "--workers=auto", "--fault=kill r40 at time 1"];
+    let (code, result) = json(&output(&folder, &run));
+    assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");
+    let robots =
+        Vec::from_iter(result["processes"].as_array().unwrap().iter().filter(|p| p["role"] == "robot"));
+    let mates = |name: &str| {
+        let own = robots.iter().find(|robot| robot["name"] == name).unwrap();
+        robots.iter().filter(|robot| robot["pid"] == own["pid"]).count()
+    };
+    assert!(mates("r40") == 1 && mates("r1") > 1, "{robots:#?}");
+    let lost = result["faults"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter(|it| it["text"].as_str().unwrap().contains("offline"));
+    assert_eq!(lost.count(), 1, "{:#}", result["faults"]);
+}
+
+#[test]
 fn workers_are_refused_where_there_are_no_processes() {
     let folder = Folder::new("workers-inproc");
     let (code, result) =

@@ -108,8 +108,8 @@ fn a_team_that_fits_the_open_files_runs_and_a_larger_one_is_told_of_workers() {
         finish(shell.spawn().unwrap(), HANG)
     };
     let refused = run(775, "");
-    assert!(String::from_utf8_lossy(&refused.stderr).contains("--workers"), "{refused:?}");
-    for out in [run(776, ""), run(775, "--workers 2")] {
+    assert!(String::from_utf8_lossy(&refused.stderr).contains("--workers auto"), "{refused:?}");
+    for out in [run(776, ""), run(775, "--workers auto")] {
         assert!(out.status.success(), "{out:?}");
     }
 }

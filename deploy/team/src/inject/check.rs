@@ -3,7 +3,6 @@
 use lamma_domains::nearest;
 use lamma_domains::robots::SKILLS;
 use lamma_planner::Interpreter;
-use lamma_protocol::Node;
 
 use super::clock::delays_step_kill;
 use super::stage::restarts;
@@ -82,11 +81,6 @@ pub fn check(spec: &RunSpec, world: &World) -> Result<(), Failure> {
                  delete a precondition instead"
             )));
         }
-        if spec.workers.is_some() && matches!(fault, Fault::Process(..) | Fault::Link(Some(_), ..)) {
-            return Err(Failure::bad_input(format!(
-                "`{fault}` targets one process, but --workers makes robots share processes: remove --workers"
-            )));
-        }
     }
     if faults.iter().any(|fault| matches!(fault, Fault::World(..))) {
         let (mut domain, objects) = match world {
@@ -123,9 +117,6 @@ fn check_outages(spec: &RunSpec) -> Result<(), Failure> {
             .into()
     } else if spec.back_ms.is_some() {
         "cannot be combined with --back, which follows the wall clock: remove --back, and write `kill r1 at time 5 back 20`"
-            .into()
-    } else if spec.workers.is_some() && victims.iter().any(|node| matches!(node, Node::Robot(_))) {
-        "comes with the restart of a robot, but --workers makes robots share processes: remove --workers, or use `pause`"
             .into()
     } else if victims.chunk_by(|a, b| a == b).any(|same| same.len() > MOST_RESTARTS) {
         format!(

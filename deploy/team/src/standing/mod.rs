@@ -57,4 +57,5 @@ pub mod internal {
     pub use super::supervisor::supervise_beside;
     pub use super::wire::{MAX_LINE, fresh_rule_id, request_of};
     pub use crate::team::options::clock_note;
+    pub use crate::team::seating::{advice as seating_advice, automatic_workers};
 }

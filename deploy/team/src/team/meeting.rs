@@ -4,7 +4,8 @@ use std::ffi::OsString;
 use std::time::Duration;
 
 use lamma_bus::Bus;
-use lamma_bus::iceoryx::{Run, Scope};
+use lamma_bus::iceoryx::{OpenError, Run, Scope};
+use lamma_bus::process::open_files_limit;
 #[cfg(feature = "zenoh")]
 use lamma_bus::zenoh::{Endpoint, Join, Router, RunId};
 use lamma_protocol::{AgentId, Node};
@@ -13,6 +14,7 @@ use crate::Transport;
 use crate::error::Failure;
 use crate::run::spec::RunSpec;
 use crate::team::join::Place;
+use crate::team::seating::Seating;
 
 /// A robot that is too late for the start may still join later, so a short limit on joining does not shorten this.
 #[cfg(feature = "zenoh")]
@@ -57,14 +59,21 @@ impl Meeting {
 
     /// Makes the place of a run, with room for the robots that a standing team may get.
     pub(crate) fn of(spec: &RunSpec, bus: Transport) -> Result<Meeting, Failure> {
-        let (place, first) = (Place::of(spec), spec.first_slots());
+        let place = Place::of(spec);
         if bus == Transport::Zenoh {
             return Ok(
                 Meeting::create(bus, place, 1)?.with_join_limit(Duration::from_millis(spec.patience.join_ms))
             );
         }
-        let run = Run::create_growing(first, spec.per_seat(), place.agents - first);
-        run.map(Meeting::Memory).map_err(Failure::host)
+        let seating = Seating::of(spec)?;
+        seating.check_open_files(open_files_limit())?;
+        let run = Run::create_growing(seating.shared, seating.per_seat, place.agents - seating.shared);
+        run.map(Meeting::Memory).map_err(|error| match error {
+            OpenError::OpenFiles { .. } | OpenError::NoRoom { .. } if spec.workers.is_none() => {
+                Failure::host(format!("{error}; with `--workers auto`, the team needs much less"))
+            }
+            _ => Failure::host(error),
+        })
     }
 
     /// Lets the processes wait at least so long for the router.

@@ -16,5 +16,6 @@ pub mod processes;
 #[cfg(feature = "zenoh")]
 pub mod remote;
 pub(crate) mod roster;
+pub(crate) mod seating;
 mod standstill;
 pub mod supervise;

@@ -311,9 +311,11 @@ impl Member {
 fn cure(error: &io::Error) -> &'static str {
     match error.raw_os_error().map(Errno::from_raw_os_error) {
         Some(Errno::AGAIN | Errno::NOMEM) => {
-            "raise the process limit (`ulimit -u`), or use --workers to run fewer processes"
+            "raise the process limit (`ulimit -u`), or use `--workers auto` to run fewer processes"
         }
-        Some(Errno::MFILE | Errno::NFILE) => "raise the limit on open files (`ulimit -n`), or use --workers",
+        Some(Errno::MFILE | Errno::NFILE) => {
+            "raise the limit on open files (`ulimit -n`), or use `--workers auto`"
+        }
         Some(Errno::NOENT | Errno::ACCESS | Errno::PERM) => {
             "check that the program and the log folder are accessible"
         }
