@@ -158,6 +158,14 @@ BENCHMARKS = {
         lower=("makespan",),
         times=("CPU, s",),
     ),
+    "large": Benchmark(
+        "a step's cost in standing teams of up to 10,000 robots, beside plain PIBT; kills; the largest single runs",
+        f"{TEAMS}/large_teams.py",
+        states_arguments=True,
+        higher=("deliveries a tick",),
+        times=("step, µs", "first step, CPU s", "CPU, s"),
+        tolerance=VARYING,
+    ),
     "takeover": Benchmark(
         "10,000 robots of which a quarter is killed, and the report",
         f"{TEAMS}/large.py takeover",

@@ -48,6 +48,7 @@ def parts(lamma: str) -> dict[str, list[Command]]:
         "twists": [benchmark("twists", "--seeds=1")],
         "fresh-unseen": [benchmark("fresh-unseen", "--seeds=1", f"--robots={robots}") for robots in (8, 30)],
         "processes": [benchmark("processes", "1000")],
+        "large": [benchmark("large")],
         "arrivals": [benchmark("couriers"), benchmark("dense-arrivals"), benchmark("repair-cost")],
         "mixed-teams": [benchmark("mixed-teams"), benchmark("mixed-teams-large")],
         "modes": [benchmark("modes", "--jobs=2")],
