@@ -1,20 +1,16 @@
-//! Messages as bytes, for the transports, and the encoding of the status in a frame (the published world state). The
+//! Messages as bytes, for the transports, and values as the words of a frame (the published world state). The
 //! only file that names the encoding library.
 //!
 //! Layout: magic `LAMM`, wire version (u16, little endian), CRC-32 of the rest (u32), then the packet.
 //! Decoding is strict: other magic, version, checksum, trailing bytes or a length beyond the limit are
 //! errors, never panics.
 
-use std::collections::BTreeMap;
-
+use serde::de::DeserializeOwned;
 use thiserror::Error;
 
-use crate::frame::Frame;
-use crate::id::{AgentId, Revision};
-use crate::look_ahead::Readiness;
+use crate::id::Revision;
 use crate::message::Envelope;
 use crate::payload::{Packet, Payload};
-use crate::status::{Attempt, Session, Status};
 use crate::topic::Topic;
 
 const MAGIC: [u8; 4] = *b"LAMM";
@@ -140,147 +136,38 @@ fn write(packet: &Packet, limit: usize) -> Result<Vec<u8>, CodecError> {
     Ok(bytes)
 }
 
-/// What a frame's status says of one robot. Each part is encoded by itself, so that a robot reads only its own.
-#[derive(serde::Serialize, serde::Deserialize)]
-enum Part {
-    Attempt(Attempt),
-    Observed(Session, u64),
-    Readiness(Readiness),
-    Held,
-}
-
-/// In the table of parts, the owner of all that belongs to no single robot.
-const TEAM: u64 = u32::MAX as u64;
-
-impl Status {
-    /// Appends the status to the words of a frame.
-    pub fn append_to(&self, frame: &mut Vec<u64>) {
-        self.clone().move_to(frame);
-    }
-
-    /// Like [`Status::append_to`], without a copy. The words are the number of parts, a table with the owner (high
-    /// half) and the length (low half) of each, and the parts.
-    #[doc(hidden)]
-    pub fn move_to(mut self, frame: &mut Vec<u64>) {
-        let attempts = std::mem::take(&mut self.attempts).into_iter().map(|it| (it.agent, Part::Attempt(it)));
-        let observed = std::mem::take(&mut self.observed).into_iter();
-        let observed = observed.map(|(agent, session, number)| (agent, Part::Observed(session, number)));
-        let readiness = std::mem::take(&mut self.readiness).into_iter();
-        let readiness = readiness.map(|(agent, readiness)| (agent, Part::Readiness(readiness)));
-        let held = std::mem::take(&mut self.held).into_iter().map(|agent| (agent, Part::Held));
-        let count = 1 + attempts.len() + observed.len() + readiness.len() + held.len();
-        frame.push(count as u64);
-        let table = frame.len();
-        frame.resize(table + count, 0);
-        let mut buffer = Vec::new();
-        frame[table] = TEAM << 32 | append_words(&self, &mut buffer, frame);
-        for (row, (agent, part)) in (table + 1..).zip(attempts.chain(observed).chain(readiness).chain(held)) {
-            frame[row] = u64::from(agent.0) << 32 | append_words(&part, &mut buffer, frame);
-        }
-    }
-
-    fn add_part(&mut self, agent: AgentId, words: &[u64]) -> Option<()> {
-        match from_words(words)? {
-            Part::Attempt(attempt) => self.attempts.push(attempt),
-            Part::Observed(session, number) => self.observed.push((agent, session, number)),
-            Part::Readiness(readiness) => drop(self.readiness.insert(agent, readiness)),
-            Part::Held => self.held.extend([agent]),
-        }
-        Some(())
-    }
-}
-
-impl<'a> Frame<'a> {
-    /// Decodes the status. A frame without a readable one has whole-numbered time and nothing else.
-    pub fn status(&self) -> Status {
-        self.checked_status().unwrap_or_else(|_| self.plain_status())
-    }
-
-    /// Like [`Frame::status`], but a status that cannot be decoded is an error.
-    #[doc(hidden)]
-    pub fn checked_status(&self) -> Result<Status, CodecError> {
-        if self.trailer().is_empty() {
-            return Ok(self.plain_status());
-        }
-        let why = "cannot decode the status of the world state: use the same build on both sides";
-        self.decode_status(|_| true).ok_or_else(|| CodecError::Malformed(why.into()))
-    }
-
-    fn plain_status(&self) -> Status {
-        let whole = self.makespan() as f64;
-        Status { time: whole, makespan: whole, ..Status::default() }
-    }
-
-    /// A status with nothing but one robot's attempts, observations, readiness and hold.
-    #[doc(hidden)]
-    pub fn status_of(&self, agent: AgentId) -> Status {
-        self.decode_status(|owner| owner == u64::from(agent.0)).unwrap_or_default()
-    }
-
-    fn decode_status(&self, is_wanted: impl Fn(u64) -> bool) -> Option<Status> {
-        let mut status = Status::default();
-        for (owner, words) in self.parts(is_wanted)? {
-            match owner {
-                TEAM => status = from_words(words)?,
-                agent => status.add_part(AgentId(u16::try_from(agent).ok()?), words)?,
-            }
-        }
-        Some(status)
-    }
-
-    /// The encoded parts of the wanted owners; `None` without a whole status.
-    fn parts(&self, is_wanted: impl Fn(u64) -> bool) -> Option<Vec<(u64, &'a [u64])>> {
-        let (count, rest) = self.trailer().split_first()?;
-        let (table, mut rest) =
-            rest.split_at_checked(usize::try_from(*count).ok().filter(|count| *count > 0)?)?;
-        let mut parts = Vec::new();
-        for row in table {
-            let (words, later) = rest.split_at_checked(*row as u32 as usize)?;
-            rest = later;
-            if is_wanted(row >> 32) {
-                parts.push((row >> 32, words));
-            }
-        }
-        Some(parts)
-    }
-
-    /// The encoded parts of the wanted robots that have any.
-    pub(crate) fn parts_by_robot(
-        &self,
-        is_wanted: impl Fn(AgentId) -> bool,
-    ) -> BTreeMap<AgentId, Vec<&'a [u64]>> {
-        let parts = self.parts(|owner| u16::try_from(owner).is_ok_and(|agent| is_wanted(AgentId(agent))));
-        let mut by_robot = BTreeMap::<_, Vec<_>>::new();
-        for (owner, words) in parts.unwrap_or_default() {
-            by_robot.entry(AgentId(owner as u16)).or_default().push(words);
-        }
-        by_robot
-    }
-}
-
-/// Appends a status that has only these encoded parts of one robot.
-pub(crate) fn append_parts(agent: AgentId, parts: &[Vec<u64>], frame: &mut Vec<u64>) {
-    frame.push(parts.len() as u64);
-    frame.extend(parts.iter().map(|part| u64::from(agent.0) << 32 | part.len() as u64));
-    frame.extend(parts.iter().flatten());
-}
-
-/// Appends a value to the words of a frame, padded with zeros, and gives their number.
-fn append_words(value: &impl serde::Serialize, buffer: &mut Vec<u8>, frame: &mut Vec<u64>) -> u64 {
+/// Appends a value to the words of a frame, padded with zeros.
+pub(crate) fn append_words(value: &impl serde::Serialize, buffer: &mut Vec<u8>, frame: &mut Vec<u64>) {
     buffer.clear();
     // Serialising names and numbers cannot fail.
     let _ = bincode::serde::encode_into_std_write(value, buffer, config());
     buffer.resize(buffer.len().next_multiple_of(8), 0);
     let (words, _) = buffer.as_chunks();
     frame.extend(words.iter().copied().map(u64::from_le_bytes));
-    words.len() as u64
 }
 
 /// The inverse of [`append_words`].
-fn from_words<T: serde::de::DeserializeOwned>(words: &[u64]) -> Option<T> {
-    let mut bytes = Vec::with_capacity(8 * words.len());
-    words.iter().for_each(|word| bytes.extend_from_slice(&word.to_le_bytes()));
-    bincode::serde::decode_from_slice(&bytes, config()).ok().map(|(value, _)| value)
+pub(crate) fn from_words<T: DeserializeOwned>(words: &[u64]) -> Option<T> {
+    take(&mut bytes_of(words).as_flattened())
+}
+
+/// The first `most` items of a list that [`append_words`] has written.
+pub(crate) fn first_items<T: DeserializeOwned>(words: &[u64], most: usize) -> Option<Vec<T>> {
+    let bytes = bytes_of(words);
+    let mut rest = bytes.as_flattened();
+    let count: usize = take(&mut rest)?;
+    (0..count.min(most)).map(|_| take(&mut rest)).collect()
+}
+
+fn bytes_of(words: &[u64]) -> Vec<[u8; 8]> {
+    words.iter().map(|word| word.to_le_bytes()).collect()
+}
+
+/// Takes a value from the start of `bytes`.
+fn take<T: DeserializeOwned>(bytes: &mut &[u8]) -> Option<T> {
+    let (value, used) = bincode::serde::decode_from_slice(bytes, config()).ok()?;
+    *bytes = bytes.get(used..)?;
+    Some(value)
 }
 
 /// The envelope in `bytes`.

@@ -15,7 +15,7 @@
 //! | 7 .. | progress: steps applied in this epoch, one word per agent |
 //! | then | closed: steps applied in the epoch before this one, one word per agent |
 //! | then | one bit per fact of the vocabulary, lowest bit first |
-//! | rest | the encoded [`Status`](crate::Status), if there is one |
+//! | rest | the encoded [`Status`](crate::Status), if there is one: see `parts.rs` |
 
 use thiserror::Error;
 
@@ -23,7 +23,7 @@ use crate::id::{AgentId, Epoch, StepIndex};
 use crate::message::Gate;
 
 /// "LAMMAF" and the layout version, which covers the status too.
-const MAGIC: u64 = 0x4c41_4d4d_4146_0002;
+const MAGIC: u64 = 0x4c41_4d4d_4146_0003;
 const FIXED: usize = 7;
 
 /// Bytes that are not a frame of this layout.

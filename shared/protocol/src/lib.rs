@@ -35,6 +35,7 @@ pub mod message;
 mod monitor;
 mod outage;
 mod pace;
+mod parts;
 mod payload;
 mod plural;
 mod prohibition;

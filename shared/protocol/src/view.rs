@@ -50,7 +50,7 @@ impl View {
             ..FrameHeader::default()
         };
         let mut words = write_frame(&header, &[]);
-        crate::codec::append_parts(agent, &self.parts, &mut words);
+        crate::parts::append_parts(agent, &self.parts, &mut words);
         words
     }
 }
@@ -125,10 +125,8 @@ impl Views {
         let new_interests = std::mem::take(&mut self.new_interests);
         let frame = Frame::new(&self.frame).ok().filter(|_| is_frame_new || !new_interests.is_empty());
         let Some(frame) = frame else { return Vec::new() };
-        let parts = frame.parts_by_robot(|agent| is_frame_new || new_interests.contains(&agent));
         let view = |agent: AgentId, viewer: &mut Viewer| {
-            let own = parts.get(&agent).map(Vec::as_slice).unwrap_or_default();
-            Some((agent, viewer.next_view(agent, &frame, own)?))
+            Some((agent, viewer.next_view(agent, &frame, &frame.parts_of(agent))?))
         };
         if is_frame_new {
             self.viewers.iter_mut().filter_map(|(agent, viewer)| view(*agent, viewer)).collect()

@@ -27,6 +27,7 @@ pub struct WorldView {
     objects: Option<ObjectChanges>,
     numbering: u64,
     words: Vec<u64>,
+    /// Without the new facts and the edits of objects, which are read from `words` as far as they are needed.
     status: Status,
 }
 
@@ -77,7 +78,14 @@ impl WorldView {
         if self.frame().is_some_and(|known| frame.version() <= known.version()) {
             return Ok(false);
         }
-        self.status = frame.checked_status()?;
+        let attempts = std::mem::take(&mut self.status.attempts);
+        match frame.status_after(self.frame(), attempts) {
+            Ok(status) => self.status = status,
+            Err(error) => {
+                self.status.attempts = self.frame().map(|known| known.status().attempts).unwrap_or_default();
+                return Err(error);
+            }
+        }
         self.words.clear();
         self.words.extend_from_slice(frame.words());
         self.follow_frame();
@@ -87,11 +95,13 @@ impl WorldView {
     fn follow_frame(&mut self) {
         let Ok(frame) = Frame::new(&self.words) else { return };
         if let Some(objects) = self.objects.as_mut().filter(|_| self.numbering == self.status.numbering) {
-            objects.catch_up(self.status.generation, &self.status.object_edits);
+            let missed = self.status.generation.saturating_sub(objects.generation) as usize;
+            objects.catch_up(self.status.generation, &frame.last_object_edits(missed).unwrap_or_default());
         }
         if self.objects.is_some() && self.is_numbered_alike() {
-            let new_facts = &self.status.new_facts;
-            self.table.extend((frame.facts() as usize).saturating_sub(new_facts.len()), new_facts);
+            let facts = frame.facts() as usize;
+            let new_facts = frame.last_facts(facts.saturating_sub(self.table.len())).unwrap_or_default();
+            self.table.extend(facts - new_facts.len(), &new_facts);
         }
         if self.is_readable() {
             self.table.follow(frame.bits());
