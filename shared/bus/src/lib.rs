@@ -91,6 +91,17 @@ pub trait Bus {
     /// Publishes the words of a world frame; one copy, into memory that all readers share.
     fn publish_frame(&mut self, words: &[u64]) -> Result<(), PublishError>;
 
+    /// Lets the transport hold messages back until [`Bus::end_batch`], to send them together and wake each reader once.
+    /// What injects faults does not pass this on, so each of its faults still hits one message.
+    #[doc(hidden)]
+    fn begin_batch(&mut self) {}
+
+    /// Sends what was held back.
+    #[doc(hidden)]
+    fn end_batch(&mut self) -> Result<(), PublishError> {
+        Ok(())
+    }
+
     /// Hands over the newest of each topic that has something new, in the order of [`Topic::all`], and returns how many
     /// items it has handed over.
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize;
@@ -166,6 +177,14 @@ impl<B: Bus + ?Sized> Bus for Box<B> {
 
     fn publish_quietly(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
         (**self).publish_quietly(topic, bytes)
+    }
+
+    fn begin_batch(&mut self) {
+        (**self).begin_batch();
+    }
+
+    fn end_batch(&mut self) -> Result<(), PublishError> {
+        (**self).end_batch()
     }
 
     fn await_frames(&mut self, awaits: Awaits) {

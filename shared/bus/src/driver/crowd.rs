@@ -14,10 +14,15 @@ use super::typed::{Settings, Sink};
 use super::{Port, Recorder, Stop};
 use crate::journal::{Journal, JournalError};
 
+/// In a crowd that gathers its inputs, timers are due at multiples of this many microseconds, so that many share a turn.
+const TIMER_GRID_US: u64 = 50_000;
+
 /// The machines of a driver.
 pub(super) struct Crowd<'a, M: Machine> {
     seats: Vec<Seat<'a, M>>,
     places: BTreeMap<Node, usize>,
+    /// The frames that each machine waits for. A frame is compared with these, and not shown to every machine.
+    awaited: Vec<Awaits>,
     /// When which machine wants its timeout.
     timers: BTreeSet<(Tick, usize)>,
     /// The outputs that have not been carried out yet, each with its machine's index.
@@ -36,6 +41,7 @@ pub(super) struct Crowd<'a, M: Machine> {
     /// How many machines wait for some frame.
     watching: usize,
     start: Instant,
+    shortest_turn: Duration,
     record: Option<Recorder<'a, M::Done>>,
     sink: Option<Sink<'a>>,
     /// The entries that wait to be written to the event log.
@@ -54,7 +60,6 @@ struct Seat<'a, M> {
     finished: bool,
     /// The value of `frames` when this machine was last shown a frame.
     shown: u64,
-    is_watching: bool,
 }
 
 impl<'a, M: Machine> Crowd<'a, M> {
@@ -63,18 +68,11 @@ impl<'a, M: Machine> Crowd<'a, M> {
         settings: Settings<'a, M::Done>,
     ) -> Self {
         let revision = Revision { incarnation: settings.incarnation, number: settings.number };
-        let seat = |(node, machine)| Seat {
-            machine,
-            node,
-            revision,
-            timer: None,
-            finished: false,
-            shown: 0,
-            is_watching: false,
-        };
+        let seat = |(node, machine)| Seat { machine, node, revision, timer: None, finished: false, shown: 0 };
         let seats: Vec<_> = machines.into_iter().map(seat).collect();
         Crowd {
             places: seats.iter().enumerate().map(|(i, seat)| (seat.node, i)).collect(),
+            awaited: vec![Awaits::NoFrame; seats.len()],
             timers: BTreeSet::new(),
             pending: VecDeque::new(),
             newest_frame: None,
@@ -87,6 +85,7 @@ impl<'a, M: Machine> Crowd<'a, M> {
             watching: 0,
             seats,
             start: settings.start,
+            shortest_turn: settings.shortest_turn,
             record: settings.record,
             sink: settings.sink,
             entries: Vec::new(),
@@ -112,13 +111,13 @@ impl<'a, M: Machine> Crowd<'a, M> {
     /// Gives one input to one machine, and collects its outputs. If the machine now waits for a frame that has already
     /// arrived, it is shown that frame, so that machines need not keep frames themselves.
     pub(super) fn handle(&mut self, machine: usize, input: Input<'_, M::Done>) {
-        let was_watching = self.seats[machine].is_watching;
+        let was_watching = self.awaited[machine] != Awaits::NoFrame;
         // An order may be the first of an epoch whose frame has come before it.
         let is_order = matches!(input, Input::Message(Topic::Directive(_), _));
         self.feed(machine, input);
         let is_news =
             self.seats[machine].shown < self.frames || (is_order || !was_watching) && self.frames > 0;
-        if is_news && self.wants(machine) {
+        if is_news && Frame::new(&self.frame).is_ok_and(|frame| is_awaited(self.awaited[machine], &frame)) {
             self.show(machine);
         }
     }
@@ -155,9 +154,9 @@ impl<'a, M: Machine> Crowd<'a, M> {
                 output => self.pending.push_back((machine, output)),
             }
         }
-        self.watching -= usize::from(seat.is_watching);
-        seat.is_watching = seat.machine.awaits() != Awaits::NoFrame;
-        self.watching += usize::from(seat.is_watching);
+        self.watching -= usize::from(self.awaited[machine] != Awaits::NoFrame);
+        self.awaited[machine] = seat.machine.awaits();
+        self.watching += usize::from(self.awaited[machine] != Awaits::NoFrame);
         self.set_timer(machine);
     }
 
@@ -175,8 +174,10 @@ impl<'a, M: Machine> Crowd<'a, M> {
     }
 
     fn set_timer(&mut self, machine: usize) {
+        let grid_us = if self.seats.len() > 1 && !self.shortest_turn.is_zero() { TIMER_GRID_US } else { 1 };
         let seat = &mut self.seats[machine];
         let wanted = seat.machine.poll_timeout().filter(|_| !seat.finished);
+        let wanted = wanted.map(|tick| Tick(tick.0.checked_next_multiple_of(grid_us).unwrap_or(tick.0)));
         if wanted == seat.timer {
             return;
         }
@@ -214,19 +215,10 @@ impl<'a, M: Machine> Crowd<'a, M> {
         self.frame = frame.without_facts();
         self.frames += 1;
         for machine in 0..self.seats.len() {
-            if self.wants(machine) {
+            if is_awaited(self.awaited[machine], &frame) {
                 self.seats[machine].shown = self.frames;
                 self.feed(machine, Input::Frame(frame));
             }
-        }
-    }
-
-    /// Whether a machine waits for a frame like the newest.
-    fn wants(&self, machine: usize) -> bool {
-        match self.seats[machine].machine.awaits() {
-            Awaits::AnyFrame => true,
-            Awaits::Opening(gate) => Frame::new(&self.frame).is_ok_and(|frame| frame.open(gate)),
-            Awaits::NoFrame => false,
         }
     }
 
@@ -272,6 +264,12 @@ impl<'a, M: Machine> Crowd<'a, M> {
         self.timers.first().map(|(tick, _)| Duration::from_micros(tick.since_us(self.now())))
     }
 
+    /// How long to gather inputs after a turn that began at `since`. The next timer ends that time.
+    pub(super) fn rest_of_turn(&self, since: Instant) -> Option<Duration> {
+        let rest = self.shortest_turn.checked_sub(since.elapsed())?;
+        Some(self.idle_time().map_or(rest, |idle| idle.min(rest)))
+    }
+
     /// Which frames are worth waking up for.
     pub(super) fn awaits(&self) -> Awaits {
         match &self.seats[..] {
@@ -314,6 +312,14 @@ impl<'a, M: Machine> Crowd<'a, M> {
     /// Whether all machines have finished.
     pub(super) fn finished(&self) -> bool {
         self.unfinished == 0
+    }
+}
+
+fn is_awaited(awaits: Awaits, frame: &Frame<'_>) -> bool {
+    match awaits {
+        Awaits::AnyFrame => true,
+        Awaits::Opening(gate) => frame.open(gate),
+        Awaits::NoFrame => false,
     }
 }
 

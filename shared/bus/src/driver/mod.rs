@@ -228,6 +228,8 @@ where
 {
     fn run(&mut self) -> Result<End, DriverError> {
         self.crowd.begin();
+        // When the turn began that has had input; `None` after one without.
+        let mut busy_since = None;
         loop {
             self.act()?;
             if self.crowd.finished() {
@@ -237,7 +239,13 @@ where
             if self.crowd.stop.is_set() {
                 return Ok(End::Stopped);
             }
-            if !self.feed_all()? {
+            // A sleeper that no bell can wake costs those who send to it no system call.
+            if let Some(rest) = busy_since.and_then(|since| self.crowd.rest_of_turn(since)) {
+                std::thread::sleep(rest);
+            }
+            let begin = Instant::now();
+            busy_since = self.feed_all()?.then_some(begin);
+            if busy_since.is_none() {
                 self.bus.await_frames(self.crowd.awaits());
                 self.bus.wait(self.crowd.idle_time())?;
             }
@@ -276,6 +284,17 @@ where
         if let Some((machine, words)) = self.crowd.newest_frame.take() {
             tolerate(self.crowd.node(machine), self.bus.publish_frame(&words))?;
         }
+        self.bus.begin_batch();
+        let done = self.carry_out_pending();
+        done.and(tolerate(self.bus.node(), self.bus.end_batch()))?;
+        self.crowd.write_down();
+        if let Some(port) = &mut self.port {
+            self.crowd.flush(*port);
+        }
+        Ok(())
+    }
+
+    fn carry_out_pending(&mut self) -> Result<(), DriverError> {
         while let Some((machine, output)) = self.crowd.pending.pop_front() {
             let node = self.crowd.node(machine);
             match output {
@@ -291,10 +310,6 @@ where
                 Output::Log(line) => tracing::info!(%node, "{line}"),
                 Output::Finish => self.crowd.finish(machine),
             }
-        }
-        self.crowd.write_down();
-        if let Some(port) = &mut self.port {
-            self.crowd.flush(*port);
         }
         Ok(())
     }

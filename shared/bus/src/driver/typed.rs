@@ -1,6 +1,6 @@
 //! A driver's settings with typed events. lamma's own processes use these.
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use lamma_protocol::internal::Entry;
 use lamma_protocol::{Node, Tick, record};
@@ -8,7 +8,7 @@ use lamma_protocol::{Node, Tick, record};
 use super::{Recorder, Stop};
 use crate::journal::Journal;
 
-/// How a driver works. The fields are those of [`driver::Settings`](super::Settings).
+/// How a driver works. All fields but the last are those of [`driver::Settings`](super::Settings).
 #[allow(missing_docs)]
 pub struct Settings<'a, Done> {
     pub incarnation: u32,
@@ -18,6 +18,9 @@ pub struct Settings<'a, Done> {
     pub journal: Option<Journal>,
     pub record: Option<Recorder<'a, Done>>,
     pub sink: Option<Sink<'a>>,
+    /// The least time between the starts of two turns. The inputs of that time share one write to the journal, one to
+    /// the event log, and one batch of messages.
+    pub shortest_turn: Duration,
 }
 
 /// Takes events, each with its tick and its node.
@@ -33,7 +36,16 @@ impl<Done> Default for Settings<'_, Done> {
 impl<'a, Done> From<super::Settings<'a, Done>> for Settings<'a, Done> {
     fn from(settings: super::Settings<'a, Done>) -> Self {
         let super::Settings { incarnation, number, start, stop, journal, record, sink } = settings;
-        Settings { incarnation, number, start, stop, journal, record, sink: sink.map(converting) }
+        Settings {
+            incarnation,
+            number,
+            start,
+            stop,
+            journal,
+            record,
+            sink: sink.map(converting),
+            shortest_turn: Duration::ZERO,
+        }
     }
 }
 

@@ -30,6 +30,8 @@ pub struct Endpoint {
     bells: Arc<Bells>,
     bell: Bell,
     inbox: Inbox,
+    /// While a batch is open: the lines that have messages in it, and whether their readers are to be woken.
+    batched: Option<BTreeMap<Line, bool>>,
     // Last, so that it goes last: ports tell the node of their end.
     handle: Handle,
 }
@@ -56,8 +58,19 @@ impl Endpoint {
         let writers = writers.map(|l| Ok((l, Writer::open(&handle, layout, l)?)));
         let writers = writers.collect::<Result<_, OpenError>>()?;
         let inbox = Inbox::default();
-        let mut endpoint =
-            Endpoint { node, party, layout, writers, readers, seats, bells, bell, inbox, handle };
+        let mut endpoint = Endpoint {
+            node,
+            party,
+            layout,
+            writers,
+            readers,
+            seats,
+            bells,
+            bell,
+            inbox,
+            batched: None,
+            handle,
+        };
         endpoint.open_spare_seats();
         layout.peers(party).into_iter().for_each(|peer| endpoint.tell_joined(peer));
         Ok(endpoint)
@@ -106,16 +119,29 @@ impl Endpoint {
             });
         };
         self.inbox.stats.published += 1;
+        let sent = writer.send(topic, content);
+        match self.batched.as_mut().filter(|_| writer.batches()) {
+            Some(batched) => {
+                *batched.entry(line).or_default() |= !matches!(ring, Ring::Quietly);
+                sent
+            }
+            None => sent.and(self.flush(line, ring)),
+        }
+    }
+
+    /// Sends what waits on a line, and tells its readers.
+    fn flush(&mut self, line: Line, ring: Ring<'_>) -> Result<(), PublishError> {
+        let Some((sent, readers)) = self.writers.get_mut(&line).map(Writer::flush) else { return Ok(()) };
         let is_open =
             |(party, _): &&(Party, usize)| !matches!(party, Party::Seat(seat) if *seat >= self.seats);
-        for &(party, event) in writer.send(topic, content)?.iter().take_while(is_open) {
+        for &(party, event) in readers.iter().take_while(is_open) {
             match ring {
                 Ring::Loudly => self.bells.ring(party, event),
                 Ring::Quietly => self.bells.ring_quietly(party, event),
                 Ring::For(frame) => self.bells.ring_for_frame(party, event, &frame),
             }
         }
-        Ok(())
+        sent
     }
 
     /// The member of this endpoint that may publish the topic, or the one it is named after.
@@ -207,6 +233,18 @@ impl Bus for Endpoint {
         // What is no frame is the readers' affair, who refuse it.
         let ring = Frame::new(words).map_or(Ring::Loudly, Ring::For);
         self.send(Topic::Frame, Content::Words(words), ring)
+    }
+
+    fn begin_batch(&mut self) {
+        self.batched.get_or_insert_default();
+    }
+
+    fn end_batch(&mut self) -> Result<(), PublishError> {
+        let mut result = Ok(());
+        for (line, wakes) in self.batched.take().unwrap_or_default() {
+            result = result.and(self.flush(line, if wakes { Ring::Loudly } else { Ring::Quietly }));
+        }
+        result
     }
 
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {

@@ -8,13 +8,24 @@ use super::layout::{Layout, Line};
 #[derive(Clone, Copy, Debug, Default, ZeroCopySend)]
 #[repr(C)]
 pub(super) struct Head {
-    /// Counts what one publisher says on one service, from 1.
+    /// Counts the samples of one publisher on one service, from 1.
     pub(super) number: u64,
-    kind: u32,
-    agent: u32,
+    pub(super) kind: u32,
+    pub(super) agent: u32,
 }
 
+/// The kind of a sample with several messages, each of which has its own.
+const BATCH: u32 = 9;
+
 impl Head {
+    pub(super) fn of_batch(number: u64) -> Head {
+        Head { number, kind: BATCH, agent: 0 }
+    }
+
+    pub(super) fn is_batch(&self) -> bool {
+        self.kind == BATCH
+    }
+
     pub(super) fn new(topic: Topic, number: u64) -> Head {
         let (kind, agent) = match topic {
             Topic::Command => (0, AgentId(0)),

@@ -15,6 +15,7 @@
 //!   them takes minutes.
 
 mod address_space;
+mod batch;
 mod bell;
 mod cleanup;
 mod closed_file;

@@ -8,6 +8,7 @@ use lamma_protocol::internal::{Packet, decode};
 use lamma_protocol::{Frame, Topic};
 
 use super::OpenError;
+use super::batch::messages;
 use super::head::Head;
 use super::layout::{Layout, Line, Party};
 use super::services::{Handle, depth};
@@ -64,13 +65,13 @@ impl Reader {
             return usize::from(receive_frame(port, inbox, sink));
         }
         let newest = self.newest_messages(inbox, lost).into_iter();
-        newest.map(|(topic, packet)| usize::from(inbox.take_packet(topic, packet, sink))).sum()
+        newest.map(|(topic, packet)| usize::from(inbox.take_packet(topic, *packet, sink))).sum()
     }
 
     /// The newest message of each topic. There is more than one only where a publisher has been followed by
     /// another, or speaks for many: the revision tells which is newer.
-    fn newest_messages(&mut self, inbox: &mut Inbox, lost: &mut Vec<Party>) -> BTreeMap<Topic, Packet> {
-        let mut newest: BTreeMap<Topic, Packet> = BTreeMap::new();
+    fn newest_messages(&mut self, inbox: &mut Inbox, lost: &mut Vec<Party>) -> BTreeMap<Topic, Box<Packet>> {
+        let mut newest: BTreeMap<Topic, Box<Packet>> = BTreeMap::new();
         let ReaderPort::Bytes(port) = &self.port else { return newest };
         let blame = self.line.any_topic();
         for taken in 0.. {
@@ -86,23 +87,27 @@ impl Reader {
                     continue;
                 }
             };
-            let head = sample.user_header();
-            let Some(topic) = head.topic(self.layout, self.line) else {
-                inbox.refuse(blame, &"this service does not carry the message's topic");
-                continue;
-            };
-            if let Some(numbers) = &mut self.numbers
-                && is_gap(numbers, sample.origin(), head.number)
-            {
-                lost.extend(self.layout.party(topic.publisher()));
-            }
-            match decode(topic, sample.payload()) {
-                Ok(packet) if newest.get(&topic).is_none_or(|n| n.revision <= packet.revision) => {
-                    newest.insert(topic, packet);
+            let head = *sample.user_header();
+            let mut follows_gap =
+                self.numbers.as_mut().is_some_and(|it| is_gap(it, sample.origin(), head.number));
+            for message in messages(head, sample.payload()) {
+                let message =
+                    message.and_then(|(head, bytes)| Some((head.topic(self.layout, self.line)?, bytes)));
+                let Some((topic, bytes)) = message else {
+                    inbox.refuse(blame, &"this service does not carry the message's topic");
+                    continue;
+                };
+                if std::mem::take(&mut follows_gap) {
+                    lost.extend(self.layout.party(topic.publisher()));
                 }
-                Ok(_) => {}
-                Err(error) => {
-                    inbox.refuse(topic, &error);
+                match decode(topic, bytes) {
+                    Ok(packet) if newest.get(&topic).is_none_or(|n| n.revision <= packet.revision) => {
+                        newest.insert(topic, Box::new(packet));
+                    }
+                    Ok(_) => {}
+                    Err(error) => {
+                        inbox.refuse(topic, &error);
+                    }
                 }
             }
         }

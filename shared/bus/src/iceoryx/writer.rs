@@ -1,5 +1,5 @@
 //! The sending half of a shared-memory endpoint: what one *party* (the endpoint's owner) publishes on one *line* (an
-//! iceoryx2 service). The endpoint then wakes the readers that `send` returns.
+//! iceoryx2 service). The endpoint then wakes the readers that `flush` returns.
 //!
 //! A *statement* is one published message or frame (a version of the world state).
 
@@ -11,6 +11,7 @@ use iceoryx2::prelude::*;
 use lamma_protocol::{Topic, codec};
 
 use super::OpenError;
+use super::batch::Batch;
 use super::head::Head;
 use super::layout::{Layout, Line, Party};
 use super::services::{Handle, LineService};
@@ -27,8 +28,10 @@ pub(super) struct Writer {
     port: WriterPort,
     /// The readers to wake, each with the id of the event that announces this line.
     readers: Vec<(Party, usize)>,
-    /// Statements so far.
+    /// Samples so far.
     sent: u64,
+    /// The messages that wait for [`Writer::flush`].
+    batch: Batch,
     /// The last message of each topic, if the publisher has several: the transport's own history holds only one.
     kept: Option<BTreeMap<Topic, Vec<u8>>>,
 }
@@ -56,22 +59,48 @@ impl Writer {
         };
         let ring = |reader: Party| Some((reader, layout.news(reader, line)?));
         let readers = layout.readers(line).into_iter().filter_map(ring).collect();
-        Ok(Writer { port, readers, sent: 0, kept: many.then(BTreeMap::new) })
+        Ok(Writer { port, readers, sent: 0, batch: Batch::default(), kept: many.then(BTreeMap::new) })
     }
 
-    /// Sends, and returns the readers to wake, each with its event id.
-    pub(super) fn send(
-        &mut self,
-        topic: Topic,
-        content: Content<'_>,
-    ) -> Result<&[(Party, usize)], PublishError> {
-        self.put(topic, content)?;
-        if let (Some(kept), Content::Bytes(bytes)) = (&mut self.kept, content) {
-            let last = kept.entry(topic).or_default();
-            last.clear();
-            last.extend_from_slice(bytes);
+    /// Whether the publisher has several topics, whose messages it sends in batches.
+    pub(super) fn batches(&self) -> bool {
+        self.kept.is_some()
+    }
+
+    /// Sends a statement, at the latest with the next [`Writer::flush`].
+    pub(super) fn send(&mut self, topic: Topic, content: Content<'_>) -> Result<(), PublishError> {
+        let (Some(kept), Content::Bytes(bytes)) = (&mut self.kept, content) else {
+            return self.put(topic, content);
+        };
+        let last = kept.entry(topic).or_default();
+        last.clear();
+        // A call for bids is far larger than what follows it.
+        last.shrink_to(ROOM_OF_MANY.max(4 * bytes.len()));
+        last.extend_from_slice(bytes);
+        self.add_to_batch(topic, bytes)
+    }
+
+    fn add_to_batch(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
+        if self.batch.add(topic, bytes) {
+            return Ok(());
         }
-        Ok(&self.readers)
+        let sent = self.send_batch();
+        sent.and(if self.batch.add(topic, bytes) { Ok(()) } else { self.put(topic, Content::Bytes(bytes)) })
+    }
+
+    /// Sends what waits, and returns the readers to wake, each with its event id.
+    pub(super) fn flush(&mut self) -> (Result<(), PublishError>, &[(Party, usize)]) {
+        (self.send_batch(), &self.readers)
+    }
+
+    fn send_batch(&mut self) -> Result<(), PublishError> {
+        let (Some((topic, bytes)), WriterPort::Bytes(port)) = (self.batch.content(), &self.port) else {
+            return Ok(());
+        };
+        let sent = put(port, topic, Head::of_batch(self.sent + 1), bytes);
+        self.sent += u64::from(sent.is_ok());
+        self.batch.clear();
+        sent
     }
 
     fn put(&mut self, topic: Topic, content: Content<'_>) -> Result<(), PublishError> {
@@ -85,6 +114,11 @@ impl Writer {
         Ok(())
     }
 
+    #[cfg(test)]
+    pub(super) fn samples(&self) -> u64 {
+        self.sent
+    }
+
     /// Connects to readers that have joined since, and hands them the last message of each topic. True if anything has
     /// been published.
     pub(super) fn welcome(&mut self) -> Result<bool, String> {
@@ -94,9 +128,9 @@ impl Writer {
         };
         connected.map_err(|e| e.to_string())?;
         if let Some(kept) = self.kept.take() {
-            let said = kept.iter().try_for_each(|(topic, bytes)| self.put(*topic, Content::Bytes(bytes)));
+            let said = kept.iter().try_for_each(|(topic, bytes)| self.add_to_batch(*topic, bytes));
             self.kept = Some(kept);
-            said.map_err(|e| e.to_string())?;
+            said.and(self.send_batch()).map_err(|e| e.to_string())?;
         }
         Ok(self.sent > 0)
     }
