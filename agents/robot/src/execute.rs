@@ -11,7 +11,7 @@ use lamma_protocol::{AgentId, Awaits, Epoch, Frame, StepIndex};
 pub(crate) struct Execution {
     agent: AgentId,
     epoch: Epoch,
-    /// The index of the first of the `steps`. A robot that has restarted is not told those that it has done.
+    /// The index of the first of the `steps`. Earlier steps are done.
     first: usize,
     steps: Vec<Step>,
     done: StepIndex,
@@ -48,6 +48,10 @@ impl Execution {
             self.first = first;
             self.steps = steps;
         } else {
+            // A standing team's epoch may last for days.
+            let done = self.done.index().clamp(self.first, known);
+            self.steps.drain(..done - self.first);
+            self.first = done;
             self.steps.extend(steps.into_iter().skip(known - first));
         }
         self.end() > known

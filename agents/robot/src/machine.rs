@@ -137,6 +137,24 @@ impl Robot {
         Robot { seen: None, ..self }
     }
 
+    /// A new robot with this one's settings, in another place of the roster. The two share one copy of their domain.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn twin(&self, id: AgentId) -> Self {
+        let Robot { checks_steps, repeat_ms, .. } = *self;
+        Robot { checks_steps, repeat_ms, ..Robot::new(RobotConfig { id, ..self.config.clone() }) }
+    }
+
+    /// Whether its domain could be read.
+    #[doc(hidden)]
+    pub fn has_domain(&self) -> bool {
+        self.config.domain.is_ok()
+    }
+
+    pub(crate) fn repeat_ms(&self) -> u64 {
+        self.repeat_ms
+    }
+
     pub(crate) fn linked(self, is_linked: bool) -> Self {
         Robot { is_linked, ..self }
     }

@@ -41,6 +41,8 @@ pub struct LinkedRobot {
     published: Option<Payload>,
     /// `None` while the arbiter has nothing to acknowledge.
     repeat: Option<Repeat>,
+    /// The report is not repeated before this time.
+    quiet_until: Tick,
     /// When the report is next due, while it has no news.
     sign_of_life: Option<Tick>,
     /// The arbiter's wakes arrive, so the robot need not watch the frames for its answers.
@@ -58,6 +60,7 @@ impl LinkedRobot {
             link,
             published: None,
             repeat: None,
+            quiet_until: Tick(0),
             sign_of_life: None,
             is_woken: false,
             asks_with_end: false,
@@ -158,11 +161,13 @@ impl LinkedRobot {
     /// Whether to publish `request` now. A changed one is sent at once, and repeated until a frame shows it.
     fn is_due(&mut self, request: &Payload, now: Tick) -> bool {
         let repeat = self.repeat.get_or_insert_default();
-        if self.published.as_ref() == Some(request) {
-            return repeat.take(now);
+        if self.published.as_ref() != Some(request) {
+            repeat.news(now);
+            self.published = Some(request.clone());
+        } else if now < self.quiet_until || !repeat.take(now) {
+            return false;
         }
-        repeat.news(now);
-        self.published = Some(request.clone());
+        self.quiet_until = now.after_ms(self.robot.repeat_ms().min(SIGN_OF_LIFE_MS));
         true
     }
 }
@@ -197,6 +202,8 @@ impl Machine for LinkedRobot {
                 if matches!(&packet.payload, Payload::Ack(_, ack) if matches!(ack.verdict, Verdict::Refused(_)))
                 {
                     link.for_each(|link| link.want_frame(None));
+                    // After a transient refusal, the step is asked for again by a repetition.
+                    self.quiet_until = now;
                 }
                 self.robot.handle_typed(now, Input::Message(topic, packet));
             }
@@ -219,7 +226,7 @@ impl Machine for LinkedRobot {
 
     fn poll_timeout(&self) -> Option<Tick> {
         let own = [
-            self.repeat.map(|repeat| repeat.due()),
+            self.repeat.map(|repeat| repeat.due().max(self.quiet_until)),
             self.sign_of_life,
             self.link.as_ref().and_then(Link::deadline),
         ];

@@ -2,20 +2,22 @@
 //!
 //! A *seat* is the range of robots that share one process.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
 
 use lamma_protocol::{AgentId, Node};
 use lamma_team::error::Failure;
-use lamma_team::executor::{drive_robots_typed, reserve_ledgers};
+use lamma_team::executor::{Robot, drive_robots_typed, reserve_ledgers};
 use lamma_team::exit;
-use lamma_team::run::spec::RunSpec;
+use lamma_team::run::spec::domain_file;
+use lamma_team::run::world::WorldSource;
 use lamma_team::standing::TeamDir;
 use lamma_team::team::join::seat;
 use lamma_team::team::machines::{planner_of, robot_parts};
 
 use super::equipment;
-use super::member::{enter, settings};
+use super::member::{enter, read_spec, settings};
 use crate::cli::ChildArgs;
 
 /// A robot, or all that share its process, until the run is over.
@@ -27,13 +29,23 @@ pub fn main(args: &ChildArgs) -> Result<u8, Failure> {
     if seat.len() == 1 {
         lamma_bus::process::use_one_heap();
     }
-    let mut spec = RunSpec::read(&args.run_dir)?;
+    let mut spec = read_spec(args)?;
     if let Some(name) = &args.name {
         spec = Arc::new(spec.with_robots([(args.agent, name.clone())]));
     }
-    let (mut robots, names) = (Vec::new(), spec.source.names());
+    let (mut robots, names) = (Vec::<(Node, String, Robot)>::new(), spec.source.names());
+    // Robots whose domains have the same text share one parsed copy.
+    let may_share = seat.len() > 1 && !matches!(spec.source, WorldSource::Factored(_));
+    let mut by_domain = BTreeMap::<Vec<u8>, usize>::new();
     for agent in seat.clone().map(AgentId) {
-        let mut robot = robot_parts(&spec, &args.run_dir, agent)?.machine;
+        let name = names.get(agent.index()).filter(|_| may_share);
+        let text = name.and_then(|name| std::fs::read(domain_file(&args.run_dir, name)).ok());
+        let mut robot = match text.as_ref().and_then(|text| by_domain.get(text)) {
+            Some(&first) => Robot::twin(&robots[first].2, agent),
+            None => robot_parts(&spec, &args.run_dir, agent)?.machine,
+        };
+        // The message about a faulty domain names its robot's own file.
+        by_domain.extend(text.filter(|_| robot.has_domain()).map(|text| (text, robots.len())));
         if let Some(name) = &args.name {
             robot = robot.only_as(name);
         }
@@ -50,7 +62,7 @@ pub fn main(args: &ChildArgs) -> Result<u8, Failure> {
     let mut bus = enter(args, &spec, Node::Robot(first))?;
     let settings = settings(args, &spec, Instant::now(), seat);
     // The spec holds the names of the whole team, so it is freed before the long run.
-    drop(spec);
+    drop((spec, by_domain));
     drive_robots_typed(robots, &executors, &args.run_dir, bus.as_mut(), settings, planner)
         .map_err(Failure::fault)?;
     Ok(exit::SUCCESS)

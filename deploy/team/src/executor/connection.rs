@@ -26,6 +26,8 @@ use super::vehicles::{Site, VehicleLink};
 
 /// The longest line of an executor, in bytes.
 const MAX_LINE: u64 = 64 << 10;
+/// What one read takes at most. Usual lines are far shorter, and a process may have thousands of connections.
+const READ_BYTES: usize = 1 << 10;
 /// Messages that may wait in either direction.
 pub(super) const QUEUE: usize = 64;
 /// The pause before the next start or connection.
@@ -68,19 +70,19 @@ impl Connection {
     /// Keeps the link up until the robot drops the receiver of the notices.
     pub async fn maintain(self, endpoint: Endpoint, site: Result<Arc<Site>, String>) {
         match endpoint {
-            Endpoint::Command { line, directory } => self.supervise(&line, &directory).await,
+            // Boxed, so that each of thousands of sockets does not hold the room for them.
+            Endpoint::Command { line, directory } => Box::pin(self.supervise(&line, &directory)).await,
             Endpoint::Socket(path) => self.reconnect(&path).await,
-            Endpoint::Vehicle { url, directory } => {
-                while !self.notices.is_closed() {
-                    let marker = self.ledger.with_extension("paused");
-                    match site
-                        .clone()
-                        .and_then(|site| VehicleLink::open(&self.robot, site, &url, &directory, marker))
-                    {
-                        Ok(link) => self.control(link).await,
-                        Err(why) => return self.tell(Notice::Event(LinkEvent::Unavailable(why))).await,
-                    }
-                }
+            Endpoint::Vehicle { url, directory } => Box::pin(self.drive(&url, &directory, site)).await,
+        }
+    }
+
+    async fn drive(&self, url: &str, directory: &Path, site: Result<Arc<Site>, String>) {
+        while !self.notices.is_closed() {
+            let marker = self.ledger.with_extension("paused");
+            match site.clone().and_then(|site| VehicleLink::open(&self.robot, site, url, directory, marker)) {
+                Ok(link) => self.control(link).await,
+                Err(why) => return self.tell(Notice::Event(LinkEvent::Unavailable(why))).await,
             }
         }
     }
@@ -223,7 +225,8 @@ impl Connection {
         };
         let mut worked = false;
         let read = async {
-            let (mut reader, mut line, mut at_start) = (BufReader::new(reader), Vec::new(), true);
+            let (mut reader, mut line, mut at_start) =
+                (BufReader::with_capacity(READ_BYTES, reader), Vec::new(), true);
             while let Ok(length @ 1..) = (&mut reader).take(MAX_LINE).read_until(b'\n', &mut line).await {
                 let whole = line.ends_with(b"\n") || (length as u64) < MAX_LINE;
                 if let Some(event) = at_start.then(|| self.parse(&line, whole)).flatten() {

@@ -16,6 +16,8 @@ pub use equipment::EquipmentChannel;
 #[doc(hidden)]
 pub use group::Group;
 #[doc(hidden)]
+pub use lamma_robot::Robot;
+#[doc(hidden)]
 pub use ledger::reserve_ledgers;
 pub use port::drive_robots;
 #[doc(hidden)]

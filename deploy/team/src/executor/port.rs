@@ -153,7 +153,11 @@ pub fn drive_robots_typed(
     }
     let node = bus.node();
     let no_thread = |error: std::io::Error| DriverError::NoThread { node, reason: error.to_string() };
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(no_thread)?;
+    let mut runtime = tokio::runtime::Builder::new_current_thread();
+    // Like the robots' thread, this one gathers the work of a turn, and is not woken for each line.
+    let pause = settings.shortest_turn / 2;
+    runtime.on_thread_unpark(move || std::thread::sleep(pause));
+    let runtime = runtime.enable_all().build().map_err(no_thread)?;
     let serve = move || runtime.block_on(async { JoinSet::from_iter(connections).join_all().await });
     let thread = std::thread::Builder::new().name("executors".into()).spawn(serve).map_err(no_thread)?;
     let end = drive_typed(&mut machines, bus, settings, vec![Box::new(plan)], Some(&mut channels));
