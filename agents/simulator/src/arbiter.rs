@@ -80,6 +80,7 @@ pub(crate) use outages::Onset;
 use outages::OutageState;
 use paces::Paces;
 use requests::FromLink;
+use steps::Prepared;
 
 /// How often the arbiter checks whether a message is due to be repeated, in milliseconds.
 const REPEAT_MS: u64 = 100;
@@ -110,6 +111,7 @@ struct StepState {
     failed: Vec<(Attempt, String)>,
     handled: u64,
     rejected: Vec<(u64, String)>,
+    /// Sorted by robot.
     observed: Vec<(AgentId, Session, u64)>,
     disturbances: u64,
     /// The final refusals of the last closed epoch.
@@ -210,9 +212,12 @@ pub struct Arbiter {
     injected: Vec<Injection>,
     step_ms: u64,
     held: HeldRequests,
+    prepared: Option<Prepared>,
     /// When the last input came.
     now: Tick,
     repeat_at: Tick,
+    /// When it next looks for silent robots.
+    listen_at: Tick,
     events: Events,
     publisher: Publisher,
     /// When the waiting requests are next reconsidered, if that is still due after a change.
@@ -300,8 +305,10 @@ impl Arbiter {
             injected: Vec::new(),
             step_ms: config.step_ms,
             held: HeldRequests::default(),
+            prepared: None,
             now: Tick(0),
             repeat_at: Tick(0),
+            listen_at: Tick(0),
             events: Events::new(config.events, agents),
             publisher,
             release_at: None,

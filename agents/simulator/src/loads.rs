@@ -69,6 +69,19 @@ impl Loads<'_> {
         }
     }
 
+    /// Whether the observation says no more of loads than where a new object lies, which no robot can be holding.
+    pub fn concerns_only(&self, new: &Name, observation: &Observation) -> bool {
+        let stated = observation.facts.iter().filter(|(fact, holds)| **holds && self.is_about_loads(fact));
+        let stated = Facts::from_iter(stated.map(|(fact, _)| fact.clone()));
+        // A hold names its carrier, or a part of it such as a hand.
+        let is_hold = |fact: &GroundAtom| {
+            fact.args.iter().any(self.is_robot)
+                || self.roles.entries_of(&fact.predicate).any(|it| matches!(it.role, Role::Carried(_)))
+        };
+        let lies = |fact| self.roles.lying(fact, self.is_robot).is_some_and(|it| it.object() == new);
+        stated.iter().all(|fact| lies(fact) && !is_hold(fact))
+    }
+
     fn is_about_loads(&self, fact: &GroundAtom) -> bool {
         let is_hold = self.roles.entries_of(&fact.predicate).any(|it| matches!(it.role, Role::Carried(_)));
         match self.roles.position(fact, self.is_robot) {

@@ -7,10 +7,12 @@ use std::ops::{Index, IndexMut};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::internal::clash;
+use lamma_planner::timed::{Target, Use};
 use lamma_protocol::AgentId;
+use lamma_protocol::timing::Time;
 
 use crate::open_step::{Begun, OpenStep};
-use crate::reservation::{HashedUse, Reservation};
+use crate::reservation::{HashedUse, Reservation, uses_of};
 
 /// Stands for a step while it is open. A step that is opened later has a greater key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +44,7 @@ impl<T: Ord + Clone> Lookup<T> {
 /// Steps that have begun, or are granted ahead, and have not ended. Every iterator gives them in the order in which
 /// they were opened, unless it says otherwise.
 ///
-/// Only [`OpenSteps::update`] may take a step's attempt, change its undo or put it on the clock.
+/// Only [`OpenSteps::update`] may take a step's attempt, change its undo or its end, or put it on the clock.
 #[derive(Default)]
 pub(crate) struct OpenSteps {
     steps: BTreeMap<StepKey, Box<OpenStep>>,
@@ -57,6 +59,12 @@ pub(crate) struct OpenSteps {
     by_undo: Lookup<Name>,
     /// The steps that were put on the clock of a temporal plan. Some may have left it since.
     clocked: BTreeSet<StepKey>,
+    /// The same by their ends.
+    by_end: BTreeSet<(Time, StepKey)>,
+    /// The steps that may depend on more than they have reserved, since a static fact among that has changed.
+    exposed: BTreeSet<StepKey>,
+    /// All steps before this one are marked as disturbed.
+    first_undisturbed: StepKey,
 }
 
 impl OpenSteps {
@@ -71,6 +79,7 @@ impl OpenSteps {
     pub fn remove(&mut self, key: StepKey) -> OpenStep {
         let open = self.steps.remove(&key).expect("the step is open");
         self.list_action(key, &open, false);
+        self.exposed.remove(&key);
         self.list_state(key, &open.begun, false);
         *open
     }
@@ -103,8 +112,10 @@ impl OpenSteps {
         }
         if is_listed && begun.on_clock {
             self.clocked.insert(key);
+            self.by_end.insert((begun.end, key));
         } else {
             self.clocked.remove(&key);
+            self.by_end.remove(&(begun.end, key));
         }
     }
 
@@ -118,6 +129,12 @@ impl OpenSteps {
         for key in keys {
             self.update(key, |begun| begun.undo.forget(&text));
         }
+    }
+
+    /// Notes in each step that the state has changed outside the plan.
+    pub fn mark_disturbed(&mut self) {
+        let first = std::mem::replace(&mut self.first_undisturbed, self.next);
+        self.steps.range_mut(first..).for_each(|(_, open)| open.begun.is_disturbed = true);
     }
 
     pub fn len(&self) -> usize {
@@ -148,9 +165,31 @@ impl OpenSteps {
         self.by_agent.get(agent)
     }
 
+    pub fn for_agent(&mut self, agent: AgentId, mut change: impl FnMut(&mut OpenStep)) {
+        for key in self.by_agent.get(agent) {
+            change(self.steps.get_mut(&key).expect("the step is open"));
+        }
+    }
+
     /// The steps that have this object among their arguments after the first.
     pub fn naming(&self, name: Name) -> impl Iterator<Item = StepKey> {
         self.by_argument.get(name)
+    }
+
+    /// The steps whose conditions may depend on these facts and numbers. A reservation leaves out what a static fact makes
+    /// irrelevant, so a step counts from then on once such a fact of its own has changed.
+    pub fn affected_by(
+        &mut self,
+        changed: impl Iterator<Item = Target>,
+        is_static: impl Fn(&Target) -> bool,
+    ) -> BTreeSet<StepKey> {
+        let mut affected = self.exposed.clone();
+        for target in changed {
+            let users = Vec::from_iter(uses_of(&target).into_iter().flat_map(|used| self.by_use.get(used)));
+            self.exposed.extend(users.iter().filter(|_| is_static(&target)));
+            affected.extend(users);
+        }
+        affected
     }
 
     pub fn with_attempt(&self, id: &str) -> Option<StepKey> {
@@ -166,10 +205,23 @@ impl OpenSteps {
         self.clocked.iter().copied().filter(move |key| self[*key].begun.on_clock)
     }
 
+    /// The step on the clock that ends first.
+    pub fn next_end(&self) -> Option<(Time, StepKey)> {
+        self.by_end.iter().copied().find(|(_, key)| self[*key].begun.on_clock)
+    }
+
     /// The open steps beside which a step with this reservation must not run: in any order, and some more
     /// than once.
     pub fn clashing(&self, needed: &Reservation) -> impl Iterator<Item = StepKey> {
-        let candidates = needed.rivals().flat_map(move |rival| self.by_use.get(rival));
+        // Most facts are in no open step, which one look shows.
+        let is_used = move |hash| {
+            self.by_use
+                .0
+                .range(((hash, Use::Reads), StepKey(0))..)
+                .next()
+                .is_some_and(|((first, _), _)| *first == hash)
+        };
+        let candidates = needed.rivals(is_used).flat_map(move |rival| self.by_use.get(rival));
         candidates.filter(move |key| clash(&self[*key].reserved.uses, &needed.uses))
     }
 }

@@ -41,12 +41,19 @@ impl Reservation {
         &self.hashed
     }
 
-    /// The uses that clash with this reservation. A clashing reservation has at least one of them.
-    pub fn rivals(&self) -> impl Iterator<Item = HashedUse> {
-        self.hashed.iter().flat_map(|&(hash, how)| {
+    /// The uses that clash with this reservation, among those of the wanted hashes. A clashing reservation has at least one.
+    pub fn rivals(&self, is_wanted: impl Fn(u64) -> bool) -> impl Iterator<Item = HashedUse> {
+        let by_target = self.hashed.chunk_by(|a, b| a.0 == b.0);
+        by_target.filter(move |uses| is_wanted(uses[0].0)).flatten().flat_map(|&(hash, how)| {
             USES.into_iter().filter(move |other| how.clashes(*other)).map(move |other| (hash, other))
         })
     }
+}
+
+/// Every use of a fact or number.
+pub(crate) fn uses_of(target: &Target) -> [HashedUse; USES.len()] {
+    let hash = hash_of(target);
+    USES.map(|how| (hash, how))
 }
 
 /// The facts that only conditional effects read which do not happen. One false conjunct, which stays reserved, keeps
@@ -103,7 +110,7 @@ fn hash_of(target: &Target) -> u64 {
 #[test]
 fn steps_clash_over_one_fact_however_it_is_spelt() {
     let using = |place, how| Reservation::new([(Target::Fact(GroundAtom::new("free", [place])), how)].into());
-    let clash = |a: Reservation, b: Reservation| a.rivals().any(|rival| b.hashed().contains(&rival));
+    let clash = |a: Reservation, b: Reservation| a.rivals(|_| true).any(|rival| b.hashed().contains(&rival));
     assert!(clash(using("Loading-Dock-North", Use::Deletes), using("loading-dock-NORTH", Use::Reads)));
     assert!(!clash(using("Loading-Dock-North", Use::Deletes), using("hall", Use::Reads)));
     assert!(!clash(using("hall", Use::Reads), using("hall", Use::Reads)));

@@ -2,7 +2,7 @@
 
 use lamma_pddl::durative::Moment;
 use lamma_planner::internal::UndoLog;
-use lamma_planner::interpreter::{Change, Violation, WorldState};
+use lamma_planner::interpreter::{Change, GroundAction, Outcome, Violation, WorldState};
 use lamma_planner::timed::{Target, TimedAction, TimedInterpreter};
 use lamma_protocol::internal::Stage;
 
@@ -65,12 +65,20 @@ impl Trial {
     }
 
     fn note_numbers(&mut self, timed: &TimedInterpreter, action: &TimedAction, at: Moment) {
+        if !action.is_continuous() && !action.half(at).is_some_and(assigns) {
+            return;
+        }
         for (target, how) in timed.footprint(&self.state, action, at) {
             if let (Target::Number(term), true) = (target, how.writes()) {
                 self.undo.note_number(&self.state, term);
             }
         }
     }
+}
+
+/// Whether an action may change a number.
+pub(crate) fn assigns(action: &GroundAction) -> bool {
+    action.effects.iter().any(|effect| matches!(effect.outcome, Outcome::Assign(..)))
 }
 
 /// Makes a change that was tried in this state.

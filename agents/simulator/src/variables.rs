@@ -65,6 +65,19 @@ impl Variables {
         self.groups.iter().enumerate().filter_map(keyed).chain(self.zones.zone_of(fact).map(Variable::Zone))
     }
 
+    /// Whether the fact is a value of some variable.
+    pub fn is_value(&self, fact: &GroundAtom) -> bool {
+        self.variables_of(fact).next().is_some()
+    }
+
+    /// Whether an observation only gives first values to the variables of an object that no fact names yet.
+    pub fn replaces_nothing(&self, new: &Name, observation: &Observation) -> bool {
+        let is_own = |variable| matches!(variable, Variable::Keyed(_, key) if key.contains(new));
+        observation.values_stated().all(|value| {
+            self.variables_of(&value).all(is_own) && self.rivals(&value, &Facts::new()).is_empty()
+        })
+    }
+
     /// The values that hold and cannot hold together with this one.
     pub fn rivals(&self, value: &GroundAtom, facts: &Facts) -> Facts {
         let values = self.variables_of(value).flat_map(|variable| match variable {

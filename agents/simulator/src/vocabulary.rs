@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::interpreter::{Change, WorldState};
-use lamma_protocol::codec::MAX_MESSAGE_BYTES;
+use lamma_protocol::codec::MAX_FACT_TABLE_BYTES;
 
 /// The table keeps facts that no longer hold, up to half the bytes of those that do and within these bounds.
 const MIN_STALE_BYTES: usize = 256 << 10;
-const MAX_STALE_BYTES: usize = MAX_MESSAGE_BYTES / 8;
+const MAX_STALE_BYTES: usize = MAX_FACT_TABLE_BYTES / 8;
 
 /// Facts by bit, bits by fact, and the bits of the state. It grows when a fact becomes true for the first time, and a bit
 /// keeps its meaning within a numbering. It follows the changes, so that an action costs what it changes and not what
@@ -67,19 +67,17 @@ impl FactTable {
         true
     }
 
-    /// Keeps the facts that hold, in their sorted order and under a new numbering.
+    /// Keeps the facts that hold, under a new numbering. They stay in their order, so a reader can follow in one pass.
     pub fn compact(&mut self) {
         self.numbering += 1;
-        let mut texts = std::mem::take(&mut self.facts);
-        let words = std::mem::take(&mut self.words);
-        self.bits.retain(|_, bit| {
-            let holds = words[(*bit / 64) as usize] >> (*bit % 64) & 1 == 1;
-            if holds {
-                self.facts.push(std::mem::take(&mut texts[*bit as usize]));
-                *bit = self.facts.len() as u32 - 1;
+        let mut new_bits = vec![None; self.facts.len()];
+        for (bit, text) in (0..).zip(std::mem::take(&mut self.facts)) {
+            if self.holds(bit) {
+                new_bits[bit as usize] = Some(self.facts.len() as u32);
+                self.facts.push(text);
             }
-            holds
-        });
+        }
+        self.bits.retain(|_, bit| new_bits[*bit as usize].map(|new| *bit = new).is_some());
         self.words = vec![u64::MAX; self.facts.len() / 64];
         let rest = self.facts.len() % 64;
         self.words.extend((rest > 0).then(|| (1 << rest) - 1));

@@ -66,9 +66,17 @@ impl Arbiter {
 
     /// When the last step that has begun is over, if that is still to come.
     pub(crate) fn busy_until(&self) -> Option<Time> {
-        let closed = self.steps.continuing.iter().flat_map(|it| &it.closed).map(|step| step.end);
-        let open = self.open.iter().map(|open| open.begun.end);
-        closed.chain(open).max().filter(|end| *end > self.steps.time)
+        self.ends().max().filter(|end| *end > self.steps.time)
+    }
+
+    /// Whether some step that has begun is not over yet. In a working team, the first that is looked at says so.
+    pub(crate) fn is_busy(&self) -> bool {
+        self.ends().any(|end| end > self.steps.time)
+    }
+
+    fn ends(&self) -> impl Iterator<Item = Time> {
+        let closed = self.steps.continuing.iter().flat_map(|it| it.closed.iter().rev()).map(|step| step.end);
+        closed.chain(self.open.iter().map(|open| open.begun.end))
     }
 
     /// For each robot that has been at work since the coordinator's last decision: how many of this epoch's steps it has
@@ -193,7 +201,7 @@ impl Arbiter {
         let listed = continuing.earlier.iter().filter(|_| !continuing.is_under_way);
         // A silent coordinator hears of no setback, and must not take the plan for finished.
         let hides_setbacks = self.steps.halted && self.coordinator_back_at().is_some();
-        let is_busy = self.busy_until().is_some() || hides_setbacks;
+        let is_busy = self.is_busy() || hides_setbacks;
         Some(Continuity {
             running: listed.map(|step| step.as_known_at(continuing.opened_at)).collect(),
             is_busy,

@@ -106,6 +106,7 @@ impl Arbiter {
         self.epoch = grant.epoch;
         self.closed = std::mem::replace(&mut self.progress, vec![StepIndex(0); self.agents.len()]);
         self.publisher.acks.forget();
+        self.held.forget_ranks();
         let carried_over =
             self.open.iter().filter(|open| lists_carried_over && open.begun.awaited && !open.is_in_doubt());
         self.steps.carried_over = carried_over.map(|open| open.begun.agent).collect();

@@ -23,6 +23,8 @@ pub(super) struct HeldRequests {
     delays: BTreeSet<(Tick, AgentId)>,
     /// The robots whose request has no delay.
     undelayed: BTreeSet<AgentId>,
+    /// Instead of those: the robots whose step waits for its rank in the open epoch's temporal plan.
+    ranked: BTreeSet<(u32, AgentId)>,
 }
 
 impl HeldRequests {
@@ -35,11 +37,26 @@ impl HeldRequests {
         self.requests.insert(agent, held);
     }
 
+    /// As `insert`, for a request without a delay that need not be looked at before the turn of its rank.
+    pub fn insert_ranked(&mut self, agent: AgentId, held: Held, rank: u32) {
+        self.remove(agent);
+        self.ranked.insert((rank, agent));
+        self.requests.insert(agent, held);
+    }
+
+    /// The plan of the ranks is over.
+    pub fn forget_ranks(&mut self) {
+        self.undelayed.extend(std::mem::take(&mut self.ranked).into_iter().map(|(_, agent)| agent));
+    }
+
     pub fn remove(&mut self, agent: AgentId) -> Option<Held> {
         let held = self.requests.remove(&agent)?;
         match held.due {
             Some(due) => self.delays.remove(&(due, agent)),
-            None => self.undelayed.remove(&agent),
+            None => {
+                self.undelayed.remove(&agent)
+                    || held.request.slot.is_some_and(|slot| self.ranked.remove(&(slot.rank, agent)))
+            }
         };
         Some(held)
     }
@@ -57,10 +74,11 @@ impl HeldRequests {
         self.delays.first().map(|(due, _)| *due)
     }
 
-    /// The robots whose request has no delay left.
-    pub fn due_at(&self, now: Tick) -> Vec<AgentId> {
+    /// The robots whose request has no delay left, and waits for no rank after `next_rank`.
+    pub fn due_at(&self, now: Tick, next_rank: u32) -> Vec<AgentId> {
         let over = self.delays.iter().take_while(|(due, _)| *due <= now).map(|(_, agent)| *agent);
-        let mut agents = Vec::from_iter(self.undelayed.iter().copied().chain(over));
+        let in_turn = self.ranked.iter().take_while(|(rank, _)| *rank <= next_rank).map(|(_, agent)| *agent);
+        let mut agents = Vec::from_iter(self.undelayed.iter().copied().chain(over).chain(in_turn));
         agents.sort_unstable();
         agents
     }

@@ -151,6 +151,7 @@ impl Arbiter {
             self.persist(&entry);
             self.since_whole = Some(since + 1);
             if since >= WHOLE.max((self.agents.len() + self.facts.facts().len() / FACTS_PER_RECORD) as u32) {
+                self.update_watched();
                 self.persist(&Entry::Whole(Box::new(self.whole())));
                 self.since_whole = Some(0);
             }
@@ -192,7 +193,6 @@ impl Arbiter {
     pub(super) fn changed(&mut self, _: &Recording) {
         // Robots discover the hidden facts that have come into view.
         self.look();
-        self.update_watched();
         // Publishes the fact table, if it has changed and is due.
         self.tell_new_words();
         self.version.0 += 1;

@@ -121,7 +121,7 @@ impl Arbiter {
         {
             return None;
         }
-        let duration = self.planned_duration(trial.state(), request).ok()?;
+        let duration = self.duration_in(trial.state(), request, &action).ok()?;
         let start = Time::from_units(self.time_of(agent, request));
         let start = if request.slot.is_some() { start } else { start.max(last.begun.end) };
         self.start_effects(trial, &action, duration, duration).ok()?;
@@ -176,15 +176,15 @@ impl Arbiter {
     /// reservations.
     pub(super) fn void_queue(&mut self, agent: AgentId) {
         let mut awaited = None;
-        for open in self.open.iter_mut() {
-            if open.begun.agent == agent && open.begun.stage == Stage::Queued {
+        self.open.for_agent(agent, |open| {
+            if open.begun.stage == Stage::Queued {
                 open.begun.stage = Stage::Void;
                 open.ask_to_stop();
                 if std::mem::take(&mut open.begun.awaited) {
                     awaited.get_or_insert_with(|| open.begun.request.clone());
                 }
             }
-        }
+        });
         // The failed step was of an earlier epoch, and its own refusal tells the present plan nothing.
         if let Some(request) = awaited {
             self.refuse(agent, &request, Cause::Precondition, "the previous step failed");

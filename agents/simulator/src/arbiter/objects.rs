@@ -85,10 +85,11 @@ pub(super) struct Interpreters {
 impl Declared {
     pub fn new(site: Site, config: &WorldConfig, timing: &Timing) -> Self {
         let mut counts: BTreeMap<(Name, &BTreeSet<Name>), usize> = BTreeMap::new();
-        for robot in config.agents.iter().filter(|robot| !robot.skills.is_empty()) {
-            let mut objects = config.objects.iter().chain(&config.domain.constants);
-            if let Some(object) = objects.find(|object| object.name == robot.name) {
-                *counts.entry((type_of(object), &robot.skills)).or_default() += 1;
+        let robots = config.agents.iter().filter(|robot| !robot.skills.is_empty());
+        let mut skills = BTreeMap::from_iter(robots.map(|robot| (&robot.name, &robot.skills)));
+        for object in config.objects.iter().chain(&config.domain.constants) {
+            if let Some(skills) = skills.remove(&object.name) {
+                *counts.entry((type_of(object), skills)).or_default() += 1;
             }
         }
         let mut counts = Vec::from_iter(counts);
@@ -141,10 +142,11 @@ impl Declared {
         Ok(())
     }
 
-    /// An agent type is a type, or in untyped PDDL a predicate of one argument.
+    /// Whether the object that was just added is a robot. An agent type is a type, or in untyped PDDL a predicate of one argument.
     fn is_robot(&self, interpreter: &Interpreter, name: &Name, facts: &Observation) -> bool {
         self.site.agent_types.iter().any(|kind| {
-            interpreter.objects_of(kind).any(|object| object == name)
+            // It was declared last.
+            interpreter.objects_of(kind).last() == Some(name)
                 || facts.facts.get(&GroundAtom::new(kind.clone(), [name.clone()])) == Some(&true)
         })
     }
@@ -191,11 +193,13 @@ impl Arbiter {
                 return Err(error);
             }
         };
-        let mut changes = self.take_objects();
         let edit = robot.is_none().then(|| ObjectEdit::Added(object.clone()));
-        changes.added.push(object);
-        changes.robots.extend(robot);
-        self.adopt(changes);
+        self.objects.added.push(object);
+        if let Some(robot) = robot {
+            let mut changes = self.take_objects();
+            changes.robots.push(robot);
+            self.adopt(changes);
+        }
         let change = self.impose_as(&stated, false);
         self.hide_new_objects(&[name].into());
         self.watch_anew();
@@ -218,8 +222,16 @@ impl Arbiter {
             return Err(ObjectError::OnlyRobot(object.name.clone()));
         }
         let robot = is_robot.then(|| self.new_robot(declared, object)).transpose()?;
-        self.note_robots(is_robot.then_some(&name));
-        Ok((self.completed(stated)?, robot))
+        if is_robot {
+            self.note_robots(Some(&name));
+        } else if self.concerns_only(&name, &stated) {
+            return Ok((self.checked(stated)?, None));
+        }
+        let completed = self.completed(stated);
+        if is_robot && completed.is_err() {
+            self.note_robots(None);
+        }
+        Ok((completed?, robot))
     }
 
     fn change_interpreters(&mut self, removed: &[Name], added: &[TypedName]) -> Result<(), ObjectError> {
@@ -265,8 +277,13 @@ impl Arbiter {
         changes.added.retain(|object| name != object.name.as_str());
         changes.robots.retain(|robot| name != robot.name.as_str());
         changes.removed.extend(own);
-        self.steps.readiness.retain(|agent, _| self.agents[agent.index()].name != name);
-        self.adopt(changes);
+        match self.ids.get(&name) {
+            Some(agent) => {
+                self.steps.readiness.remove(agent);
+                self.adopt(changes);
+            }
+            None => self.objects = changes,
+        }
         for fact in &deleted {
             self.state.facts.remove(fact);
         }
@@ -369,7 +386,7 @@ impl Arbiter {
 
     fn objects_changed(&mut self, change: &Change, edit: Option<ObjectEdit>) {
         self.objects.generation += 1;
-        self.publisher.table.note_edit(edit, &self.facts);
+        self.publisher.table.note_edit(edit, self.objects.generation, &self.facts);
         let deleted = change.deleted.clone();
         self.facts.change(&Change { deleted, ..Change::default() });
         self.publish_belief();

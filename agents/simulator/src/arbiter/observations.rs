@@ -81,12 +81,29 @@ impl Arbiter {
     }
 
     /// An operator's observation with what follows from it.
-    pub(super) fn completed(&self, mut observation: Observation) -> Result<Observation, ObservationError> {
+    pub(super) fn completed(&self, observation: Observation) -> Result<Observation, ObservationError> {
+        let mut observation = self.checked(observation)?;
         if self.completes_observations {
-            self.variables().check(&observation)?;
             self.add_consequences(&mut observation, &self.state.facts)?;
         }
         Ok(observation)
+    }
+
+    /// An observation that does not contradict itself.
+    pub(super) fn checked(&self, observation: Observation) -> Result<Observation, ObservationError> {
+        if self.completes_observations {
+            self.variables().check(&observation)?;
+        }
+        Ok(observation)
+    }
+
+    /// Whether the facts of a new object that is no robot concern nothing else, as those of an order's load do. Nothing
+    /// follows from them then, and the state need not be searched.
+    pub(super) fn concerns_only(&self, new: &Name, observation: &Observation) -> bool {
+        let variables = self.variables();
+        let is_robot = &|name: &Name| self.ids.contains_key(name);
+        let loads = Loads { roles: &variables.roles, facts: &self.state.facts, is_robot };
+        variables.replaces_nothing(new, observation) && loads.concerns_only(new, observation)
     }
 
     /// Adds what follows for the loads, and then for the state variables.
@@ -145,7 +162,7 @@ impl Arbiter {
         if change == Change::default() {
             return Ok(());
         }
-        self.disturbed(source);
+        self.disturbed_by(source, &change);
         self.note_difference(&change);
         if self.completes_observations {
             self.stop_contradicted(source, &change);
@@ -156,12 +173,11 @@ impl Arbiter {
 
     /// The first step in doubt that the observation shows to be done, itself or by a later step of its robot.
     fn settled_by(&mut self, source: Option<AgentId>, observation: &Observation) -> Option<StepKey> {
-        for key in self.open.keys() {
+        // Another robot's executor may be reporting its own work.
+        for key in source.map_or_else(|| self.open.keys(), |agent| self.open.of_agent(agent).collect()) {
             let open = &self.open[key];
             let agent = open.begun.agent;
-            // Another robot's executor may be reporting its own work.
-            if !open.is_in_doubt() || open.begun.stage != Stage::Running || source.is_some_and(|s| s != agent)
-            {
+            if !open.is_in_doubt() || open.begun.stage != Stage::Running {
                 continue;
             }
             let mut before = self.state.clone();
@@ -190,8 +206,26 @@ impl Arbiter {
     /// The state has changed outside the plan. The steps that this invalidates are asked to stop, except for the
     /// running one of the executor that reports it.
     pub(super) fn disturbed(&mut self, source: Option<AgentId>) {
+        self.stop_invalid(source, self.open.keys());
+    }
+
+    /// As `disturbed`, for a change that is known. Only the robots whose steps use what has changed are looked at.
+    fn disturbed_by(&mut self, source: Option<AgentId>, change: &Change) {
+        // Constraints and derived facts carry a change to steps that do not name it.
+        if !self.watched.monitors.is_empty() || self.interpreter.has_axioms() {
+            return self.disturbed(source);
+        }
+        let facts = change.added.iter().chain(&change.deleted).cloned().map(Target::Fact);
+        let numbers = change.values.iter().map(|(term, _)| Target::Number(term.clone()));
+        let is_static = |target: &Target| !self.start.changing.contains(&target.atom().predicate);
+        let affected = self.open.affected_by(facts.chain(numbers), is_static);
+        let robots = BTreeSet::from_iter(affected.into_iter().map(|key| self.open[key].begun.agent));
+        self.stop_invalid(source, robots.into_iter().flat_map(|agent| self.open.of_agent(agent)).collect());
+    }
+
+    fn stop_invalid(&mut self, source: Option<AgentId>, keys: Vec<StepKey>) {
         self.steps.disturbances += 1;
-        for key in self.open.keys() {
+        for key in keys {
             if !self.open[key].is_running_for(source) && !self.may_go_on(key) {
                 self.open[key].ask_to_stop();
             }
@@ -220,6 +254,10 @@ impl Arbiter {
     /// Stops the steps whose end would give an observed variable a second value, such as a move to an occupied place.
     fn stop_contradicted(&mut self, source: Option<AgentId>, change: &Change) {
         let observed: BTreeSet<GroundAtom> = change.added.iter().cloned().collect();
+        self.open.mark_disturbed();
+        if !observed.iter().any(|fact| self.variables().is_value(fact)) {
+            return;
+        }
         for key in self.open.keys() {
             let open = &self.open[key];
             let stays = |rival: GroundAtom| {
@@ -232,7 +270,6 @@ impl Arbiter {
             if stops {
                 self.open[key].ask_to_stop();
             }
-            self.open[key].begun.is_disturbed = true;
         }
     }
 
@@ -273,7 +310,7 @@ impl Arbiter {
         }
         let change = self.impose(&observation);
         if change != Change::default() {
-            self.disturbed(Some(agent));
+            self.disturbed_by(Some(agent), &change);
             self.write(Entry::Observed { source, change: record::change(&change) });
         }
     }

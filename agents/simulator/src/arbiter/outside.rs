@@ -20,6 +20,9 @@ use crate::open_steps::StepKey;
 
 /// A robot repeats its report at least every two seconds. After this long without one, its attempt is in doubt.
 const SILENCE_MS: u64 = 10_000;
+/// The pause between two looks for silent robots, in microseconds for each open step, and at most.
+const LISTEN_PAUSE_US: u64 = 500;
+const LONGEST_LISTEN_PAUSE_US: u64 = 1_000_000;
 /// An arbiter that is woken this much later than it has asked to has stood still itself.
 const OWN_STALL_US: u64 = 1_000_000;
 
@@ -56,28 +59,31 @@ impl Arbiter {
         }
         let session = report.session;
         for (number, texts) in report.observations {
-            if !self.steps.observed.iter().any(|&(a, s, last)| (a, s) == (agent, session) && number <= last) {
+            let known = self.place_in_observed(agent).map(|at| self.steps.observed[at]);
+            if !known.is_ok_and(|(_, known, last)| known == session && number <= last) {
                 self.accept(Outside::Observed { agent, session, number, texts });
             }
         }
         let Some((id, state)) = report.attempt else { return };
-        let first = self.steps_of(agent).find_map(|open| open.begun.attempt.as_ref());
-        let Some(attempt) = first.filter(|attempt| attempt.id == id) else { return };
+        let first = self.steps_of(agent).find_map(|open| Some((open, open.begun.attempt.as_ref()?)));
+        let Some((open, attempt)) = first.filter(|(_, attempt)| attempt.id == id) else { return };
         let is_new = match &state {
             AttemptState::Running => attempt.doubt.is_some() && !self.lost.contains(&agent),
             AttemptState::InDoubt(reason) => attempt.doubt.as_ref() != Some(reason),
             AttemptState::Ended(_) => true,
         };
         // The journal gets the verdict, so a replay does not depend on how it is reached.
-        let state = match (state, self.open.with_attempt(&id)) {
-            (AttemptState::Ended(ending), Some(key)) => {
-                AttemptState::Ended(self.judged(&self.open[key], ending))
-            }
-            (state, _) => state,
+        let state = match state {
+            AttemptState::Ended(ending) => AttemptState::Ended(self.judged(open, ending)),
+            state => state,
         };
         if is_new {
             self.accept(Outside::Attempt { id, state });
         }
+    }
+
+    fn place_in_observed(&self, agent: AgentId) -> Result<usize, usize> {
+        self.steps.observed.binary_search_by_key(&agent, |(known, ..)| *known)
     }
 
     pub(super) fn intervene(&mut self, interventions: Vec<(u64, OperatorInput)>) {
@@ -90,6 +96,11 @@ impl Arbiter {
 
     /// Silence never means failure: it puts an attempt in doubt.
     pub(super) fn notice_silence(&mut self) {
+        if self.now < self.listen_at {
+            return;
+        }
+        self.listen_at =
+            self.now.after_us(LONGEST_LISTEN_PAUSE_US.min(LISTEN_PAUSE_US * self.open.len() as u64));
         let mut silent = Vec::new();
         let attempts = self.open.iter().filter_map(|open| open.begun.attempt.as_ref());
         for attempt in attempts.filter(|attempt| attempt.doubt.is_none()) {
@@ -125,28 +136,29 @@ impl Arbiter {
         match input {
             Outside::Attempt { id, state } => match (self.find_attempt(&id), state) {
                 (Ok(key), AttemptState::Running) => {
-                    self.attempts_mut(self.open[key].begun.agent).for_each(|attempt| attempt.doubt = None);
+                    self.change_attempts(self.open[key].begun.agent, |attempt| attempt.doubt = None);
                 }
                 (Ok(key), AttemptState::InDoubt(reason)) => {
                     // The latest reason says what an operator has to do now.
-                    let attempts = self.attempts_mut(self.open[key].begun.agent);
-                    for known in attempts.filter_map(|attempt| attempt.doubt.as_mut()) {
-                        known.clone_from(&reason);
-                    }
+                    self.change_attempts(self.open[key].begun.agent, |attempt| {
+                        attempt.doubt.iter_mut().for_each(|known| known.clone_from(&reason));
+                    });
                     self.doubt(key, reason);
                 }
                 (Ok(key), AttemptState::Ended(ending)) => self.conclude(key, ending),
                 (Err(_), _) => {}
             },
             Outside::Observed { agent, session, number, texts } => {
-                self.steps.observed.retain(|(known, ..)| *known != agent);
-                self.steps.observed.push((agent, session, number));
+                match self.place_in_observed(agent) {
+                    Ok(at) => self.steps.observed[at] = (agent, session, number),
+                    Err(at) => self.steps.observed.insert(at, (agent, session, number)),
+                }
                 self.observed_by(agent, &texts);
             }
-            Outside::Readiness { agent, readiness } => {
-                self.steps.readiness.insert(agent, readiness);
-                self.steps.readiness.retain(|_, readiness| *readiness != Readiness::default());
+            Outside::Readiness { agent, readiness } if readiness == Readiness::default() => {
+                self.steps.readiness.remove(&agent);
             }
+            Outside::Readiness { agent, readiness } => drop(self.steps.readiness.insert(agent, readiness)),
             Outside::TimedLiteral => {
                 self.timed_literal();
                 self.disturbed(None);
@@ -215,19 +227,20 @@ impl Arbiter {
     pub(super) fn doubt(&mut self, key: StepKey, reason: String) {
         let agent = self.open[key].begun.agent;
         let mut doubted = Vec::new();
-        for attempt in self.attempts_mut(agent).filter(|attempt| attempt.doubt.is_none()) {
-            attempt.doubt = Some(reason.clone());
-            doubted.push(attempt.id.clone());
-        }
+        self.change_attempts(agent, |attempt| {
+            if attempt.doubt.is_none() {
+                attempt.doubt = Some(reason.clone());
+                doubted.push(attempt.id.clone());
+            }
+        });
         for attempt in doubted {
             let robot = self.agents[agent.index()].name.to_string();
             self.write(Entry::InDoubt { robot, attempt, reason: reason.clone() });
         }
     }
 
-    fn attempts_mut(&mut self, agent: AgentId) -> impl Iterator<Item = &mut Attempt> {
-        let all = self.open.iter_mut().filter_map(|open| open.begun.attempt.as_mut());
-        all.filter(move |attempt| attempt.agent == agent)
+    fn change_attempts(&mut self, agent: AgentId, mut change: impl FnMut(&mut Attempt)) {
+        self.open.for_agent(agent, |open| open.begun.attempt.iter_mut().for_each(&mut change));
     }
 
     /// Ends or aborts a robot's first open attempt, whose outcome is now known.

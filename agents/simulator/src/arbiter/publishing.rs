@@ -19,7 +19,8 @@ impl Arbiter {
         self
     }
 
-    /// Makes the arbiter repeat its answers to robots at most once in `ack_repeat_ms` milliseconds.
+    /// Makes the arbiter repeat its answers to robots at most once in `ack_repeat_ms` milliseconds. More than 0 says that
+    /// messages are seldom lost, so a large fact table is repeated more rarely too.
     #[doc(hidden)]
     #[must_use]
     pub fn repeating_after(mut self, ack_repeat_ms: u64) -> Self {
@@ -57,7 +58,7 @@ impl Arbiter {
     }
 
     pub(super) fn repeat(&mut self) {
-        if self.publisher.table.take_repeat(self.now) {
+        if self.publisher.table.take_repeat(self.now, self.publisher.ack_repeat_ms > 0) {
             self.say_vocabulary();
         }
         if self.publisher.frames.take_repeat(self.now) {
@@ -90,10 +91,13 @@ impl Arbiter {
             closed: self.closed.clone(),
             facts: self.facts.facts().len() as u32,
         };
+        self.update_watched();
         let (load, status) = (self.load(), self.status());
-        self.outputs.extend(self.publisher.frame(self.now, load, &header, self.facts.words(), status));
+        let attempts = Vec::from_iter(self.open.iter().filter_map(|open| open.begun.attempt.as_ref()));
+        self.outputs.extend(self.publisher.frame(self.now, load, &header, &self.facts, (status, &attempts)));
     }
 
+    /// The status without the long lists that the publisher adds.
     fn status(&self) -> Status {
         let mut status = Status::default();
         status.time = self.time().units();
@@ -101,7 +105,6 @@ impl Arbiter {
         status.next_rank = self.steps.next_rank;
         status.has_executors = !self.executors.is_empty();
         status.numbers = self.numbers.changed();
-        status.attempts = self.attempts().cloned().collect();
         status.failed = self.steps.failed.clone();
         status.draining = self.steps.draining.is_some();
         status.handled = self.steps.handled;
@@ -114,9 +117,6 @@ impl Arbiter {
         status.refused = self.steps.refused.iter().map(|(agent, it)| (*agent, it.clone().into())).collect();
         status.generation = self.objects.generation;
         status.numbering = self.facts.numbering();
-        status.new_facts = self.publisher.table.new_facts(&self.facts).unwrap_or_default().to_vec();
-        status.object_edits = self.publisher.table.object_edits().to_vec();
-
         status.time_unit_us = self.time_unit_us;
         status.next_literal = self.next_wall_literal().map(Time::units);
         status.paces.clone_from(&self.paces.changes);

@@ -12,13 +12,13 @@ use lamma_protocol::attempt::ExecutorReport;
 use lamma_protocol::internal::{Ack, Cause, Payload, Readiness, Refusal, Request, Stage, Verdict};
 use lamma_protocol::message::{Act, Gate};
 use lamma_protocol::status::Session;
-use lamma_protocol::timing::Time;
+use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, Revision};
 
 use super::Arbiter;
 use super::held::Held;
 use super::journal::Recording;
-use super::steps::{BY_CHANCE, BeginError};
+use super::steps::{BY_CHANCE, BeginError, Prepared};
 use crate::open_step::{Begun, OpenStep, ground_act};
 use crate::record;
 use crate::reservation::Reservation;
@@ -77,7 +77,7 @@ impl Arbiter {
         self.release_at = None;
         loop {
             let version = self.version;
-            for agent in self.held.due_at(self.now) {
+            for agent in self.held.due_at(self.now, self.steps.next_rank) {
                 if self.held.get(agent).is_some_and(|held| self.waits_at_gate(agent, held)) {
                     continue;
                 }
@@ -112,14 +112,20 @@ impl Arbiter {
         }
         let still = self.events.is_due(agent).then(|| self.events.still_at());
         let due = held.due.max(still).filter(|at| *at > self.now);
-        let waits_for_constraint = || {
+        let waits_for_constraint = |arbiter: &Arbiter| {
             held.session.is_some()
-                && self.is_turn(agent, &held.request)
-                && !self.is_answered(agent, &held.request)
-                && self.waits_for_constraint(agent, &held.request)
+                && arbiter.is_turn(agent, &held.request)
+                && !arbiter.is_answered(agent, &held.request)
+                && arbiter.waits_for_constraint(agent, &held.request)
         };
-        if due.is_some() || self.must_wait(agent, &held.request) || waits_for_constraint() {
-            self.held.insert(agent, Held { due, ..held });
+        if due.is_some() || self.must_wait(agent, &held.request) || waits_for_constraint(self) {
+            let is_later = |slot: &Slot| slot.rank > self.steps.next_rank && held.request.epoch == self.epoch;
+            match self.clocked_slot(&held.request).filter(is_later) {
+                Some(slot) if due.is_none() => {
+                    self.held.insert_ranked(agent, Held { due, ..held }, slot.rank)
+                }
+                _ => self.held.insert(agent, Held { due, ..held }),
+            }
         } else {
             self.judge(agent, held.request, held.session);
         }
@@ -134,7 +140,7 @@ impl Arbiter {
 
     /// Whether the agent's next step waits for the schedule or for an open step. This comes before the preconditions,
     /// which an open step may be about to achieve.
-    fn must_wait(&self, agent: AgentId, request: &Request) -> bool {
+    fn must_wait(&mut self, agent: AgentId, request: &Request) -> bool {
         let is_next = (request.epoch, request.step) == (self.epoch, self.progress[agent.index()]);
         if !is_next || self.is_answered(agent, request) {
             return false;
@@ -163,10 +169,11 @@ impl Arbiter {
         if self.steps_sharing_members(agent, &request.act).any(|open| !is_meant(&open.begun)) {
             return true;
         }
-        self.timed.action(&ground_act(&request.act)).is_ok_and(|action| {
-            let needed = Reservation::of(&self.timed, &self.state, &action);
-            self.open.clashing(&needed).any(|key| !is_meant(&self.open[key].begun))
-        })
+        let Ok(action) = self.timed.action(&ground_act(&request.act)) else { return false };
+        let reserved = Reservation::of(&self.timed, &self.state, &action);
+        let clashes = self.open.clashing(&reserved).any(|key| !is_meant(&self.open[key].begun));
+        self.prepared = Some(Prepared { version: self.version, action, reserved });
+        clashes
     }
 
     /// The members that a step occupies: the one that takes it, and the robots among its further arguments.

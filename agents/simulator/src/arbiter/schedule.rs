@@ -25,8 +25,8 @@ impl Arbiter {
     /// Whether everything before the slot has happened.
     pub(super) fn is_turn_of(&self, slot: Slot) -> bool {
         // The first step of an epoch runs the clock itself, past the ends of steps that were carried over.
-        let ended = slot.rank == 0 || self.next_end().is_none_or(|(end, _)| end > slot.start);
-        ended && slot.rank == self.steps.next_rank && !self.steps.halted && !self.is_early(slot)
+        let ended = || slot.rank == 0 || self.next_end().is_none_or(|(end, _)| end > slot.start);
+        slot.rank == self.steps.next_rank && !self.steps.halted && !self.is_early(slot) && ended()
     }
 
     /// Moves on to the next rank after the step of `slot` has begun, and runs the clock up to the next begin.
@@ -62,14 +62,17 @@ impl Arbiter {
     }
 
     pub(super) fn next_end(&self) -> Option<(Time, StepKey)> {
-        self.open.on_clock().map(|key| (self.open[key].begun.end, key)).min()
+        self.open.next_end()
     }
 
     /// Moves the clock. False if an invariant would not hold on the way; that step is then taken off the clock.
     fn pass_time(&mut self, to: Time) -> bool {
+        if to <= self.steps.time {
+            return true;
+        }
         let running = Vec::from_iter(self.open.on_clock());
         let Err((key, broken)) = self.flow(&running, self.steps.time, to) else {
-            self.steps.time = self.steps.time.max(to);
+            self.steps.time = to;
             return true;
         };
         let begun = &mut self.open[key].begun;

@@ -79,10 +79,10 @@ impl Arbiter {
             // Rebuilt from the messages that the other processes repeat.
             reported_at: _, heard: _, granted: _, held: _,
             // Only for publishing, logging and journalling.
-            changed_at: _, repeat_at: _, release_at: _, outputs: _, since_whole: _, completes_observations: _,
-            follows_loads: _,
+            changed_at: _, repeat_at: _, listen_at: _, release_at: _, outputs: _, since_whole: _,
+            completes_observations: _, follows_loads: _,
             // Found again when it is needed.
-            predicates_of_added: _,
+            predicates_of_added: _, prepared: _,
         } = self;
         Whole {
             at: *now,
@@ -185,6 +185,8 @@ impl Arbiter {
         (self.progress, self.closed) = (whole.progress, whole.closed);
         (self.requested, self.applied) = (whole.requested, whole.applied);
         self.steps = whole.steps;
+        // Earlier releases kept them in the order of their arrival.
+        self.steps.observed.sort_by_key(|(agent, ..)| *agent);
         self.paces = whole.paces.unwrap_or_else(|| Paces::unrecorded(self.hides()));
         self.keeps_clock = whole.keeps_clock;
         self.injected = whole.injected;

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_pddl::durative::Moment;
 use lamma_planner::internal::Breach;
@@ -18,6 +19,7 @@ use lamma_protocol::timing::Time;
 use thiserror::Error;
 
 use super::Arbiter;
+use super::journal::Version;
 use crate::open_step::{Begun, OpenStep, Undo, ends_by_itself, ground_act};
 use crate::open_steps::StepKey;
 use crate::record;
@@ -44,6 +46,13 @@ pub(super) enum BeginError {
     Unseen(GroundAtom),
 }
 
+/// The step that was last checked against the open ones. It usually begins next, and is then not worked out again.
+pub(super) struct Prepared {
+    pub version: Version,
+    pub action: TimedAction,
+    pub reserved: Reservation,
+}
+
 impl Arbiter {
     /// Checks the step and applies its start effects. On an error the step has had no effect.
     pub(super) fn begin(
@@ -63,31 +72,19 @@ impl Arbiter {
             Some(_) => self.run_until(Some(start)),
             None => self.bring_about(&request.waits.begin),
         }
-        let action = self.timed.action(&ground_act(&request.act))?;
+        // The clock and awaited literals may have changed the state within this version.
+        let is_unchanged = clocked.is_none() && request.waits.begin.is_empty();
+        let (action, reserved) = self.prepare(request, is_unchanged)?;
         if let Some(fact) = self.unseen_fact(&self.state, &action) {
             return Err(BeginError::Unseen(fact));
         }
-        let planned = self.planned_duration(&self.state, request)?;
+        let planned = self.duration_in(&self.state, request, &action)?;
         let duration = self.paces.duration(agent, planned);
-        let reserved = Reservation::of(&self.timed, &self.state, &action);
         let end = start + Time::from_units(duration);
-        let holding = self.invariants_at_stake(&reserved);
-        let change = self.try_out(|arbiter, trial| -> Result<Change, BeginError> {
-            let change = arbiter.start_effects(trial, &action, planned, duration)?;
-            for &key in &holding {
-                arbiter
-                    .timed
-                    .invariant(trial.state(), &arbiter.open[key].action)
-                    .map_err(BeginError::Invariant)?;
-            }
-            arbiter.keeps_constraints(trial.state(), &change, start, !action.is_durative())?;
-            Ok(change)
-        })?;
+        let change = self.try_start(&action, &reserved, start, (planned, duration))?;
         if session.is_some() && ends_by_itself(request) {
             self.may_end(&action, (start, end), agent, None)?;
         }
-        // An instantaneous action takes effect at its end.
-        let change = if action.is_durative() { change } else { Change::default() };
         let begun = Begun {
             agent,
             request: request.clone(),
@@ -138,21 +135,80 @@ impl Arbiter {
         Ok(())
     }
 
+    /// The request's action, and its reservation in the present state.
+    fn prepare(
+        &mut self,
+        request: &Request,
+        is_unchanged: bool,
+    ) -> Result<(TimedAction, Reservation), ActError> {
+        let is_it = |Prepared { version, action, .. }: &Prepared| {
+            let act = action.act();
+            is_unchanged
+                && *version == self.version
+                && act.action.as_str() == request.act.action
+                && act.args.iter().map(Name::as_str).eq(&request.act.args)
+        };
+        if let Some(Prepared { action, reserved, .. }) = self.prepared.take().filter(is_it) {
+            return Ok((action, reserved));
+        }
+        let action = self.timed.action(&ground_act(&request.act))?;
+        let reserved = Reservation::of(&self.timed, &self.state, &action);
+        Ok((action, reserved))
+    }
+
+    /// Checks the start of a step with its planned and its real duration, and gives what the start changes.
+    fn try_start(
+        &mut self,
+        action: &TimedAction,
+        reserved: &Reservation,
+        start: Time,
+        (planned, duration): (f64, f64),
+    ) -> Result<Change, BeginError> {
+        // Without invariants, constraints and numbers, no effect can be a reason to refuse the step.
+        let is_plain = !self.temporal && self.watched.monitors.is_empty();
+        if let Some(half) = action.half(Moment::Start).filter(|half| is_plain && !trial::assigns(half)) {
+            self.interpreter.check(&self.state, half)?;
+            return Ok(Change::default());
+        }
+        let holding = self.invariants_at_stake(reserved);
+        self.try_out(|arbiter, trial| {
+            let change = arbiter.start_effects(trial, action, planned, duration)?;
+            for &key in &holding {
+                arbiter
+                    .timed
+                    .invariant(trial.state(), &arbiter.open[key].action)
+                    .map_err(BeginError::Invariant)?;
+            }
+            arbiter.keeps_constraints(trial.state(), &change, start, !action.is_durative())?;
+            // An instantaneous action takes effect at its end.
+            Ok(if action.is_durative() { change } else { Change::default() })
+        })
+    }
+
     /// How long the agent's step would take if it began now.
     pub(crate) fn duration_of(&self, agent: AgentId, request: &Request) -> f64 {
         self.paces.duration(agent, self.planned_duration(&self.state, request).unwrap_or(0.0))
     }
 
     pub(super) fn planned_duration(&self, state: &WorldState, request: &Request) -> Result<f64, BeginError> {
-        if let Some(slot) = request.slot {
-            return Ok(slot.duration.units());
+        match request.slot {
+            Some(slot) => Ok(slot.duration.units()),
+            None => self.duration_in(state, request, &self.timed.action(&ground_act(&request.act))?),
         }
-        let act = ground_act(&request.act);
-        let timed = self.timed.action(&act)?;
-        if timed.is_durative() {
-            return Ok(self.timed.duration(state, &timed)?);
-        }
-        Ok(self.interpreter.duration(state, &self.interpreter.instantiate(&act)?)?)
+    }
+
+    /// As `planned_duration`, with the request's action at hand.
+    pub(super) fn duration_in(
+        &self,
+        state: &WorldState,
+        request: &Request,
+        action: &TimedAction,
+    ) -> Result<f64, BeginError> {
+        Ok(match (request.slot, action.half(Moment::Start).filter(|_| !action.is_durative())) {
+            (Some(slot), _) => slot.duration.units(),
+            (None, Some(instant)) => self.interpreter.duration(state, instant)?,
+            (None, None) => self.timed.duration(state, action)?,
+        })
     }
 
     /// The running steps whose `over all` conditions hold, and might not once a step with this reservation has begun.
@@ -318,8 +374,7 @@ impl Arbiter {
         self.settle_ends();
         if begun.request.epoch == self.epoch {
             self.steps.halted = true;
-            let own = self.open.iter_mut().filter(|open| open.begun.agent == agent);
-            own.for_each(|open| open.begun.awaited = false);
+            self.open.for_agent(agent, |open| open.begun.awaited = false);
             let current = Request { step: self.progress[agent.index()], ..begun.request };
             self.refuse(agent, &current, cause, details);
         } else if self.steps_continue() {

@@ -68,10 +68,12 @@ impl Arbiter {
 
     /// Gives a step the end that it would have had, for one that is closed ahead of its time.
     pub(super) fn cancel_suspension(&mut self, key: StepKey) {
-        let (now, begun) = (self.steps.time, &mut self.open[key].begun);
-        if let Some(stretch) = &begun.stretch {
-            begun.end = now.max(begun.start + stretch.duration);
-        }
+        let now = self.steps.time;
+        self.open.update(key, |begun| {
+            if let Some(stretch) = &begun.stretch {
+                begun.end = now.max(begun.start + stretch.duration);
+            }
+        });
     }
 
     /// Brings the ends of the open steps up to date. A step follows only steps that were opened before it.
@@ -88,7 +90,8 @@ impl Arbiter {
             // A step that is no longer held ends when the clock next moves.
             let earliest = if stretch.own_end > now { stretch.own_end } else { now + separation };
             let (id, end) = (begun.id(), later.fold(earliest, Time::max));
-            if end != std::mem::replace(&mut self.open[key].begun.end, end) {
+            if end != begun.end {
+                self.open.update(key, |begun| begun.end = end);
                 let earlier = self.steps.continuing.iter_mut().flat_map(|it| &mut it.earlier);
                 earlier.filter(|step| step.id() == id).for_each(|step| step.end = end);
             }

@@ -3,7 +3,7 @@
 //! A frame grows with the team. So one frame shows all changes of a moment. A robot with
 //! an executor sleeps until it is told that a frame has news of its own steps.
 
-use lamma_protocol::status::Session;
+use lamma_protocol::status::{Attempt, Session};
 use lamma_protocol::{AgentId, Epoch, Repeat, Status, StepIndex, Tick};
 
 /// With executors, the pause between two frames, in microseconds for each open step: several times what it
@@ -13,6 +13,10 @@ const FRAME_PAUSE_US: u64 = 15;
 /// coordinator goes through its plan for each frame, and a frame for each step would make that grow with the
 /// square of the team.
 const FRAME_PAUSE_PER_HUNDRED_US: u64 = 300;
+
+/// A frame is repeated after this many pauses at the earliest, or else after the time that readers may count on.
+const PAUSES_TO_REPEAT: u64 = 30;
+const LONGEST_QUIET_US: u64 = 1_900_000;
 
 /// Enough of what a frame says of one robot to tell that it has changed.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -51,6 +55,8 @@ pub(crate) struct Frames {
     is_owed: bool,
     free_at: Tick,
     repeat: Repeat,
+    /// The frame is not repeated before this time.
+    quiet_until: Tick,
     /// What the last frame said of each robot.
     summaries: Vec<Summary>,
 }
@@ -69,26 +75,32 @@ impl Frames {
 
     /// Whether the frame is to be sent again now, in case it was lost.
     pub fn take_repeat(&mut self, now: Tick) -> bool {
-        self.repeat.take(now)
+        now >= self.quiet_until && self.repeat.take(now)
     }
 
     pub(super) fn published(&mut self, now: Tick, load: Load) {
         self.is_owed = false;
         self.free_at = now.after_us(load.pause_us());
+        self.quiet_until = now.after_us(LONGEST_QUIET_US.min(PAUSES_TO_REPEAT * load.pause_us()));
     }
 
-    /// The robots of which `status` says something else than the last one.
-    pub(super) fn take_news(&mut self, status: &Status, agents: usize) -> Vec<AgentId> {
-        let before = std::mem::replace(&mut self.summaries, summaries(status, agents));
+    /// The robots of which a frame says something else than the last one.
+    pub(super) fn take_news(
+        &mut self,
+        status: &Status,
+        attempts: &[&Attempt],
+        agents: usize,
+    ) -> Vec<AgentId> {
+        let before = std::mem::replace(&mut self.summaries, summaries(status, attempts, agents));
         let has_news =
             |index: &usize| before.get(*index).copied().unwrap_or_default() != self.summaries[*index];
         (0..agents).filter(has_news).map(|index| AgentId(index as u16)).collect()
     }
 }
 
-fn summaries(status: &Status, agents: usize) -> Vec<Summary> {
+fn summaries(status: &Status, attempts: &[&Attempt], agents: usize) -> Vec<Summary> {
     let mut all = vec![Summary::default(); agents];
-    for attempt in &status.attempts {
+    for attempt in attempts {
         let Some(summary) = all.get_mut(attempt.agent.index()) else { continue };
         summary.attempts += 1;
         summary.last = Some((attempt.epoch, attempt.step));

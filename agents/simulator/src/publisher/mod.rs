@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 
 use lamma_protocol::frame::write_frame;
 use lamma_protocol::internal::{Ack, ObjectChanges, Output, Payload, Verdict};
+use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, FrameHeader, SaidToEach, Status, Tick};
 
 use crate::vocabulary::FactTable;
@@ -45,20 +46,22 @@ impl Publisher {
         self.table.due(facts, objects).into_iter().chain(self.frames.due()).min()
     }
 
-    /// Publishes a frame, and wakes the robots for whose executors it has news.
+    /// Publishes a frame, and wakes the robots for whose executors it has news. The status gets its attempts, new facts and
+    /// edits of objects here, without a copy.
     pub fn frame(
         &mut self,
         now: Tick,
         load: Load,
         header: &FrameHeader,
-        bits: &[u64],
-        status: Status,
+        facts: &FactTable,
+        (status, attempts): (Status, &[&Attempt]),
     ) -> Vec<Output<()>> {
         self.frames.published(now, load);
-        let woken =
-            self.frames.take_news(&status, if status.has_executors { header.progress.len() } else { 0 });
-        let mut words = write_frame(header, bits);
-        status.move_to(&mut words);
+        let agents = if status.has_executors { header.progress.len() } else { 0 };
+        let woken = self.frames.take_news(&status, attempts, agents);
+        let mut words = write_frame(header, facts.words());
+        let new_facts = self.table.new_facts(facts).unwrap_or_default();
+        status.move_with(attempts.iter().copied(), new_facts, self.table.object_edits(), &mut words);
         let mut outputs = vec![Output::PublishFrame(words)];
         for agent in woken {
             outputs.push(Payload::Wake(agent, header.version).publish());
@@ -82,7 +85,7 @@ impl Publisher {
         let is_shown = |agent: AgentId, ack: &Ack| {
             executors.contains(&agent) && matches!(ack.verdict, Verdict::Applied { .. })
         };
-        let acks = self.acks.due(now).filter(|(agent, ack)| !is_shown(*agent, ack));
-        acks.map(|(agent, ack)| Payload::Ack(agent, ack).publish()).collect()
+        let acks = self.acks.due_by_ref(now).filter(|(agent, ack)| !is_shown(*agent, ack));
+        acks.map(|(agent, ack)| Payload::Ack(agent, ack.clone()).publish()).collect()
     }
 }

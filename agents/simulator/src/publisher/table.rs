@@ -19,14 +19,21 @@ const NEW_FACTS_IN_FRAME: usize = 64;
 /// published more rarely.
 const FACTS_PER_NEW_FACT: usize = 16;
 
-/// With more facts than this, frames carry the last `EDITS_IN_FRAME` changes of objects. Sending and
-/// renumbering the whole table for each change would take longer than the change itself.
+/// The least pause before the table is repeated, in microseconds for each fact in it. Where messages may be lost, it ends
+/// after the time that readers may count on.
+const REPEAT_PAUSE_US: u64 = 50;
+const LONGEST_REPEAT_PAUSE_US: u64 = 1_900_000;
+
+/// With more facts than this, frames carry the changes of objects that the published table lacks, as many as they carry new
+/// facts, and always the last `EDITS_IN_FRAME`. Sending and renumbering the whole table for each change would take longer
+/// than the change itself.
 const LARGE_TABLE: usize = 2_000;
 const EDITS_IN_FRAME: usize = 64;
 
 /// The table as it was last published.
 #[derive(Debug, Default)]
 struct Published {
+    at: Tick,
     facts: usize,
     generation: u64,
     numbering: u64,
@@ -55,13 +62,18 @@ impl Table {
         self.is_owed = true;
     }
 
-    /// Notes what has led to a new generation of the objects; `None` if no frame can carry that.
-    pub fn note_edit(&mut self, edit: Option<ObjectEdit>, facts: &FactTable) {
+    /// Notes what has led to this generation of the objects; `None` if no frame can carry that.
+    pub fn note_edit(&mut self, edit: Option<ObjectEdit>, generation: u64, facts: &FactTable) {
         match edit.filter(|_| facts.facts().len() > LARGE_TABLE) {
             Some(edit) => self.object_edits.push(edit),
             None => self.object_edits.clear(),
         }
-        self.object_edits.drain(..self.object_edits.len().saturating_sub(EDITS_IN_FRAME));
+        let unpublished = generation.saturating_sub(self.published.generation) as usize;
+        self.keep_edits(unpublished.min(most_in_frame(facts)));
+    }
+
+    fn keep_edits(&mut self, count: usize) {
+        self.object_edits.drain(..self.object_edits.len().saturating_sub(count.max(EDITS_IN_FRAME)));
     }
 
     /// As `changed`. A client waits until the coordinator can read the frame, so the pause may end early.
@@ -78,9 +90,8 @@ impl Table {
 
     /// The facts that the published table lacks, unless they are too many for a frame.
     pub fn new_facts<'a>(&self, facts: &'a FactTable) -> Option<&'a [String]> {
-        let all = facts.facts();
-        let most = NEW_FACTS_IN_FRAME.max(all.len() / FACTS_PER_NEW_FACT);
-        all.get(self.published.facts..).filter(|new| self.frames_carry_facts && new.len() <= most)
+        let new = facts.facts().get(self.published.facts..);
+        new.filter(|new| self.frames_carry_facts && new.len() <= most_in_frame(facts))
     }
 
     pub(super) fn due(&self, facts: &FactTable, objects: &ObjectChanges) -> Option<Tick> {
@@ -116,17 +127,25 @@ impl Table {
     }
 
     /// Whether the table is to be sent again now, in case it was lost.
-    pub fn take_repeat(&mut self, now: Tick) -> bool {
-        self.repeat.take(now)
+    pub fn take_repeat(&mut self, now: Tick, is_loss_rare: bool) -> bool {
+        let longest = if is_loss_rare { u64::MAX } else { LONGEST_REPEAT_PAUSE_US };
+        let pause_us = longest.min(REPEAT_PAUSE_US * self.published.facts as u64);
+        (self.published.facts <= LARGE_TABLE || now.since_us(self.published.at) >= pause_us)
+            && self.repeat.take(now)
     }
 
     pub fn publish(&mut self, now: Tick, table: &FactTable, objects: &ObjectChanges) -> Output<()> {
         let (facts, numbering) = (table.facts().to_vec(), table.numbering());
         self.is_owed = false;
+        self.keep_edits(0);
         self.free_at = now.after_us(VOCABULARY_PAUSE_US * facts.len() as u64);
-        self.published = Published { facts: facts.len(), generation: objects.generation, numbering };
+        self.published = Published { at: now, facts: facts.len(), generation: objects.generation, numbering };
         Payload::FactTable { facts, numbering, objects: objects.clone() }.publish()
     }
+}
+
+fn most_in_frame(facts: &FactTable) -> usize {
+    NEW_FACTS_IN_FRAME.max(facts.facts().len() / FACTS_PER_NEW_FACT)
 }
 
 #[cfg(test)]

@@ -164,8 +164,9 @@ impl Sequencer {
     fn next_event(&mut self) -> bool {
         self.round.awaited = None;
         let (now, begin) = (self.arbiter.time(), self.next_begin());
+        let busy_until = begin.is_none().then(|| self.arbiter.busy_until()).flatten();
         // Nothing that is due after the last step's end may hold up the run, unless the team waits for something.
-        let (horizon, includes_horizon) = match (begin, self.arbiter.busy_until()) {
+        let (horizon, includes_horizon) = match (begin, busy_until) {
             (Some((start, _)), _) => (start, true),
             (None, Some(end)) => (end, false),
             (None, None) if self.is_waiting() => (Time::NEVER, false),

@@ -75,11 +75,10 @@ impl Simulator {
             Simulator::Halting(sequencer) => &sequencer.schedule,
         };
         let arbiter = self.arbiter();
-        let is_needed = self.holds_requests()
-            || schedule.arrival.is_some()
-            || arbiter.busy_until().is_some()
-            || arbiter.has_outages();
-        schedule.epoch.filter(|_| schedule.steps.is_none() && is_needed)
+        let is_needed = || {
+            self.holds_requests() || schedule.arrival.is_some() || arbiter.is_busy() || arbiter.has_outages()
+        };
+        schedule.epoch.filter(|_| schedule.steps.is_none() && is_needed())
     }
 
     /// Whether any request is held back.
