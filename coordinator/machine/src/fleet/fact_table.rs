@@ -82,16 +82,23 @@ impl FactTable {
         self.entries.extend(texts.iter().skip(known).map(|text| (text.clone(), Entry::new(text))));
     }
 
-    /// Takes a table in which the facts have other bits.
+    /// Takes a table in which the facts have other bits. As far as they have kept their order, no fact is looked up.
     pub fn renumber(&mut self, texts: Vec<String>) {
-        let mut old: BTreeMap<String, Entry> = std::mem::take(&mut self.entries).into_iter().collect();
+        let mut old =
+            std::mem::replace(&mut self.entries, Vec::with_capacity(texts.len())).into_iter().peekable();
+        let mut skipped = BTreeMap::new();
         self.bits = vec![0; texts.len().div_ceil(64)];
         for (bit, text) in texts.into_iter().enumerate() {
-            let entry = old.remove(&text).unwrap_or_else(|| Entry::new(&text));
+            let next = old.next_if(|(known, _)| *known == text).map(|(_, entry)| entry);
+            let known = next.or_else(|| skipped.remove(&text)).or_else(|| {
+                skipped.extend(std::iter::from_fn(|| old.next_if(|(known, _)| *known != text)));
+                old.next().map(|(_, entry)| entry)
+            });
+            let entry = known.unwrap_or_else(|| Entry::new(&text));
             self.bits[bit / 64] |= u64::from(entry.holds) << (bit % 64);
             self.entries.push((text, entry));
         }
-        for gone in old.into_values().filter(|gone| gone.holds) {
+        for gone in skipped.into_values().chain(old.map(|(_, entry)| entry)).filter(|gone| gone.holds) {
             self.note(Entry { holds: false, ..gone });
         }
     }

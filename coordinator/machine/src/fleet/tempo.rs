@@ -4,7 +4,7 @@
 //! steps are overdue, which robots are slow, and when each will be free. A *rate* is wall time per unit of logical
 //! time.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lamma_planning::plan::request::Overdue;
 use lamma_planning::plan::team_plan::ground_act;
@@ -62,6 +62,30 @@ impl Running {
     }
 }
 
+/// A frame's attempts, with the index of each robot's first and of each one's successor.
+struct ByRobot<'a> {
+    attempts: &'a [Attempt],
+    first: Vec<Option<usize>>,
+    next: Vec<Option<usize>>,
+}
+
+impl<'a> ByRobot<'a> {
+    fn new(attempts: &'a [Attempt]) -> Self {
+        let (mut first, mut next) = (Vec::new(), vec![None; attempts.len()]);
+        for (index, attempt) in attempts.iter().enumerate().rev() {
+            first.resize(first.len().max(attempt.agent.index() + 1), None);
+            next[index] = first[attempt.agent.index()].replace(index);
+        }
+        ByRobot { attempts, first, next }
+    }
+
+    /// The present form of an attempt, if it is still open.
+    fn find(&self, known: &Attempt) -> Option<&'a Attempt> {
+        let own = std::iter::successors(*self.first.get(known.agent.index())?, |index| self.next[*index]);
+        own.map(|index| &self.attempts[index]).find(|attempt| attempt.id == known.id)
+    }
+}
+
 /// Wall times of a step and of a unit of logical time, in microseconds.
 #[derive(Clone, Copy, Debug)]
 pub struct Usual {
@@ -93,17 +117,15 @@ impl Tempo {
     /// Takes the attempts of a new frame.
     pub fn follow(&mut self, status: &Status, now: Tick) {
         self.note_common_delay(now);
-        let open = BTreeMap::from_iter(status.attempts.iter().map(|it| ((it.agent, it.id.as_str()), it)));
+        let open = ByRobot::new(&status.attempts);
+        let failed = BTreeSet::from_iter(status.failed.iter().map(|(it, _)| (it.agent, it.id.as_str())));
         let mut ended = Vec::new();
-        self.running.retain(|&agent, running| {
-            let is_it = |attempt: &&Attempt| attempt.agent == agent && attempt.id == running.attempt.id;
-            let has_failed = status.failed.iter().any(|(attempt, _)| is_it(&attempt));
-            match open.get(&(agent, running.attempt.id.as_str())) {
-                Some(attempt) => attempt.doubt.is_none(),
-                None => {
-                    ended.extend((!has_failed).then(|| (running.attempt.clone(), running.elapsed_us(now))));
-                    false
-                }
+        self.running.retain(|&agent, running| match open.find(&running.attempt) {
+            Some(attempt) => attempt.doubt.is_none(),
+            None => {
+                let has_failed = failed.contains(&(agent, running.attempt.id.as_str()));
+                ended.extend((!has_failed).then(|| (running.attempt.clone(), running.elapsed_us(now))));
+                false
             }
         });
         ended.retain(|(attempt, _)| !self.overdue_before.contains_key(&attempt.id));
@@ -255,8 +277,8 @@ impl Tempo {
 }
 
 fn median(mut values: Vec<f64>) -> Option<f64> {
-    values.sort_by(f64::total_cmp);
-    values.get(values.len().saturating_sub(1) / 2).copied()
+    let middle = values.len().checked_sub(1)? / 2;
+    Some(*values.select_nth_unstable_by(middle, f64::total_cmp).1)
 }
 
 /// An instantaneous action counts as one unit.

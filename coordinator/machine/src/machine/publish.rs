@@ -3,7 +3,7 @@
 //!
 //! Messages may be lost, so `repeat` publishes them again on a timer.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 
 use lamma_lm::internal::Note;
 use lamma_planning::mission::Mission;
@@ -24,6 +24,10 @@ use crate::machine::work::{Work, WorkKind};
 /// The interval at which the grant, the outcome and due directives are repeated, in milliseconds. A shorter one makes
 /// up for a lost message sooner, at the cost of more traffic.
 const REPEAT_MS: u64 = 100;
+/// A round of repeated directives passes over the team, so the pause after it has a millisecond for so many robots, up to
+/// the longest.
+const ROBOTS_PER_PAUSE_MS: u64 = 2;
+const LONGEST_PAUSE_MS: u64 = 1_000;
 /// Events kept for the supervisor.
 const EVENT_WINDOW: usize = 400;
 /// More robots than this are counted in an event, not named.
@@ -193,7 +197,8 @@ impl Coordinator {
             self.say_grant();
         }
         if self.now >= self.outbox.directives_repeat_at {
-            self.outbox.directives_repeat_at = self.now.after_ms(self.repeat_pause_ms());
+            let pause_ms = LONGEST_PAUSE_MS.min(self.outbox.directives.agents() as u64 / ROBOTS_PER_PAUSE_MS);
+            self.outbox.directives_repeat_at = self.now.after_ms(pause_ms.max(self.repeat_pause_ms()));
             self.repeat_directives();
         }
         self.say_outcome();
@@ -209,11 +214,14 @@ impl Coordinator {
         // still.
         let attempts =
             self.fleet.view.status().attempts.iter().filter(|_| matches!(self.phase, Phase::Dispatching(_)));
-        let working = BTreeSet::from_iter(attempts.map(|attempt| attempt.agent));
+        let mut is_working = vec![false; self.outbox.directives.agents()];
+        for attempt in attempts {
+            is_working.get_mut(attempt.agent.index()).into_iter().for_each(|it| *it = true);
+        }
         let is_needed = |(agent, said): &(AgentId, &Directive)| match &said.order {
             Order::Execute(steps) | Order::Continue { steps, .. } => {
                 let done = self.fleet.view.progress(*agent);
-                !working.contains(agent) && self.outbox.receipts.needs_repetition(*agent, steps.len(), done)
+                !is_working[agent.index()] && self.outbox.receipts.needs_repetition(*agent, steps.len(), done)
             }
             _ => true,
         };
