@@ -28,7 +28,7 @@ const LOSSLESS_REPEAT_MS: u64 = 1_000;
 const TURN_PER_ROBOT: Duration = Duration::from_micros(4);
 const LONGEST_TURN: Duration = Duration::from_millis(4);
 /// A process with no more robots than this answers each input at once.
-const FEW_ROBOTS: usize = 100;
+pub(super) const FEW_ROBOTS: usize = 100;
 
 /// The run's settings, for the simulator or for robots.
 pub(super) fn read_spec(args: &ChildArgs) -> Result<Arc<RunSpec>, Failure> {

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 use lamma_protocol::{AgentId, Node};
@@ -14,10 +15,10 @@ use lamma_team::run::spec::domain_file;
 use lamma_team::run::world::WorldSource;
 use lamma_team::standing::TeamDir;
 use lamma_team::team::join::seat;
-use lamma_team::team::machines::{planner_of, robot_parts};
+use lamma_team::team::machines::{planner, planner_of, robot_parts};
 
 use super::equipment;
-use super::member::{enter, read_spec, settings};
+use super::member::{FEW_ROBOTS, enter, read_spec, settings};
 use crate::cli::ChildArgs;
 
 /// A robot, or all that share its process, until the run is over.
@@ -54,9 +55,16 @@ pub fn main(args: &ChildArgs) -> Result<u8, Failure> {
         }
         robots.push((Node::Robot(agent), names[agent.index()].to_string(), robot));
     }
-    let planner = planner_of(&spec, &args.run_dir, names.get(first.index()).copied().unwrap_or_default())?;
+    let is_standing = TeamDir::at(&args.run_dir).is_some();
+    let planner = if is_standing && seat.len() > FEW_ROBOTS && spec.options.own_methods.planners.is_empty() {
+        // A planner keeps each robot's last groundings. In a stream of orders they are seldom used again, and those of
+        // thousands of robots take gigabytes.
+        Box::new(|job, cancel: &AtomicBool| planner()(job, cancel))
+    } else {
+        planner_of(&spec, &args.run_dir, names.get(first.index()).copied().unwrap_or_default())?
+    };
     let executors = spec.endpoints()?;
-    if TeamDir::at(&args.run_dir).is_some() {
+    if is_standing {
         reserve_ledgers(robots.iter().map(|(_, name, _)| name.as_str()), &executors, &args.run_dir);
     }
     let mut bus = enter(args, &spec, Node::Robot(first))?;
