@@ -506,4 +506,14 @@ mod tests {
         assert!(execution.extend(8, steps(8..10)));
         assert_eq!(known(&execution), [8, 9]);
     }
+
+    #[test]
+    fn steps_that_are_done_are_forgotten() {
+        let step = || vec![Step::new(Act::new("go", ["a"]), Vec::new())];
+        let mut execution = Execution::new(AgentId(0), Epoch(1), 0, step());
+        let verdict = lamma_protocol::internal::Verdict::Applied { version: 1 };
+        assert!(execution.answer(&Ack { epoch: Epoch(1), step: StepIndex(0), verdict }));
+        assert!(execution.extend(0, [step(), step()].concat()));
+        assert_eq!([0, 1].map(|index| execution.request_at(StepIndex(index)).is_some()), [false, true]);
+    }
 }

@@ -32,6 +32,8 @@ mod candidates;
 mod clock;
 mod complements;
 mod config;
+#[cfg(test)]
+mod cost_tests;
 mod events;
 mod loads;
 mod numbers;
@@ -47,6 +49,7 @@ mod trial;
 mod variables;
 mod vocabulary;
 mod wait_for;
+mod work;
 mod zones;
 
 pub use arbiter::{Arbiter, ArbiterError};

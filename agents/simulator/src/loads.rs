@@ -11,6 +11,7 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_roles::{Load, Placed, Role, Roles};
 
 use crate::observation::Observation;
+use crate::work;
 
 type Facts = BTreeSet<GroundAtom>;
 
@@ -31,6 +32,7 @@ impl Loads<'_> {
         if stated.is_empty() {
             return;
         }
+        work::count(facts.len());
         let parts = roles.parts(facts);
         let taken = roles.loads(&stated, &parts, is_robot);
         let (gone, kept): (Vec<Load<'_>>, Vec<Load<'_>>) =

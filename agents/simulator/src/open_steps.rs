@@ -13,6 +13,7 @@ use lamma_protocol::timing::Time;
 
 use crate::open_step::{Begun, OpenStep};
 use crate::reservation::{HashedUse, Reservation, uses_of};
+use crate::work;
 
 /// Stands for a step while it is open. A step that is opened later has a greater key.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -146,19 +147,20 @@ impl OpenSteps {
     }
 
     pub fn keys(&self) -> Vec<StepKey> {
+        work::count(self.len());
         self.steps.keys().copied().collect()
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &OpenStep> {
-        self.steps.values().map(|open| &**open)
+        self.steps.values().inspect(|_| work::count(1)).map(|open| &**open)
     }
 
     pub fn iter_mut(&mut self) -> impl Iterator<Item = &mut OpenStep> {
-        self.steps.values_mut().map(|open| &mut **open)
+        self.steps.values_mut().inspect(|_| work::count(1)).map(|open| &mut **open)
     }
 
     pub fn with_keys(&self) -> impl Iterator<Item = (StepKey, &OpenStep)> {
-        self.steps.iter().map(|(key, open)| (*key, &**open))
+        self.steps.iter().inspect(|_| work::count(1)).map(|(key, open)| (*key, &**open))
     }
 
     pub fn of_agent(&self, agent: AgentId) -> impl DoubleEndedIterator<Item = StepKey> {
@@ -230,6 +232,7 @@ impl Index<StepKey> for OpenSteps {
     type Output = OpenStep;
 
     fn index(&self, key: StepKey) -> &OpenStep {
+        work::count(1);
         &self.steps[&key]
     }
 }

@@ -13,6 +13,7 @@ use lamma_structure::{Invariant, invariants};
 
 use crate::complements::{is_complement, negation, opposite, with_complements, written};
 use crate::observation::{Observation, ObservationError};
+use crate::work;
 use crate::zones::{ZoneId, Zones};
 
 type Facts = BTreeSet<GroundAtom>;
@@ -259,7 +260,7 @@ impl Group {
             let first = self.first_fact(predicate, key);
             let is_near =
                 |fact: &&GroundAtom| fact.predicate == *predicate && fact.args.starts_with(&first.args);
-            let near = facts.range(&first..).take_while(is_near);
+            let near = facts.range(&first..).take_while(is_near).inspect(|_| work::count(1));
             values.extend(near.filter(|fact| self.key_of(fact).as_deref() == Some(key)).cloned());
         }
         values

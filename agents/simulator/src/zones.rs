@@ -13,6 +13,7 @@ use lamma_structure::{Robot, Roles, Structure, World, anonymous};
 
 use crate::complements::{is_complement, negation};
 use crate::config::WorldConfig;
+use crate::work;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ZoneId(usize);
@@ -63,7 +64,7 @@ impl Zones {
 
     pub fn set_robots<'a>(&mut self, robots: impl Iterator<Item = &'a Name>) {
         if !self.positions.is_empty() {
-            self.robots = robots.cloned().collect();
+            self.robots = robots.inspect(|_| work::count(1)).cloned().collect();
         }
     }
 

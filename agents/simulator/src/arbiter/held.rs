@@ -7,6 +7,8 @@ use lamma_protocol::internal::Request;
 use lamma_protocol::status::Session;
 use lamma_protocol::{AgentId, Tick};
 
+use crate::work;
+
 pub(super) struct Held {
     pub request: Request,
     pub session: Option<Session>,
@@ -79,6 +81,7 @@ impl HeldRequests {
         let over = self.delays.iter().take_while(|(due, _)| *due <= now).map(|(_, agent)| *agent);
         let in_turn = self.ranked.iter().take_while(|(rank, _)| *rank <= next_rank).map(|(_, agent)| *agent);
         let mut agents = Vec::from_iter(self.undelayed.iter().copied().chain(over).chain(in_turn));
+        work::count(agents.len());
         agents.sort_unstable();
         agents
     }

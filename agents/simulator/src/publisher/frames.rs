@@ -144,7 +144,7 @@ mod tests {
     fn only_a_robot_whose_part_has_changed_has_news() {
         let (mut frames, mut status) = (Frames::default(), Status::default());
         status.held.insert(AgentId(1));
-        assert_eq!(frames.take_news(&status, 3), [AgentId(1)]);
-        assert_eq!(frames.take_news(&status, 3), []);
+        assert_eq!(frames.take_news(&status, &[], 3), [AgentId(1)]);
+        assert_eq!(frames.take_news(&status, &[], 3), []);
     }
 }

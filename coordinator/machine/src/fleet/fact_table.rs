@@ -160,5 +160,7 @@ mod tests {
         table.follow(&[0b11]);
         assert_eq!(holding(&table), texts("de"));
         assert_eq!(table.changes_of(&Name::new("at")), 8);
+        table.renumber(texts("dfg"));
+        assert_eq!(holding(&table), texts("d"));
     }
 }

@@ -335,3 +335,69 @@ fn recorded<'a, Done>(
     let released = input.into_released().inspect(record);
     message.or_else(|| released.map(Input::from))
 }
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use lamma_protocol::frame::write_frame;
+    use lamma_protocol::internal::Payload;
+    use lamma_protocol::message::Gate;
+    use lamma_protocol::{FrameHeader, StepIndex};
+
+    use super::*;
+
+    /// Waits for its own first step, and counts all calls.
+    struct Counting<'a>(AgentId, &'a Cell<usize>);
+
+    impl Counting<'_> {
+        fn called<T>(&self, result: T) -> T {
+            self.1.set(self.1.get() + 1);
+            result
+        }
+    }
+
+    impl Machine for Counting<'_> {
+        type Job = ();
+        type Done = ();
+
+        fn handle(&mut self, _: Tick, _: lamma_protocol::Input<'_, ()>) {
+            self.called(());
+        }
+
+        fn poll_output(&mut self) -> Option<lamma_protocol::Output<()>> {
+            self.called(None)
+        }
+
+        fn poll_timeout(&self) -> Option<Tick> {
+            self.called(Some(Tick(u64::MAX)))
+        }
+
+        fn awaits(&self) -> Awaits {
+            self.called(Awaits::Opening(Gate { agent: self.0, done: StepIndex(1) }))
+        }
+    }
+
+    #[test]
+    fn a_step_takes_as_many_calls_in_a_large_worker() {
+        let [small, large] = [10, 1000].map(|robots| {
+            let (calls, own) = (Cell::new(0), AgentId(7));
+            let mut machines = Vec::from_iter((0..robots).map(|agent| Counting(AgentId(agent), &calls)));
+            let mut crowd =
+                Crowd::new(machines.iter_mut().map(|it| (Node::Robot(it.0), it)), Settings::default());
+            crowd.begin();
+            calls.set(0);
+            let progress = (0..robots).map(|agent| StepIndex((agent == own.0).into())).collect();
+            let words = write_frame(&FrameHeader { progress, ..FrameHeader::default() }, &[]);
+            crowd.frame(Frame::new(&words).unwrap());
+            crowd.message(
+                Topic::Ack(own),
+                Packet { revision: Revision::default(), payload: Payload::Wake(own, 0) },
+            );
+            assert!(!crowd.handle_timeouts());
+            assert_eq!(crowd.awaits(), Awaits::AnyFrame);
+            calls.get()
+        });
+        assert!(small > 0 && small == large, "{small} and {large}");
+    }
+}

@@ -286,3 +286,52 @@ impl Bus for Endpoint {
         &self.inbox.stats
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use lamma_protocol::internal::{Packet, Payload};
+    use lamma_protocol::{AgentId, Revision};
+
+    use super::*;
+    use crate::iceoryx::Run;
+
+    const ROBOTS: u16 = 200;
+
+    fn wake(simulator: &mut Endpoint, agent: u16, version: u64) {
+        let payload = Payload::Wake(AgentId(agent), version);
+        let packet = Packet { revision: Revision { incarnation: 0, number: version }, payload };
+        simulator.publish_typed(packet.payload.topic(), &packet).unwrap();
+    }
+
+    fn versions(worker: &mut Endpoint) -> Vec<u64> {
+        let mut versions = Vec::new();
+        worker.receive_typed(&mut |arrival| {
+            if let Arrival::Message(_, Packet { payload: Payload::Wake(_, version), .. }) = arrival {
+                versions.push(version);
+            }
+        });
+        versions
+    }
+
+    #[test]
+    fn a_turn_reaches_a_worker_in_few_samples_and_again_after_a_loss() {
+        let run = Run::create_seated(ROBOTS, ROBOTS).unwrap();
+        let mut worker = run.open(Member::Robot(AgentId(0))).unwrap();
+        let mut simulator = run.open(Member::Simulator).unwrap();
+        simulator.receive(&mut |_| {});
+        assert!(versions(&mut worker).is_empty());
+        simulator.begin_batch();
+        (0..ROBOTS).for_each(|agent| wake(&mut simulator, agent, 1));
+        assert!(versions(&mut worker).is_empty(), "the bell rings once, at the end");
+        simulator.end_batch().unwrap();
+        assert_eq!(versions(&mut worker), [1; ROBOTS as usize]);
+        assert!(simulator.writers[&Line::Orders(0)].samples() < u64::from(ROBOTS / 20));
+
+        // The worker's buffer overflows, and it asks for all last messages.
+        wake(&mut simulator, 1, 2);
+        (3..1000).for_each(|version| wake(&mut simulator, 0, version));
+        assert_eq!(versions(&mut worker), [999]);
+        simulator.receive(&mut |_| {});
+        assert_eq!(versions(&mut worker)[..3], [999, 2, 1]);
+    }
+}
