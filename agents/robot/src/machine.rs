@@ -137,6 +137,24 @@ impl Robot {
         Robot { seen: None, ..self }
     }
 
+    /// A new robot with this one's settings, in another place of the roster. The two share one copy of their domain.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn twin(&self, id: AgentId) -> Self {
+        let Robot { checks_steps, repeat_ms, .. } = *self;
+        Robot { checks_steps, repeat_ms, ..Robot::new(RobotConfig { id, ..self.config.clone() }) }
+    }
+
+    /// Whether its domain could be read.
+    #[doc(hidden)]
+    pub fn has_domain(&self) -> bool {
+        self.config.domain.is_ok()
+    }
+
+    pub(crate) fn repeat_ms(&self) -> u64 {
+        self.repeat_ms
+    }
+
     pub(crate) fn linked(self, is_linked: bool) -> Self {
         Robot { is_linked, ..self }
     }
@@ -487,5 +505,15 @@ mod tests {
         assert_eq!(known(&execution), [2, 3, 4, 5]);
         assert!(execution.extend(8, steps(8..10)));
         assert_eq!(known(&execution), [8, 9]);
+    }
+
+    #[test]
+    fn steps_that_are_done_are_forgotten() {
+        let step = || vec![Step::new(Act::new("go", ["a"]), Vec::new())];
+        let mut execution = Execution::new(AgentId(0), Epoch(1), 0, step());
+        let verdict = lamma_protocol::internal::Verdict::Applied { version: 1 };
+        assert!(execution.answer(&Ack { epoch: Epoch(1), step: StepIndex(0), verdict }));
+        assert!(execution.extend(0, [step(), step()].concat()));
+        assert_eq!([0, 1].map(|index| execution.request_at(StepIndex(index)).is_some()), [false, true]);
     }
 }
