@@ -972,7 +972,7 @@ impl RollingPlan {
             Ordering::ByTime => {
                 let timed = TimedPlan::new(plan, semantics, projection, &channels)?;
                 timed.apply(semantics, projection, &bans)?;
-                timed.commit(semantics, projection, plan.mission, kind_of)
+                timed.commit(projection, plan.mission, kind_of)
             }
         };
         self.note_drains(&drains, plan, &counts);

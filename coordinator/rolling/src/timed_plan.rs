@@ -246,7 +246,6 @@ impl<'a> TimedPlan<'a> {
 
     pub fn commit(
         self,
-        semantics: Semantics<'_>,
         projection: &mut Projection,
         mission: u64,
         kind_of: impl Fn(&GroundAct) -> Kind,
