@@ -208,7 +208,11 @@ fn a_robot_without_work_recharges_while_it_can_still_make_way() {
     // Only the first robot gets jobs, and they lead through every bay.
     for (id, places) in (0..).zip([[7, 13], [10, 15], [13, 8], [15, 10], [8, 13], [10, 15]]) {
         let stops = places.map(|place| Stop { place: Some(place), duration: 1.0, energy: 0.0 });
-        let job = Job { recipes: vec![stops.into()], robots: Some(BTreeSet::from([RobotId(0)]).into()), urgency: ORDINARY };
+        let job = Job {
+            recipes: vec![stops.into()],
+            robots: Some(BTreeSet::from([RobotId(0)]).into()),
+            urgency: ORDINARY,
+        };
         simulation.dispatcher.insert(JobId(id), job, None);
         simulation.run_until(1e4);
         assert!(simulation.delivered(id).is_some(), "job {id}");

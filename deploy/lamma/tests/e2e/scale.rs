@@ -74,7 +74,7 @@ fn a_fault_among_workers_hits_only_its_robot() {
     let folder = Folder::new("workers-fault");
     assert!(output(&folder, &["new", "--world=w", "--robots=40", "--goals=40"]).status.success());
     let run =
-        ["run", "--world=w", "--no-improve", "--format=json", "--workers=auto", "--fault=kill r40 at time 1"];
+        ["run", "--world=w", "--no-improve", "--format=json", "--workers=auto", "--fault=kill r3 at time 1"];
     let (code, result) = json(&output(&folder, &run));
     assert_eq!((code, &result["outcome"]), (0, &"success".into()), "{result:#}");
     let robots =
@@ -83,7 +83,7 @@ fn a_fault_among_workers_hits_only_its_robot() {
         let own = robots.iter().find(|robot| robot["name"] == name).unwrap();
         robots.iter().filter(|robot| robot["pid"] == own["pid"]).count()
     };
-    assert!(mates("r40") == 1 && mates("r1") > 1, "{robots:#?}");
+    assert!(mates("r3") == 1 && mates("r1") > 1 && mates("r40") > 1, "{robots:#?}");
     let lost = result["faults"]
         .as_array()
         .unwrap()

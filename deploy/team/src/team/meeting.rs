@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use lamma_bus::Bus;
 use lamma_bus::iceoryx::{OpenError, Run, Scope};
-use lamma_bus::process::open_files_limit;
 #[cfg(feature = "zenoh")]
 use lamma_bus::zenoh::{Endpoint, Join, Router, RunId};
 use lamma_protocol::{AgentId, Node};
@@ -14,7 +13,7 @@ use crate::Transport;
 use crate::error::Failure;
 use crate::run::spec::RunSpec;
 use crate::team::join::Place;
-use crate::team::seating::Seating;
+use crate::team::seating::seats;
 
 /// A robot that is too late for the start may still join later, so a short limit on joining does not shorten this.
 #[cfg(feature = "zenoh")]
@@ -65,9 +64,8 @@ impl Meeting {
                 Meeting::create(bus, place, 1)?.with_join_limit(Duration::from_millis(spec.patience.join_ms))
             );
         }
-        let seating = Seating::of(spec)?;
-        seating.check_open_files(open_files_limit())?;
-        let run = Run::create_growing(seating.shared, seating.per_seat, place.agents - seating.shared);
+        let first = spec.first_slots();
+        let run = Run::create_with_seats(first, seats(spec)?, place.agents - first);
         run.map(Meeting::Memory).map_err(|error| match error {
             OpenError::OpenFiles { .. } | OpenError::NoRoom { .. } if spec.workers.is_none() => {
                 Failure::host(format!("{error}; with `--workers auto`, the team needs much less"))

@@ -26,7 +26,7 @@ use crate::team::comeback::Comebacks;
 use crate::team::host::{Death, Host};
 use crate::team::journals::is_standing;
 use crate::team::meeting::Meeting;
-use crate::team::seating::Seating;
+use crate::team::seating::seats;
 use crate::team::standstill::{PATIENCE, Standstill};
 use crate::team::supervise::{Ending, Event, Grace, Spec, Supervisor};
 use roster_changes::Followed;
@@ -135,7 +135,7 @@ impl ProcessHost {
         let spec = self.spec.clone();
         let team: Vec<(AgentId, &str)> = spec.agents().take(spec.first_slots().into()).collect();
         let is_removed = |roster: &Option<Followed>, agent| roster.as_ref().is_some_and(|r| !r.wants(agent));
-        for (worker, slots) in Seating::of(&spec)?.seats().enumerate() {
+        for (worker, slots) in seats(&spec)?.ranges(spec.first_slots()).enumerate() {
             let seat = &team[slots.start.into()..slots.end.into()];
             let name = match seat {
                 [(agent, _)] if away.contains(&agent.0) || is_removed(&self.roster, *agent) => continue,

@@ -9,6 +9,7 @@ use lamma_protocol::codec::max_bytes;
 use rustix::process::{Resource, getrlimit};
 
 use super::layout::{Layout, Line, Party};
+use super::seats::Seats;
 use super::services::samples;
 
 /// Address space left for a process's code, heap and threads when a team's size is chosen. A larger reserve leaves room
@@ -40,7 +41,7 @@ pub(super) fn needed(layout: Layout) -> u64 {
 pub fn spare_by_address_space(limit: u64, agents: u16, per_seat: u16, bridged: u16, wanted: u16) -> u16 {
     let fits = |spare: &u16| {
         let layout =
-            Layout { agents: agents.saturating_add(*spare), per_seat: per_seat.max(1), spare: *spare };
+            Layout { agents: agents.saturating_add(*spare), sharing: Seats::of(per_seat), spare: *spare };
         let bridge = u64::from(bridged) * mapped(layout, Party::Seat(0));
         mapped(layout, Party::Coordinator).max(bridge) + HEADROOM <= limit
     };

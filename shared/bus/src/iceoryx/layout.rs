@@ -12,6 +12,8 @@ use std::ops::Range;
 
 use lamma_protocol::{AgentId, Node, Topic};
 
+use super::seats::Seats;
+
 /// Seats that share a service towards the coordinator or the simulator. The reader looks at every
 /// connection of a service for each sample, and keeps the last words of at most 128 that have left.
 pub(super) const SHARD: u16 = 64;
@@ -25,7 +27,7 @@ pub(super) enum Party {
     Coordinator,
     /// The simulator.
     Simulator,
-    /// A process that hosts robots: one, or as many as [`Layout::per_seat`] says.
+    /// A process that hosts robots: one, or those that [`Layout::sharing`] says.
     Seat(u16),
 }
 
@@ -111,8 +113,8 @@ impl Line {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Layout {
     pub(super) agents: u16,
-    /// Robots that share an endpoint; at least 1.
-    pub(super) per_seat: u16,
+    /// Which of the robots at the start share an endpoint.
+    pub(super) sharing: Seats,
     /// So many of the last `agents` have spare seats.
     pub(super) spare: u16,
 }
@@ -120,12 +122,12 @@ pub(super) struct Layout {
 impl Layout {
     /// Of a team that cannot grow.
     pub(super) fn fixed(agents: u16, per_seat: u16) -> Layout {
-        Layout { agents, per_seat, spare: 0 }
+        Layout { agents, sharing: Seats::of(per_seat), spare: 0 }
     }
 
     /// The layout without its spare seats.
     pub(super) fn at_start(self) -> Layout {
-        Layout::fixed(self.agents - self.spare, self.per_seat)
+        Layout { agents: self.agents - self.spare, spare: 0, ..self }
     }
 
     /// Whether the service is created with the run.
@@ -134,13 +136,13 @@ impl Layout {
     }
 
     pub(super) fn seats(self) -> u16 {
-        (self.agents - self.spare).div_ceil(self.per_seat) + self.spare
+        self.sharing.count(self.agents - self.spare) + self.spare
     }
 
     pub(super) fn seat_of(self, AgentId(agent): AgentId) -> u16 {
         match agent.checked_sub(self.agents - self.spare) {
             Some(spare) => self.at_start().seats() + spare,
-            None => agent / self.per_seat,
+            None => self.sharing.seat_of(agent),
         }
     }
 
@@ -151,11 +153,11 @@ impl Layout {
     /// The robots of a seat.
     pub(super) fn agents_of(self, seat: u16) -> Range<u16> {
         let start = self.at_start();
-        let (first, count, end) = match seat.checked_sub(start.seats()) {
-            Some(spare) => (start.agents.saturating_add(spare), 1, self.agents),
-            None => (seat * self.per_seat, self.per_seat, start.agents),
+        let Some(spare) = seat.checked_sub(start.seats()) else {
+            return self.sharing.robots_of(seat, start.agents);
         };
-        first.min(end)..first.saturating_add(count).min(end)
+        let first = start.agents.saturating_add(spare);
+        first.min(self.agents)..first.saturating_add(1).min(self.agents)
     }
 
     /// Whose endpoint speaks for `node`; None if the team has no such member.
@@ -257,7 +259,9 @@ impl Layout {
         match line {
             Line::Command | Line::Outcome | Line::Grant | Line::Vocabulary | Line::Frame => 1,
             Line::Orders(s) => self.agents_of(s).len(),
-            Line::Reports(_) | Line::Requests(_) => usize::from(self.per_seat.min(self.agents).max(1)),
+            Line::Reports(_) | Line::Requests(_) => {
+                usize::from(self.sharing.per_seat().min(self.agents).max(1))
+            }
         }
     }
 
@@ -337,8 +341,11 @@ mod tests {
     #[test]
     fn the_layout_agrees_with_the_topics() {
         let fixed = [(0, 1), (1, 1), (3, 1), (64, 1), (65, 1), (7, 3), (130, 2)];
-        let growing =
-            [Layout { agents: 70, per_seat: 1, spare: 68 }, Layout { agents: 77, per_seat: 3, spare: 70 }];
+        let growing = [
+            Layout { agents: 70, sharing: Seats::of(1), spare: 68 },
+            Layout { agents: 77, sharing: Seats::of(3), spare: 70 },
+            Layout { agents: 12, sharing: Seats::of(5).apart([1, 8]).unwrap(), spare: 3 },
+        ];
         for layout in
             fixed.map(|(agents, per_seat)| Layout::fixed(agents, per_seat)).into_iter().chain(growing)
         {

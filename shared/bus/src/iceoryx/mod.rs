@@ -25,6 +25,7 @@ mod layout;
 mod reader;
 mod run;
 mod scope;
+mod seats;
 mod services;
 mod space;
 mod sweep;
@@ -41,6 +42,8 @@ pub use address_space::{address_space_limit, spare_by_address_space};
 pub use endpoint::Endpoint;
 pub use run::Run;
 pub use scope::{Scope, ScopeParseError};
+#[doc(hidden)]
+pub use seats::{MOST_APART, Seats};
 pub use services::team_by_open_files;
 pub use space::{FULL, Mib, Space, is_full};
 #[cfg(feature = "zenoh")]

@@ -9,6 +9,7 @@ use super::bell::Bells;
 use super::cleanup::{Background, clean_up};
 use super::endpoint::Endpoint;
 use super::layout::{Layout, Line, Party};
+use super::seats::Seats;
 use super::services::{Handle, LineService, check_open_files};
 use super::sweep::{Claim, SweepError, sweep};
 use super::{OpenError, Scope, space};
@@ -45,8 +46,14 @@ impl Run {
     /// As [`Run::create_seated`], with room for `spare` more robots, a process each; see [`Run::admit`].
     #[doc(hidden)]
     pub fn create_growing(agents: u16, per_seat: u16, spare: u16) -> Result<Run, OpenError> {
+        Run::create_with_seats(agents, Seats::of(per_seat), spare)
+    }
+
+    /// As [`Run::create_growing`], for seats that need not be equally large.
+    #[doc(hidden)]
+    pub fn create_with_seats(agents: u16, sharing: Seats, spare: u16) -> Result<Run, OpenError> {
         let all = agents.saturating_add(spare);
-        let layout = Layout { agents: all, per_seat: per_seat.max(1), spare: all - agents };
+        let layout = Layout { agents: all, sharing, spare: all - agents };
         check_open_files(Member::Supervisor, layout)?;
         space::check(layout)?;
         let claim = Claim::new(layout)?;

@@ -10,6 +10,7 @@ use lamma_protocol::AgentId;
 use thiserror::Error;
 
 use super::layout::{Layout, Party};
+use super::seats::Seats;
 
 /// All POSIX shared memory of a host is here, as files.
 pub(super) const SHARED_MEMORY: &str = "/dev/shm";
@@ -123,9 +124,9 @@ pub(super) fn is_tag(text: &str) -> bool {
 
 impl fmt::Display for Scope {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Layout { agents, per_seat, spare } = self.layout;
+        let Layout { agents, sharing, spare } = self.layout;
         let agents = if spare == 0 { agents.to_string() } else { format!("{}+{spare}", agents - spare) };
-        write!(f, "{}:{agents}:{per_seat}:{}", self.tag, self.root.display())
+        write!(f, "{}:{agents}:{sharing}:{}", self.tag, self.root.display())
     }
 }
 
@@ -143,13 +144,14 @@ impl FromStr for Scope {
     fn from_str(text: &str) -> Result<Scope, ScopeParseError> {
         let mut parts = text.splitn(4, ':');
         let mut part = || parts.next().filter(|p| !p.is_empty()).ok_or_else(|| ScopeParseError(text.into()));
-        let (tag, agents, per_seat, root) = (part()?, part()?, part()?, part()?);
+        let (tag, agents, sharing, root) = (part()?, part()?, part()?, part()?);
         let number = |part: &str| part.parse::<u16>().map_err(|_| ScopeParseError(text.into()));
         let (agents, spare) = agents.split_once('+').unwrap_or((agents, "0"));
-        let (spare, per_seat) = (number(spare)?, number(per_seat)?);
+        let (spare, sharing) =
+            (number(spare)?, Seats::parse(sharing).ok_or_else(|| ScopeParseError(text.into()))?);
         match number(agents)?.checked_add(spare) {
-            Some(agents) if is_tag(tag) && per_seat > 0 => {
-                Ok(Scope::new(tag.into(), Layout { agents, per_seat, spare }, root.into()))
+            Some(agents) if is_tag(tag) => {
+                Ok(Scope::new(tag.into(), Layout { agents, sharing, spare }, root.into()))
             }
             _ => Err(ScopeParseError(text.into())),
         }
@@ -162,7 +164,7 @@ mod tests {
 
     #[test]
     fn a_scope_survives_the_command_line() {
-        let layout = Layout { agents: 7, per_seat: 3, spare: 2 };
+        let layout = Layout { agents: 7, sharing: Seats::of(3).apart([1]).unwrap(), spare: 2 };
         let scope = Scope::new("0123456789ab".into(), layout, "/dev/shm/a:b".into());
         assert_eq!(scope.to_string().parse(), Ok(scope));
         for bad in [

@@ -117,7 +117,8 @@ pub(super) fn check_open_files(node: Member, layout: Layout) -> Result<(), OpenE
     let needed = match node {
         Member::Robot(_) => 128,
         Member::Supervisor | Member::Coordinator | Member::Simulator => {
-            let each = if layout.per_seat > 1 { OPEN_FILES_OF_SHARED_SEAT } else { OPEN_FILES_OF_SEAT };
+            let each =
+                if layout.sharing.per_seat() > 1 { OPEN_FILES_OF_SHARED_SEAT } else { OPEN_FILES_OF_SEAT };
             OPEN_FILES + (each * f64::from(layout.seats())).ceil() as u64
         }
     };

@@ -33,7 +33,8 @@ fn random_tree(random: &mut Random, places: usize, loops: usize) -> Vec<(Place, 
 
 fn send(simulation: &mut Simulation, job: u64, robot: usize, place: Place, duration: Time) {
     let recipes = vec![vec![Stop { place: Some(place), duration, energy: 0.0 }]];
-    let job_for_robot = Job { recipes, robots: Some(BTreeSet::from([RobotId(robot)]).into()), urgency: ORDINARY };
+    let job_for_robot =
+        Job { recipes, robots: Some(BTreeSet::from([RobotId(robot)]).into()), urgency: ORDINARY };
     simulation.dispatcher.insert(JobId(job), job_for_robot, None);
 }
 

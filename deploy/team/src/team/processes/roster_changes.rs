@@ -16,6 +16,7 @@ use crate::error::Failure;
 use crate::run::folder::log_file;
 use crate::run::spec::RunSpec;
 use crate::team::roster::{self, Roster};
+use crate::team::seating;
 
 const INTERVAL: Duration = Duration::from_millis(100);
 /// The pause after a process could not be started.
@@ -40,8 +41,8 @@ pub(super) struct Followed {
 impl Followed {
     pub fn new(spec: &RunSpec, folder: &Path) -> Self {
         let mut kept: BTreeSet<u16> = spec.away.values().flatten().copied().collect();
-        let first = Vec::from_iter(0..spec.first_slots());
-        kept.extend(first.chunks(spec.per_seat().into()).filter(|seat| seat.len() > 1).flatten());
+        let seats = seating::seats(spec).into_iter().flat_map(|seats| seats.ranges(spec.first_slots()));
+        kept.extend(seats.filter(|seat| seat.len() > 1).flatten());
         let mut present = roster::declared(spec);
         let wanted = roster::read(folder).unwrap_or_else(|| present.clone());
         present.retain(|slot, _| *slot < spec.first_slots());
