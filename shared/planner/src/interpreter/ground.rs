@@ -1,5 +1,6 @@
 //! Replacing variables by objects, in one action or one condition at a time.
 
+use std::cmp::Ordering;
 use std::sync::OnceLock;
 
 use lamma_pddl::Name;
@@ -17,6 +18,9 @@ use crate::plan::{GroundAct, Literal};
 
 /// Ground parts one action or condition may have: nested quantifiers grow as a power.
 pub(crate) const MAX_PARTS: usize = 2 << 20;
+
+/// The positions of the effects of a small action.
+const FIRST_EFFECTS: &[u32] = &[0, 1, 2, 3, 4, 5, 6, 7];
 
 /// An action without variables.
 #[derive(Clone, Debug, PartialEq)]
@@ -70,17 +74,19 @@ impl GroundAction {
     /// The effects on one fact, in their order, each with its condition.
     pub fn effects_on(&self, fact: &GroundAtom) -> impl Iterator<Item = (&GroundCondition, &Literal)> {
         let effect = |index: &u32| self.effects[*index as usize].on_fact();
-        let by_fact = self.by_fact.0.get_or_init(|| {
-            let all = 0..self.effects.len() as u32;
-            let mut all: Vec<u32> = all.filter(|index| effect(index).is_some()).collect();
-            all.sort_by_key(|index| effect(index).map(|(_, literal)| &literal.atom));
-            all.into()
+        // A few effects are looked through faster than they are sorted.
+        let candidates = FIRST_EFFECTS.get(..self.effects.len()).unwrap_or_else(|| {
+            let by_fact = self.by_fact.0.get_or_init(|| {
+                let all = 0..self.effects.len() as u32;
+                let mut all: Vec<u32> = all.filter(|index| effect(index).is_some()).collect();
+                all.sort_by_key(|index| effect(index).map(|(_, literal)| &literal.atom));
+                all.into()
+            });
+            let order = |index: &u32| effect(index).map(|(_, literal)| literal.atom.cmp(fact));
+            let rest = &by_fact[by_fact.partition_point(|index| order(index) == Some(Ordering::Less))..];
+            &rest[..rest.iter().take_while(|index| order(index) == Some(Ordering::Equal)).count()]
         });
-        let start =
-            by_fact.partition_point(|i| effect(i).is_some_and(|(_, literal)| literal.atom.cmp(fact).is_lt()));
-        let rest = by_fact[start..].iter();
-        rest.filter_map(move |i| self.effects[*i as usize].on_fact())
-            .take_while(move |(_, literal)| literal.atom == *fact)
+        candidates.iter().filter_map(effect).filter(move |(_, literal)| literal.atom == *fact)
     }
 
     /// What happens in this state, all of it worked out before any of it happens.
