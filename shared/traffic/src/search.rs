@@ -20,8 +20,9 @@ use crate::work::Work;
 /// In a larger team, a robot does not park at the nearest place at any price. Routes then pass each place so often that
 /// the search for it would visit thousands of safe intervals.
 const LARGE_TEAM: usize = 500;
-/// In a large team: the moves that a parking robot expects to make for each robot that is still to pass its place.
-const MOVES_PER_PASSER: usize = 2;
+/// In a large team: how many moves a parking robot makes to avoid one robot that is still to pass its place. Values from
+/// 2 to 6 give about the same routes, and a greater one finds them sooner.
+const MOVES_PER_PASSER: usize = 6;
 
 /// Bounds on the start of a stop.
 #[derive(Clone, Copy)]
@@ -83,7 +84,6 @@ pub(crate) struct Search<'m, 'w> {
     latest_labels: Vec<Option<usize>>,
     /// For each leg of the query, the window of its stop or of the arrival at the goal.
     windows: Vec<Window>,
-    moves_per_passer: f64,
 }
 
 impl<'m, 'w> Search<'m, 'w> {
@@ -97,10 +97,6 @@ impl<'m, 'w> Search<'m, 'w> {
             offsets: vec![None; model.capacity.len()],
             latest_labels: Vec::new(),
             windows: Vec::new(),
-            moves_per_passer: std::env::var("LAMMA_MOVES_PER_PASSER")
-                .ok()
-                .and_then(|it| it.parse().ok())
-                .unwrap_or(MOVES_PER_PASSER as f64),
         }
     }
 
@@ -264,7 +260,7 @@ impl<'m, 'w> Search<'m, 'w> {
             // The estimate leads to quiet places and to late intervals, so the search grows with the route that it finds.
             Criterion::Time if parking && self.model.robots.len() > LARGE_TEAM => {
                 let passers = safe.len() - interval - usize::from(safe[safe.len() - 1].until == FOREVER);
-                bits(f64::from(depth) + self.moves_per_passer * passers as f64) << 32 | time
+                bits(f64::from(depth) + (MOVES_PER_PASSER * passers) as f64) << 32 | time
             }
             Criterion::Time if parking => stops_left << 64 | total << 32 | time,
             Criterion::Time => stops_left << 64 | time << 32 | total,

@@ -76,7 +76,6 @@ impl<'a> Targets<'a> {
         let mut distances = shared.borrow_mut();
         // A mere bound of the energy would let a robot park where its charge does not suffice to go on.
         let guide = match metric {
-            _ if std::env::var_os("LAMMA_ROUTER_TABLES").is_some() => Guide::exact(distances.table(to)),
             Metric::Energy => Guide::exact(distances.table(to)),
             Metric::Time | Metric::Cost => distances.guide(from, to),
         };
