@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
 use lamma_planner::{GroundAct, GroundCondition};
-use lamma_structure::{JobId, RobotId};
+use lamma_structure::{JobId, RobotId, requirements};
 
 use super::analysis::{Analysis, Goal, conjuncts};
 use super::catalogue::Catalogue;
@@ -132,13 +132,15 @@ impl<'a> Catalogue<'a> {
             (actor == robot && handles_goal).then_some(())?;
             let acts = self.sandbox.instances(&act, robot, |arg| goal.lot.objects.contains(arg));
             acts.iter().all(|other| is_same_work(analysis, other, &acts[0])).then_some(())?;
-            let act = acts.into_iter().find(|act| {
-                analysis.action(act, robot).is_some_and(|action| self.sandbox.apply(&action).is_some())
-            })?;
-            if let Some(place) = analysis.place_of(&act, robot) {
+            let mut actions = acts.iter().filter_map(|act| analysis.action(act, robot));
+            let action = actions.find(|action| self.sandbox.apply(action).is_some())?;
+            // The sandbox puts the robot wherever a step needs it, even off the map.
+            let required = requirements(&action.precondition).into_iter().filter(|literal| literal.holds);
+            for position in required.filter(|literal| analysis.traveller(&literal.atom).is_some()) {
+                let place = analysis.place_in([position], robot)?;
                 self.paths.to(analysis.map.graph_of[robot], place)(here.replace(place)?)?;
             }
-            chain.steps.push((robot, Work::Act(act)));
+            chain.steps.push((robot, Work::Act(action.act)));
         }
         Some(chain)
     }
