@@ -4,6 +4,7 @@ use iceoryx2::prelude::*;
 use iceoryx2::service::port_factory::publish_subscribe;
 use lamma_protocol::Node as Member;
 
+use super::batch::least_messages;
 use super::head::Head;
 use super::layout::{Layout, Line, Party};
 use super::space::is_full;
@@ -82,11 +83,11 @@ fn spare(living: usize) -> usize {
     SPARE + living / 4
 }
 
-/// How many statements of one publisher wait for a reader: the newest of its only topic, or two of each.
+/// How many samples of one publisher wait for a reader: the newest of its only topic, or the batches for two messages of each.
 pub(super) fn depth(layout: Layout, line: Line) -> usize {
     match layout.topics_per_publisher(line) {
         0 | 1 => 1,
-        topics => 2 * topics,
+        topics => 2 * topics.div_ceil(least_messages(topics)),
     }
 }
 

@@ -59,7 +59,13 @@ impl Writer {
         };
         let ring = |reader: Party| Some((reader, layout.news(reader, line)?));
         let readers = layout.readers(line).into_iter().filter_map(ring).collect();
-        Ok(Writer { port, readers, sent: 0, batch: Batch::default(), kept: many.then(BTreeMap::new) })
+        Ok(Writer {
+            port,
+            readers,
+            sent: 0,
+            batch: Batch::new(layout.topics_per_publisher(line)),
+            kept: many.then(BTreeMap::new),
+        })
     }
 
     /// Whether the publisher has several topics, whose messages it sends in batches.
@@ -81,11 +87,9 @@ impl Writer {
     }
 
     fn add_to_batch(&mut self, topic: Topic, bytes: &[u8]) -> Result<(), PublishError> {
-        if self.batch.add(topic, bytes) {
-            return Ok(());
-        }
-        let sent = self.send_batch();
-        sent.and(if self.batch.add(topic, bytes) { Ok(()) } else { self.put(topic, Content::Bytes(bytes)) })
+        let sent = if self.batch.is_full_for(bytes) { self.send_batch() } else { Ok(()) };
+        self.batch.add(topic, bytes);
+        sent
     }
 
     /// Sends what waits, and returns the readers to wake, each with its event id.
