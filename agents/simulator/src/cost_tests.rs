@@ -146,8 +146,6 @@ fn an_executors_step_is_the_same_work_in_a_large_team() {
     for observed in [&[][..], &["(= (charge r7) 8)"]] {
         let [small, large] = SIZES.map(|robots| {
             let mut team = Team::at_work(robots);
-            // The first observation marks each open step once.
-            team.input(OperatorInput::Observe(vec!["(= (charge r0) 1)".into()]));
             let work = team.work_for(|team| team.report(7, 1, observed));
             team.wait_ms(50);
             assert_eq!(

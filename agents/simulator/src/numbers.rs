@@ -14,6 +14,8 @@ pub(crate) struct Numbers {
     initial: BTreeMap<GroundAtom, f64>,
     /// The last sample of each function that has changed.
     changed: BTreeMap<GroundAtom, Sample>,
+    /// What they take in a frame.
+    bytes: usize,
 }
 
 #[derive(Debug)]
@@ -24,9 +26,15 @@ struct Sample {
     value: f64,
 }
 
+impl Sample {
+    fn bytes(&self) -> usize {
+        self.term.len() + size_of::<f64>()
+    }
+}
+
 impl Numbers {
     pub fn of(state: &WorldState) -> Self {
-        Numbers { initial: state.values.clone(), changed: BTreeMap::new() }
+        Numbers { initial: state.values.clone(), changed: BTreeMap::new(), bytes: 0 }
     }
 
     /// Takes up a state that was restored from the journal.
@@ -37,6 +45,11 @@ impl Numbers {
                 (term.clone(), Sample { term: term.to_string(), time: Time::default(), value: *value })
             })
             .collect();
+        self.count_bytes();
+    }
+
+    fn count_bytes(&mut self) {
+        self.bytes = self.changed.values().map(Sample::bytes).sum();
     }
 
     /// Values have moved linearly between two times, which are equal for a jump. Gives the samples to record.
@@ -44,7 +57,10 @@ impl Numbers {
         let (mut before, mut after) = (BTreeMap::new(), BTreeMap::new());
         for (term, value) in values {
             let sample = Sample { term: term.to_string(), time: to, value: *value };
-            let last = self.changed.insert(term.clone(), sample).map(|last| (last.time, last.value));
+            self.bytes += sample.bytes();
+            let last = self.changed.insert(term.clone(), sample);
+            self.bytes -= last.as_ref().map_or(0, Sample::bytes);
+            let last = last.map(|last| (last.time, last.value));
             if term.predicate == "total-cost" {
                 continue;
             }
@@ -60,6 +76,7 @@ impl Numbers {
     pub fn forget(&mut self, object: &Name) {
         self.initial.retain(|term, _| !term.args.contains(object));
         self.changed.retain(|term, _| !term.args.contains(object));
+        self.count_bytes();
     }
 
     pub fn changed(&self) -> Vec<(String, f64)> {
@@ -68,6 +85,6 @@ impl Numbers {
 
     /// What the changed numbers take in a frame.
     pub fn bytes(&self) -> usize {
-        self.changed.values().map(|sample| sample.term.len() + size_of::<f64>()).sum()
+        self.bytes
     }
 }

@@ -195,7 +195,8 @@ impl Machine for LinkedRobot {
             }
             Input::Message(_, Packet { payload: Payload::Wake(_, version), .. }) => {
                 self.is_woken = true;
-                link.for_each(|link| link.want_frame(Some(version)));
+                // There is nothing new to report before that frame.
+                return link.for_each(|link| link.want_frame(Some(version)));
             }
             Input::Message(topic, packet) => {
                 // A refusal may have overwritten a wake.

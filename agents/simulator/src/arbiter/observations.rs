@@ -254,7 +254,10 @@ impl Arbiter {
     /// Stops the steps whose end would give an observed variable a second value, such as a move to an occupied place.
     fn stop_contradicted(&mut self, source: Option<AgentId>, change: &Change) {
         let observed: BTreeSet<GroundAtom> = change.added.iter().cloned().collect();
-        self.open.mark_disturbed();
+        // Only facts are values of variables, which a step's effects may meet.
+        if !change.added.is_empty() || !change.deleted.is_empty() {
+            self.open.mark_disturbed();
+        }
         if !observed.iter().any(|fact| self.variables().is_value(fact)) {
             return;
         }

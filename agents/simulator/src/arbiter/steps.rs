@@ -320,9 +320,9 @@ impl Arbiter {
             return self.abort(key, Cause::Precondition, &broken.to_string());
         }
         let (action, moment, duration) = (&open.action, open.last_moment(), open.duration());
-        let change = match real {
-            true => self.timed.force(&mut self.state, action, moment, duration),
-            false => self.timed.apply(&mut self.state, action, moment, duration),
+        let change = match self.timed.apply(&mut self.state, action, moment, duration) {
+            Err(_) if real => self.timed.force(&mut self.state, action, moment, duration),
+            change => change,
         };
         let change = match change {
             Ok(change) => change,
