@@ -13,6 +13,7 @@ use lamma_structure::{Invariant, invariants};
 
 use crate::complements::{is_complement, negation, opposite, with_complements, written};
 use crate::observation::{Observation, ObservationError};
+use crate::work;
 use crate::zones::{ZoneId, Zones};
 
 type Facts = BTreeSet<GroundAtom>;
@@ -63,6 +64,19 @@ impl Variables {
     fn variables_of<'a>(&'a self, fact: &'a GroundAtom) -> impl Iterator<Item = Variable> + 'a {
         let keyed = |(index, group): (usize, &Group)| Some(Variable::Keyed(index, group.key_of(fact)?));
         self.groups.iter().enumerate().filter_map(keyed).chain(self.zones.zone_of(fact).map(Variable::Zone))
+    }
+
+    /// Whether the fact is a value of some variable.
+    pub fn is_value(&self, fact: &GroundAtom) -> bool {
+        self.variables_of(fact).next().is_some()
+    }
+
+    /// Whether an observation only gives first values to the variables of an object that no fact names yet.
+    pub fn replaces_nothing(&self, new: &Name, observation: &Observation) -> bool {
+        let is_own = |variable| matches!(variable, Variable::Keyed(_, key) if key.contains(new));
+        observation.values_stated().all(|value| {
+            self.variables_of(&value).all(is_own) && self.rivals(&value, &Facts::new()).is_empty()
+        })
     }
 
     /// The values that hold and cannot hold together with this one.
@@ -246,7 +260,7 @@ impl Group {
             let first = self.first_fact(predicate, key);
             let is_near =
                 |fact: &&GroundAtom| fact.predicate == *predicate && fact.args.starts_with(&first.args);
-            let near = facts.range(&first..).take_while(is_near);
+            let near = facts.range(&first..).take_while(is_near).inspect(|_| work::count(1));
             values.extend(near.filter(|fact| self.key_of(fact).as_deref() == Some(key)).cloned());
         }
         values

@@ -30,6 +30,8 @@ pub struct Endpoint {
     bells: Arc<Bells>,
     bell: Bell,
     inbox: Inbox,
+    /// While a batch is open: the lines that have messages in it, and whether their readers are to be woken.
+    batched: Option<BTreeMap<Line, bool>>,
     // Last, so that it goes last: ports tell the node of their end.
     handle: Handle,
 }
@@ -56,8 +58,19 @@ impl Endpoint {
         let writers = writers.map(|l| Ok((l, Writer::open(&handle, layout, l)?)));
         let writers = writers.collect::<Result<_, OpenError>>()?;
         let inbox = Inbox::default();
-        let mut endpoint =
-            Endpoint { node, party, layout, writers, readers, seats, bells, bell, inbox, handle };
+        let mut endpoint = Endpoint {
+            node,
+            party,
+            layout,
+            writers,
+            readers,
+            seats,
+            bells,
+            bell,
+            inbox,
+            batched: None,
+            handle,
+        };
         endpoint.open_spare_seats();
         layout.peers(party).into_iter().for_each(|peer| endpoint.tell_joined(peer));
         Ok(endpoint)
@@ -106,16 +119,29 @@ impl Endpoint {
             });
         };
         self.inbox.stats.published += 1;
+        let sent = writer.send(topic, content);
+        match self.batched.as_mut().filter(|_| writer.batches()) {
+            Some(batched) => {
+                *batched.entry(line).or_default() |= !matches!(ring, Ring::Quietly);
+                sent
+            }
+            None => sent.and(self.flush(line, ring)),
+        }
+    }
+
+    /// Sends what waits on a line, and tells its readers.
+    fn flush(&mut self, line: Line, ring: Ring<'_>) -> Result<(), PublishError> {
+        let Some((sent, readers)) = self.writers.get_mut(&line).map(Writer::flush) else { return Ok(()) };
         let is_open =
             |(party, _): &&(Party, usize)| !matches!(party, Party::Seat(seat) if *seat >= self.seats);
-        for &(party, event) in writer.send(topic, content)?.iter().take_while(is_open) {
+        for &(party, event) in readers.iter().take_while(is_open) {
             match ring {
                 Ring::Loudly => self.bells.ring(party, event),
                 Ring::Quietly => self.bells.ring_quietly(party, event),
                 Ring::For(frame) => self.bells.ring_for_frame(party, event, &frame),
             }
         }
-        Ok(())
+        sent
     }
 
     /// The member of this endpoint that may publish the topic, or the one it is named after.
@@ -209,6 +235,18 @@ impl Bus for Endpoint {
         self.send(Topic::Frame, Content::Words(words), ring)
     }
 
+    fn begin_batch(&mut self) {
+        self.batched.get_or_insert_default();
+    }
+
+    fn end_batch(&mut self) -> Result<(), PublishError> {
+        let mut result = Ok(());
+        for (line, wakes) in self.batched.take().unwrap_or_default() {
+            result = result.and(self.flush(line, if wakes { Ring::Loudly } else { Ring::Quietly }));
+        }
+        result
+    }
+
     fn receive(&mut self, sink: &mut dyn FnMut(Received<'_>)) -> usize {
         receive_released(self, sink)
     }
@@ -246,5 +284,54 @@ impl Bus for Endpoint {
 
     fn stats(&self) -> &Stats {
         &self.inbox.stats
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use lamma_protocol::internal::{Packet, Payload};
+    use lamma_protocol::{AgentId, Revision};
+
+    use super::*;
+    use crate::iceoryx::Run;
+
+    const ROBOTS: u16 = 200;
+
+    fn wake(simulator: &mut Endpoint, agent: u16, version: u64) {
+        let payload = Payload::Wake(AgentId(agent), version);
+        let packet = Packet { revision: Revision { incarnation: 0, number: version }, payload };
+        simulator.publish_typed(packet.payload.topic(), &packet).unwrap();
+    }
+
+    fn versions(worker: &mut Endpoint) -> Vec<u64> {
+        let mut versions = Vec::new();
+        worker.receive_typed(&mut |arrival| {
+            if let Arrival::Message(_, Packet { payload: Payload::Wake(_, version), .. }) = arrival {
+                versions.push(version);
+            }
+        });
+        versions
+    }
+
+    #[test]
+    fn a_turn_reaches_a_worker_in_few_samples_and_again_after_a_loss() {
+        let run = Run::create_seated(ROBOTS, ROBOTS).unwrap();
+        let mut worker = run.open(Member::Robot(AgentId(0))).unwrap();
+        let mut simulator = run.open(Member::Simulator).unwrap();
+        simulator.receive(&mut |_| {});
+        assert!(versions(&mut worker).is_empty());
+        simulator.begin_batch();
+        (0..ROBOTS).for_each(|agent| wake(&mut simulator, agent, 1));
+        assert!(versions(&mut worker).is_empty(), "the bell rings once, at the end");
+        simulator.end_batch().unwrap();
+        assert_eq!(versions(&mut worker), [1; ROBOTS as usize]);
+        assert!(simulator.writers[&Line::Orders(0)].samples() < u64::from(ROBOTS / 20));
+
+        // The worker's buffer overflows, and it asks for all last messages.
+        wake(&mut simulator, 1, 2);
+        (3..1000).for_each(|version| wake(&mut simulator, 0, version));
+        assert_eq!(versions(&mut worker), [999]);
+        simulator.receive(&mut |_| {});
+        assert_eq!(versions(&mut worker)[..3], [999, 2, 1]);
     }
 }
