@@ -39,11 +39,17 @@ const ROBOTS_PER_MISSION: usize = 4;
 const WAITING_PER_NEW: usize = 16;
 const COLLECTING_STEPS: f64 = 8.0;
 const LONGEST_COLLECTING_US: u64 = 5_000_000;
+/// While no robot is idle, a very large team may collect for so long for each robot, since its enquiries take longer too.
+const COLLECTING_PER_ROBOT_US: u64 = 5_000;
 /// The limit of one search for a bid. What takes more goes to a planner.
 const EXPANSIONS: u64 = 5_000;
 /// A deadline is tight if it leaves time for at most so many steps. Its mission may then take back committed steps, which costs
 /// the whole team a new epoch.
 const TIGHT_STEPS: f64 = 64.0;
+
+fn most_missions(core: &ServiceView) -> usize {
+    MOST_MISSIONS.max(core.team().members.len() / ROBOTS_PER_MISSION)
+}
 
 /// The present stages of missions as one task, and for each of its sub-goals the position of its mission.
 fn stages_of(missions: &[&Mission]) -> (MissionSpec, Vec<usize>) {
@@ -137,8 +143,8 @@ impl Dispatching {
             Approach::PlannedWork => mission.prepared().is_some(),
             Approach::Scheduled | Approach::WholePlan | Approach::Round => false,
         };
-        let most = MOST_MISSIONS.max(core.team().members.len() / ROBOTS_PER_MISSION);
-        let mut wanted = Vec::from_iter(self.without_jobs(missions).filter(needs_jobs).take(most));
+        let mut wanted =
+            Vec::from_iter(self.without_jobs(missions).filter(needs_jobs).take(most_missions(core)));
         wanted.extend(missions.unusual(is_retried).take(MOST_MISSIONS));
         if wanted.is_empty() && survey.is_some() {
             return;
@@ -183,8 +189,16 @@ impl Dispatching {
         };
         let step_us = core.tempo().usual().map_or(1e3 * core.durations().step_ms as f64, |it| it.step_us);
         let waiting = self.plan.as_ref().map_or(0, RollingPlan::waiting_jobs);
-        let until = self.enquired_at.after_us(LONGEST_COLLECTING_US.min((COLLECTING_STEPS * step_us) as u64));
-        let are_few = missions.len() < MOST_MISSIONS.min(waiting / WAITING_PER_NEW);
+        let by_size_us = COLLECTING_PER_ROBOT_US * core.team().members.len() as u64;
+        let are_all_busy =
+            || self.plan.as_ref().is_some_and(|plan| !plan.has_idle_robot(&core.roster().available()));
+        let longest_us = if by_size_us > LONGEST_COLLECTING_US && are_all_busy() {
+            by_size_us
+        } else {
+            LONGEST_COLLECTING_US
+        };
+        let until = self.enquired_at.after_us(longest_us.min((COLLECTING_STEPS * step_us) as u64));
+        let are_few = missions.len() < most_missions(core).min(waiting / WAITING_PER_NEW);
         (are_few && missions.iter().all(is_plain) && core.now() < until).then_some(until)
     }
 
@@ -320,6 +334,7 @@ impl Dispatching {
             let is_search = mission.prepared().is_some_and(|prepared| prepared.is_search());
             mission.escalation.tries.note_placed(is_search);
             mission.escalation.reserved.clear();
+            mission.history.cut_off_by = None;
         });
         missions.drop_plan(key);
     }

@@ -30,6 +30,9 @@ const NOTABLE: f64 = 0.05;
 /// loads set down. Most overdue steps end soon.
 const PATIENT_STEPS: f64 = 10.0;
 const PATIENCE_US: f64 = 1e6;
+/// A check reads the whole world, and in a large team some robot is always late. The roadmap has a way once such a robot has
+/// moved, so jobs wait for it once more as long for each so many robots.
+const ROBOTS_PER_PATIENCE: usize = 128;
 
 /// The urgency of a mission, when `open` missions are open.
 pub(super) fn urgency(cx: &Context, mission: &Mission, open: usize) -> Urgency {
@@ -102,7 +105,7 @@ impl Dispatching {
                     if missions.has_unusual(|other| other.key != key && is_going_round(other)) {
                         wait(missions, key, Reason::Unavailable(cx.unavailable.describe(&[outage])));
                     } else if is_lasting(&cx.core, &cx.unavailable, &outage) {
-                        self.seek_other_way(cx, missions, key);
+                        self.seek_other_way(cx, missions, key, outage);
                     }
                 }
                 // A whole plan would take the other missions' loads for obstacles, so it gets other jobs first.
@@ -115,7 +118,7 @@ impl Dispatching {
                     missions.apply(key, Event::Suspected(None));
                 }
                 (Outlook::CutOff(outage), _) if is_lasting(&cx.core, &cx.unavailable, &outage) => {
-                    self.seek_other_way(cx, missions, key)
+                    self.seek_other_way(cx, missions, key, outage)
                 }
                 (Outlook::CutOff(_) | Outlook::Hung(_), _) if is_under_way => {}
                 (Outlook::CutOff(outage) | Outlook::Hung(outage), _) => {
@@ -178,12 +181,13 @@ impl Dispatching {
 
     /// An outage has cut a mission's jobs off. A check tells whether it cuts the mission off too, and else a planner finds
     /// other jobs.
-    fn seek_other_way(&mut self, cx: &Context, missions: &mut Missions, key: Key) {
+    fn seek_other_way(&mut self, cx: &Context, missions: &mut Missions, key: Key, outage: Outage) {
         self.renew_bids(key);
         self.escalate(cx, missions, key);
         if missions.is(key, |mission| mission.phase().is_admissible() && !mission.is_chore()) {
             missions.apply(key, Event::Suspected(None));
         }
+        missions.note(key, |mission| mission.history.cut_off_by = Some(outage));
     }
 }
 
@@ -207,11 +211,16 @@ fn steps_that_hold_up_all(core: &ServiceView) -> Vec<Outage> {
 
 fn is_lasting(core: &ServiceView, unavailable: &Unavailable, outage: &Outage) -> bool {
     let step_us = core.tempo().usual().map_or(0.0, |usual| usual.step_us);
-    let patience_us =
-        if matches!(outage, Outage::Failing(_)) { 0.0 } else { PATIENCE_US.max(PATIENT_STEPS * step_us) };
-    let is_in_force = unavailable.in_force().any(|other| other == outage);
-    is_in_force
-        && unavailable.since(outage).is_some_and(|since| since.after_us(patience_us as u64) <= core.now())
+    let times = match outage {
+        Outage::Failing(_) => 0,
+        Outage::Hung(act) if !core.team().is_equipment_action(&act.action) => {
+            1 + core.team().members.len() / ROBOTS_PER_PATIENCE
+        }
+        _ => 1,
+    };
+    let patience_us = times as f64 * PATIENCE_US.max(PATIENT_STEPS * step_us);
+    unavailable.since(outage).is_some_and(|since| since.after_us(patience_us as u64) <= core.now())
+        && unavailable.in_force().any(|other| other == outage)
 }
 
 fn wait(missions: &mut Missions, key: Key, why: Reason) {

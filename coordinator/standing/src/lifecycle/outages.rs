@@ -43,6 +43,16 @@ pub(crate) fn follow_outages(cx: &mut Context, missions: &mut Missions) {
     for key in missions.unusual_keys(|it| !culprits(it).iter().all(|outage| cx.unavailable.lists(outage))) {
         missions.apply(key, Event::Released);
     }
+    // Checks run one at a time, and none is needed once the cause is over.
+    let is_free_again = |it: &Mission| {
+        matches!(it.phase(), Phase::Checking(None))
+            && it.history.cut_off_by.as_ref().is_some_and(|outage| !cx.unavailable.lists(outage))
+    };
+    for key in missions.unusual_keys(is_free_again) {
+        missions.note(key, |mission| mission.history.cut_off_by = None);
+        missions.set_approach(key, Approach::Bids);
+        missions.apply(key, Event::Released);
+    }
     // Any repair may help: if two lifts hang, a mission names only one as its culprit, but can use either.
     if cx.unavailable.take_repair() {
         for key in missions.unusual_keys(|mission| !culprits(mission).is_empty()) {

@@ -51,7 +51,9 @@ impl Explanations {
             let why = missions
                 .get(key)
                 .and_then(|it| awaited_by(core, it, &held, &overdue, busy.get(&key).copied()));
-            missions.apply(key, Event::Explained(why));
+            if missions.is(key, |it| it.phase().reason() != why) {
+                missions.apply(key, Event::Explained(why));
+            }
         }
     }
 }

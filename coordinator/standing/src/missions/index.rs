@@ -11,16 +11,6 @@ use super::mission::{Key, Mission};
 use super::phase::Phase;
 use crate::api::State;
 
-/// Where a mission is filed.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Filing {
-    is_unusual: bool,
-    /// Of an active submission: its rank, and whether it is queued.
-    standing: Option<(i64, bool)>,
-    expiry: Option<Tick>,
-    objects: BTreeSet<Name>,
-}
-
 #[derive(Debug, Default)]
 pub(super) struct Index {
     /// See [`is_plain`].
@@ -140,5 +130,45 @@ impl Index {
 
     pub fn naming(&self, object: &Name) -> impl Iterator<Item = Key> + use<'_> {
         self.objects.range((object.clone(), 0)..=(object.clone(), Key::MAX)).map(|(_, key)| *key)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::{Objective, Submission};
+
+    fn order(key: Key, priority: i32) -> Mission {
+        let submission = Submission { priority, ..Submission::new("order", Objective::Goal(String::new())) };
+        let mut mission = Mission::new(key, submission, Tick(0));
+        mission.phase = Phase::Ready(None);
+        mission
+    }
+
+    #[test]
+    fn the_oldest_below_a_rank_is_found_among_all_lower_ranks() {
+        let mut index = Index::default();
+        let mut missions = [order(0, 2), order(1, 1), order(2, 0), order(3, 1)];
+        missions.iter_mut().for_each(|mission| index.file(mission));
+        let oldest_below = |index: &Index, priority| index.oldest_below(order(9, priority).rank());
+        assert_eq!(
+            [0, 1, 2, 3].map(|priority| oldest_below(&index, priority)),
+            [None, Some(2), Some(1), Some(0)]
+        );
+        index.remove(&mut missions[1]);
+        assert_eq!((oldest_below(&index, 2), index.active_count()), (Some(2), 3));
+    }
+
+    #[test]
+    fn a_mission_is_filed_again_after_a_change() {
+        let (mut index, mut mission) = (Index::default(), order(7, 0));
+        mission.status.submission.time_limit_ms = Some(5);
+        index.file(&mut mission);
+        assert!(index.unusual.is_empty() && index.expired(Tick(5_000)).eq([7]));
+        (mission.phase, mission.submitted) = (Phase::Checking(None), Tick(1_000));
+        index.file(&mut mission);
+        assert!(index.unusual.contains(&7) && index.expired(Tick(5_000)).next().is_none());
+        index.remove(&mut mission);
+        assert!(index.unusual.is_empty() && index.expired(Tick(6_000)).next().is_none());
     }
 }

@@ -15,10 +15,11 @@ use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::understand::{MissionSpec, Subgoal};
 use lamma_planning::plan::team_plan::{TimedStep, ground_act};
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
+use lamma_rolling::Outage;
 use serde::{Deserialize, Serialize};
 
 use super::escalation::Escalation;
-use super::index::Filing;
+
 use super::phase::{Phase, Staying};
 use super::prepared::Prepared;
 use super::reason::Reason;
@@ -134,6 +135,16 @@ pub(crate) struct Mission {
     pub(super) filing: Filing,
 }
 
+/// Where the indices of `Missions` have a mission.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Filing {
+    pub is_unusual: bool,
+    /// Of an active submission: its rank, and whether it is queued.
+    pub standing: Option<(i64, bool)>,
+    pub expiry: Option<Tick>,
+    pub objects: BTreeSet<Name>,
+}
+
 /// The robots that were handed steps for a mission in an epoch that has not been followed to its end.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Granted {
@@ -175,6 +186,8 @@ pub(crate) struct History {
     pub is_guarded: bool,
     /// The robots that were in the way when it last stalled.
     pub obstruction: Option<String>,
+    /// What has cut its jobs off, until the check that this has caused is over.
+    pub cut_off_by: Option<Outage>,
     pub retry: Retry,
 }
 

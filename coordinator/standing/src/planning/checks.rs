@@ -118,6 +118,7 @@ impl Checks {
     ) {
         let Some(Subject::Mission { key, generation, suspects }) = self.running.take() else { return };
         self.last_checked = key;
+        missions.note(key, |mission| mission.history.cut_off_by = None);
         let Some(phase) = missions.get(key).map(Mission::phase).filter(|it| it.needs_check()).cloned() else {
             return;
         };
