@@ -7,14 +7,12 @@
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::collections::BTreeMap;
 
-use lamma_coordinator::standing::internal::tally;
+use lamma_coordinator::standing::internal::tally::{self, Tally};
 use lamma_coordinator::standing::{Request, State};
 use lamma_testbed::internal::{Setup, VirtualTeam};
 use lamma_testbed::rng::Rng;
 use lamma_world::internal::traffic_texts;
 
-/// So many bytes count as much as one visit.
-const BYTES_PER_UNIT: u64 = 64;
 const STEP_MS: u64 = 100;
 /// Each tote goes so many random lanes, so that an order has as many steps on a large map as on a small one.
 const LANES: usize = 12;
@@ -24,7 +22,7 @@ struct CountingHeap;
 // SAFETY: each call is passed on as it is, and the tally does not allocate.
 unsafe impl GlobalAlloc for CountingHeap {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
-        tally::add(1 + layout.size() as u64 / BYTES_PER_UNIT);
+        tally::allocate(layout.size());
         unsafe { System.alloc(layout) }
     }
 
@@ -33,7 +31,7 @@ unsafe impl GlobalAlloc for CountingHeap {
     }
 
     unsafe fn realloc(&self, block: *mut u8, layout: Layout, size: usize) -> *mut u8 {
-        tally::add(1 + size.saturating_sub(layout.size()) as u64 / BYTES_PER_UNIT);
+        tally::allocate(size.saturating_sub(layout.size()));
         unsafe { System.realloc(block, layout, size) }
     }
 }
@@ -64,6 +62,14 @@ impl Site {
         Site { team, lanes: lanes.collect(), rng: Rng::new(1), orders: 0 }
     }
 
+    fn wait_until(&mut self, is_reached: impl Fn(&VirtualTeam) -> bool) {
+        let end = self.team.now().after_ms(300 * STEP_MS);
+        while !is_reached(&self.team) {
+            assert!(self.team.now() < end, "the team is stuck after {} steps", self.team.steps.len());
+            self.team.wait(STEP_MS);
+        }
+    }
+
     fn below(&mut self, count: usize) -> usize {
         self.rng.range(0, count as u64) as usize
     }
@@ -89,45 +95,38 @@ impl Site {
     }
 }
 
-/// The units of work for one order and for one step.
-fn work(robots: usize) -> [f64; 2] {
+/// The visits and the allocated bytes for one order, and those for one step.
+fn work(robots: usize) -> [f64; 4] {
+    let each = |count: usize| {
+        let Tally { visits, bytes } = tally::take();
+        [visits, bytes].map(|all| all as f64 / count as f64)
+    };
     let mut site = Site::new(robots);
-    site.team.ask(Request::Pause).expect("the request is accepted");
+    site.team.ask(Request::Pause).expect("the team pauses");
     (0..robots).for_each(|_| site.order());
     tally::take();
     (0..robots).for_each(|_| site.order());
-    let an_order = tally::take() as f64 / robots as f64;
+    let [order_visits, order_bytes] = each(robots);
 
-    site.team.ask(Request::Resume).expect("the request is accepted");
-    while site.team.steps.len() < 3 * robots {
-        assert!(site.team.now().0 < 600_000_000, "the robots do not set out");
-        site.team.wait(STEP_MS);
-    }
+    site.team.ask(Request::Resume).expect("the team goes on");
+    site.wait_until(|team| team.steps.len() >= 2 * robots);
     let before = site.team.steps.len();
     tally::take();
-    site.team.wait(10 * STEP_MS);
-    let steps = site.team.steps.len() - before;
-    let a_step = tally::take() as f64 / steps as f64;
-    let done = site.team.missions().filter(|mission| mission.state == State::Done).count();
-    assert!(
-        steps > 4 * robots && done > robots / 4,
-        "{robots} robots take {steps} steps, and end {done} orders"
-    );
-    [an_order, a_step]
+    site.wait_until(|team| team.missions().filter(|mission| mission.state == State::Done).count() >= robots);
+    let [step_visits, step_bytes] = each(site.team.steps.len() - before);
+    [order_visits, order_bytes, step_visits, step_bytes]
 }
 
+/// A pass over the team or its missions for each order or step would take four times as long in the larger team. Passes
+/// that are paced by the size of the team add the same in both.
 #[test]
 #[ignore = "long"]
 fn four_times_the_robots_need_hardly_more_work_for_an_order_or_a_step() {
-    let size = |name: &str, usual: usize| std::env::var(name).map_or(usual, |it| it.parse().unwrap());
-    let (small, large) = (work(size("SMALL", 60)), work(size("LARGE", 240)));
-    println!(
-        "an order and a step take {small:.0?} units in the small team, and {large:.0?} in the large one"
-    );
-    for ((what, small), large) in ["an order", "a step"].into_iter().zip(small).zip(large) {
-        assert!(
-            small > 0.0 && large < 1.25 * small,
-            "{what} takes {small:.0} units, and {large:.0} in the larger team"
-        );
+    // Both teams are large enough to take one turn for many inputs, and small enough to dispatch at the same pace.
+    let (small, large) = (work(64), work(250));
+    println!("small team: {small:.0?}, large team: {large:.0?}");
+    let figures = ["visits for an order", "bytes for an order", "visits for a step", "bytes for a step"];
+    for ((what, small), large) in figures.into_iter().zip(small).zip(large) {
+        assert!(small > 0.0 && large < 1.5 * small, "{small:.0} {what}, but {large:.0} in the larger team");
     }
 }

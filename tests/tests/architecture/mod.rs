@@ -285,6 +285,7 @@ fn unsafe_code_is_only_in_the_bus_the_allocator_and_the_readers_arithmetic() {
         let own = file.starts_with("shared/bus/src")
             || file == "coordinator/network/src/algebra.rs"
             || file == "deploy/lamma/src/heap.rs"
+            || file == "tests/tests/work.rs"
             || file == "tests/tests/architecture/mod.rs";
         // A name such as `is_unsafe` is not the keyword.
         let code = code(&text).replace("_unsafe", "");

@@ -1,11 +1,19 @@
-//! Counts the work of a standing team's coordinator, for the tests that compare two sizes of team. A unit is a visit to
-//! one item of a collection, or whatever a test's allocator adds. An optimised build without assertions counts nothing.
+//! Counts the work of a standing team's coordinator, for the test that compares two sizes of team. A build without debug
+//! assertions counts nothing.
 
 use std::cell::Cell;
 
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Tally {
+    /// To single missions, open steps, objects and facts.
+    pub visits: u64,
+    /// Only a test's allocator adds to them.
+    pub bytes: u64,
+}
+
 thread_local! {
     static IS_COUNTING: Cell<bool> = const { Cell::new(false) };
-    static UNITS: Cell<u64> = const { Cell::new(0) };
+    static TALLY: Cell<Tally> = const { Cell::new(Tally { visits: 0, bytes: 0 }) };
 }
 
 /// Does something whose work counts.
@@ -26,20 +34,25 @@ fn with<T>(is_counting: bool, work: impl FnOnce() -> T) -> T {
 }
 
 #[inline]
-pub fn add(units: u64) {
+fn add(visits: u64, bytes: u64) {
     if cfg!(debug_assertions) && IS_COUNTING.get() {
-        UNITS.set(UNITS.get() + units);
+        let before = TALLY.get();
+        TALLY.set(Tally { visits: before.visits + visits, bytes: before.bytes + bytes });
     }
 }
 
 /// Counts one visit, and passes the item on.
 #[inline]
 pub fn visit<T>(item: T) -> T {
-    add(1);
+    add(1, 0);
     item
 }
 
-/// The units of this thread since the last call.
-pub fn take() -> u64 {
-    UNITS.take()
+pub fn allocate(bytes: usize) {
+    add(0, bytes as u64);
+}
+
+/// The work of this thread since the last call.
+pub fn take() -> Tally {
+    TALLY.take()
 }
