@@ -246,7 +246,6 @@ impl<'a> TimedPlan<'a> {
 
     pub fn commit(
         self,
-        semantics: Semantics<'_>,
         projection: &mut Projection,
         mission: u64,
         kind_of: impl Fn(&GroundAct) -> Kind,
@@ -302,7 +301,7 @@ impl<'a> TimedPlan<'a> {
                 mission: Some(mission),
                 kind: kind_of(act),
             };
-            projection.commit_timed(semantics.team, &step, own, footprint);
+            projection.commit_timed(&step, own, footprint);
             committed.push(step);
             limits.extend(limit.map(|time| (Room::Until(time), own)));
         }

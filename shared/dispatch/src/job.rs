@@ -1,6 +1,7 @@
 //! Jobs, and the visits that robots make for them.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use crate::ids::{JobId, Place, RobotId};
 use crate::roadmap::Time;
@@ -32,8 +33,8 @@ pub struct Urgency {
 pub struct Job {
     /// The alternative sequences of stops that do it.
     pub recipes: Vec<Vec<Stop>>,
-    /// The robots that may do it, if not all.
-    pub robots: Option<BTreeSet<RobotId>>,
+    /// The robots that may do it, if not all. Jobs share a large set.
+    pub robots: Option<Arc<BTreeSet<RobotId>>>,
     /// How soon it is wanted.
     pub urgency: Urgency,
 }
@@ -105,6 +106,8 @@ pub(crate) struct Entry {
     pub is_at_risk: bool,
     /// Every robot that may do it has turned out to be unable to.
     pub is_refused: bool,
+    /// The robots that may have it among the jobs that they are unable to do.
+    pub refused_by: BTreeSet<RobotId>,
     /// How often a step for it was refused or no route was found, since its last work.
     pub setbacks: usize,
     /// The moves that have been made for it, and how many of them before it last went to another robot.

@@ -15,9 +15,11 @@ use lamma_planning::mission::bans::Ban;
 use lamma_planning::mission::understand::{MissionSpec, Subgoal};
 use lamma_planning::plan::team_plan::{TimedStep, ground_act};
 use lamma_protocol::{AgentId, Epoch, StepIndex, Tick};
+use lamma_rolling::Outage;
 use serde::{Deserialize, Serialize};
 
 use super::escalation::Escalation;
+
 use super::phase::{Phase, Staying};
 use super::prepared::Prepared;
 use super::reason::Reason;
@@ -130,6 +132,17 @@ pub(crate) struct Mission {
     pub escalation: Escalation,
     pub ageing: Ageing,
     pub history: History,
+    pub(super) filing: Filing,
+}
+
+/// Where the indices of `Missions` have a mission.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Filing {
+    pub is_unusual: bool,
+    /// Of an active submission: its rank, and whether it is queued.
+    pub standing: Option<(i64, bool)>,
+    pub expiry: Option<Tick>,
+    pub objects: BTreeSet<Name>,
 }
 
 /// The robots that were handed steps for a mission in an epoch that has not been followed to its end.
@@ -146,6 +159,10 @@ impl Granted {
         self.robots.is_empty() && self.staying.is_empty()
     }
 }
+
+/// After this many more urgent missions have finished, the oldest mission behind them outranks all priorities. A lower
+/// limit shortens its wait, but weakens priorities.
+pub(super) const MAX_OVERTAKEN: u32 = 16;
 
 /// What lets a mission go before others of its priority.
 #[derive(Clone, Debug, Default)]
@@ -169,6 +186,8 @@ pub(crate) struct History {
     pub is_guarded: bool,
     /// The robots that were in the way when it last stalled.
     pub obstruction: Option<String>,
+    /// What has cut its jobs off, until the check that this has caused is over.
+    pub cut_off_by: Option<Outage>,
     pub retry: Retry,
 }
 
@@ -223,6 +242,7 @@ impl Mission {
             escalation: Escalation::default(),
             ageing: Ageing::default(),
             history: History::default(),
+            filing: Filing::default(),
         }
     }
 
@@ -280,6 +300,18 @@ impl Mission {
     /// See [`Phase::is_active`].
     pub fn is_active(&self) -> bool {
         self.phase.is_active()
+    }
+
+    pub fn is_starved(&self) -> bool {
+        self.ageing.overtaken >= MAX_OVERTAKEN
+    }
+
+    /// Its priority, raised if a deadline presses or it has been overtaken too often.
+    pub fn rank(&self) -> i64 {
+        if self.is_starved() {
+            return i64::MAX;
+        }
+        2 * i64::from(self.status.submission.priority) + i64::from(self.ageing.is_pressed)
     }
 
     pub fn is_series(&self) -> bool {
