@@ -5,6 +5,7 @@
 //! time.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::OnceLock;
 
 use lamma_planning::plan::request::Overdue;
 use lamma_planning::plan::team_plan::ground_act;
@@ -97,6 +98,8 @@ pub struct Usual {
 pub struct Tempo {
     /// The wall times of the team's latest steps, the newest first.
     latest: VecDeque<Usual>,
+    /// Their medians, once somebody has asked.
+    usual: OnceLock<Option<Usual>>,
     running: BTreeMap<AgentId, Running>,
     /// By action: the microseconds for a unit of logical time in its latest steps.
     rates: BTreeMap<String, VecDeque<f64>>,
@@ -179,12 +182,15 @@ impl Tempo {
             .extend(median(rates.iter().copied().collect()).map(|it| (attempt.act.action.clone(), it)));
         self.latest.push_front(Usual { step_us: took_us, unit_us: rate });
         self.latest.truncate(SAMPLES);
+        self.usual.take();
     }
 
     /// The medians over all actions; `None` before any step has ended.
     pub fn usual(&self) -> Option<Usual> {
-        let step_us = median(self.latest.iter().map(|step| step.step_us).collect())?;
-        Some(Usual { step_us, unit_us: median(self.latest.iter().map(|step| step.unit_us).collect())? })
+        *self.usual.get_or_init(|| {
+            let step_us = median(self.latest.iter().map(|step| step.step_us).collect())?;
+            Some(Usual { step_us, unit_us: median(self.latest.iter().map(|step| step.unit_us).collect())? })
+        })
     }
 
     /// The logical time until the robot's open steps end. `None` if the robot is behind, in this step or in the last.
