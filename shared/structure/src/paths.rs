@@ -152,6 +152,20 @@ impl<'a> Paths<'a> {
         }
     }
 
+    /// As [`Paths::to`], for a caller that will ask for many places: the whole map is searched at once.
+    pub fn all_to(&mut self, graph: usize, target: Place) -> impl Fn(Place) -> Option<PathTotals> + '_ {
+        let Paths { map, criteria, trees, networks } = self;
+        let network = networks.entry(graph).or_insert_with(|| Network::of(map, criteria, graph));
+        let moves = network.is_uniform().then(|| network.distances.table(target.0));
+        let ways: &[PathTotals] =
+            if moves.is_some() { &network.totals } else { trees.tree(map, criteria, graph, target) };
+        move |from: Place| match &moves {
+            // An infinite length becomes the greatest number.
+            Some(moves) => ways.get(moves[from.0] as usize).copied(),
+            None => ways[from.0].finite(),
+        }
+    }
+
     /// The edges of a way, with their numbers; none if there is no way.
     pub fn edges(
         &mut self,

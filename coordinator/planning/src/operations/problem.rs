@@ -328,7 +328,7 @@ impl<'a> Translator<'a> {
         let poses = if self.settings.counts_turns { map.pose_graph(graph, &cells) } else { None };
         for (&to, &target) in self.sites.iter().filter(|_| !map.graphs[graph].edges.is_empty()) {
             let least = poses.as_ref().map(|poses| poses.least_charge(cells[to.0], |_| 0.0));
-            let way_from = paths.to(graph, to);
+            let way_from = paths.all_to(graph, to);
             for (&from, &origin) in &self.sites {
                 let with_turns = least.as_ref().and_then(|least| least.in_worst_pose(cells[from.0]));
                 let leg = way_from(from).map(|way| Leg {

@@ -96,6 +96,8 @@ pub(super) struct Network {
     turns: Vec<Turns<f64>>,
     /// The open moves with those turns, from when they are first needed.
     poses: Option<PoseGraph>,
+    /// For each of the `entrances`: its origin, or its target if it is closed. Empty until it is needed.
+    origins: Vec<u32>,
 }
 
 impl Network {
@@ -109,6 +111,7 @@ impl Network {
             counts_energy: false,
             turns: Vec::new(),
             poses: None,
+            origins: Vec::new(),
         }
     }
 
@@ -147,6 +150,7 @@ impl Network {
 
     pub fn close(&mut self, origins: &[Place], is_closed: impl Fn(&Segment) -> bool) {
         self.poses = None;
+        self.origins.clear();
         for &from in origins {
             for exit in self.exits.of_mut(from) {
                 exit.is_closed = is_closed(&exit.leaving(from));
@@ -199,6 +203,33 @@ impl Network {
             }
         }
         search.distances
+    }
+
+    /// By place: the distance to a target along the open moves, if all are equally long. It reads an eighth of the memory
+    /// that [`Network::spread`] does, and so stays in the processor's cache.
+    pub fn uniform_distances_to(&mut self, to: Place) -> Option<Vec<f64>> {
+        if !self.is_uniform {
+            return None;
+        }
+        if self.origins.is_empty() {
+            for place in 0..self.places {
+                let origin = |lane: &Lane| if lane.is_closed { place as u32 } else { lane.other };
+                self.origins.extend(self.entrances.of(place).iter().map(origin));
+            }
+        }
+        let (starts, mut distances) = (&self.entrances.starts, vec![f64::INFINITY; self.places]);
+        let mut queue = VecDeque::from([to]);
+        distances[to] = 0.0;
+        while let Some(place) = queue.pop_front() {
+            let distance = distances[place] + self.shortest;
+            for &origin in &self.origins[starts[place] as usize..starts[place + 1] as usize] {
+                if distance < distances[origin as usize] {
+                    distances[origin as usize] = distance;
+                    queue.push_back(origin as usize);
+                }
+            }
+        }
+        Some(distances)
     }
 
     /// The moves of a shortest way, by the distances to its target.

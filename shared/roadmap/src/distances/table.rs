@@ -27,6 +27,8 @@ impl Table {
         if network.counts_energy {
             energies.resize(network.places, f64::INFINITY);
             energies[to] = 0.0;
+        } else if let Some(lengths) = network.uniform_distances_to(to) {
+            return Table { lengths: lengths.into(), energies };
         }
         let note_energy = |place: Place, lane: &Lane| {
             if let Some(&onward) = energies.get(place) {
