@@ -31,6 +31,12 @@ const NOT_CLEAR: Time = 50.0;
 /// The weight of the estimate. Just above 1, it makes the search follow one of many equally good ways to its end, and a route
 /// may cost that much more than the best.
 const GREED: f64 = 1.0 + 1.0 / 64.0;
+/// From so many robots on, routes are long and meet many others, so the estimate is far too low, and the search would visit
+/// the whole area between its goals. It then has this weight, and the search goes on from the first arrival at each goal:
+/// each goal that is left counts for so many typical moves.
+const CROWD: usize = 512;
+const GREED_IN_CROWD: f64 = 1.05;
+const PER_GOAL_IN_CROWD: Time = 1_000.0;
 /// The states that one search may expand: for each pose at each place, and at least and at most. More find routes through
 /// denser traffic, and make each failure dearer.
 const EXPANSIONS_PER_PLACE: usize = 8;
@@ -250,7 +256,13 @@ impl Search<'_> {
     fn push(&mut self, node: Node) {
         let (guide, rest) = &self.estimates[node.stage];
         let way = guide.as_ref().map_or(0.0, |guide| guide.from(node.place));
-        let estimate = node.cost + GREED * (way * self.robot.pace * (1.0 + DRIVING) + rest);
+        let least = way * self.robot.pace * (1.0 + DRIVING) + rest;
+        let estimate = if self.dispatcher.robots.len() < CROWD {
+            node.cost + GREED * least
+        } else {
+            let goals_left = (self.query.goals.len() - node.stage) as f64;
+            node.cost + GREED_IN_CROWD * least + PER_GOAL_IN_CROWD * self.dispatcher.roadmap.step * goals_left
+        };
         if estimate.is_finite() && node.time < self.expanded[self.key(&node)] {
             // The bits of numbers that are not negative are ordered as the numbers are.
             debug_assert!(estimate >= 0.0, "the heap cannot order {estimate}");
