@@ -25,7 +25,7 @@ use super::record::MissionRecord;
 use crate::api::{EventKind, MissionStatus, State, Submission};
 
 /// Missions that may be open at once.
-pub const MAX_OPEN: usize = 20_000;
+pub const MAX_OPEN: usize = 50_000;
 /// Finished missions that stay in memory and in the journal.
 pub const MAX_FINISHED: usize = 500;
 
