@@ -1,4 +1,5 @@
-//! The memory allocator: mimalloc in the coordinator, the simulator and the testbed, and the system's in every other process.
+//! The memory allocator: mimalloc in the coordinator, the simulator, the testbed, workers and their launcher, and the system's
+//! in every other process.
 //!
 //! mimalloc saves a busy team CPU time, but each process that uses it holds more memory, and a team may have thousands
 //! of robots' processes. A block must go back to the allocator that it came from, so the choice is made before the
@@ -16,7 +17,7 @@ use rustix::fs::{Mode, OFlags};
 /// The address space that mimalloc takes at first. Its default of 1 GiB would crowd out shared memory under `ulimit -v`.
 const RESERVE_KIB: c_long = 128 << 10;
 
-/// Room for the program's path and its first three arguments.
+/// Room for the program's path and the arguments that decide.
 const COMMAND_LINE_BYTES: usize = 4200;
 
 /// The global allocator of the programs.
@@ -33,7 +34,7 @@ fn choose_mimalloc() -> bool {
     let mut line = [0_u8; COMMAND_LINE_BYTES];
     let file = rustix::fs::open(c"/proc/self/cmdline", OFlags::RDONLY | OFlags::CLOEXEC, Mode::empty());
     let length = file.and_then(|file| rustix::io::read(&file, &mut line[..])).unwrap_or(0);
-    let is_chosen = runs_coordinator_or_simulator(&line[..length]);
+    let is_chosen = is_busy_process(&line[..length]);
     if is_chosen {
         // Huge pages would cost a small team megabytes. The crate's feature would forbid them to executors too.
         mimalloc::option_set(mi_option_allow_thp, 0);
@@ -43,7 +44,7 @@ fn choose_mimalloc() -> bool {
 }
 
 /// Each argument of `command_line` ends with a zero byte.
-fn runs_coordinator_or_simulator(command_line: &[u8]) -> bool {
+fn is_busy_process(command_line: &[u8]) -> bool {
     let mut arguments = command_line.split(|byte| *byte == 0).skip(1);
     match arguments.next().unwrap_or_default() {
         b"coordinator" | b"simulator" => true,
@@ -51,6 +52,14 @@ fn runs_coordinator_or_simulator(command_line: &[u8]) -> bool {
         b"fault" => arguments.next() == Some(b"sim"),
         // The transport benchmark, whose role follows `--role`.
         b"rally" => matches!(arguments.nth(1), Some(b"coordinator" | b"simulator")),
+        // The third part of the scope says how many robots share a process.
+        b"robot" => {
+            let scope = arguments.skip_while(|argument| *argument != b"--scope").nth(1);
+            scope
+                .and_then(|scope| scope.split(|byte| *byte == b':').nth(2))
+                .is_some_and(|robots| robots != b"1")
+        }
+        b"run" | b"up" => arguments.any(|argument| argument.starts_with(b"--workers")),
         _ => false,
     }
 }
@@ -87,13 +96,16 @@ unsafe impl GlobalAlloc for Heap {
 }
 
 #[test]
-fn only_the_command_decides() {
-    assert!(runs_coordinator_or_simulator(b"/usr/bin/lamma\0simulator\0--run-dir\0run\0"));
-    assert!(runs_coordinator_or_simulator(b"lamma\0coordinator\0"));
-    assert!(!runs_coordinator_or_simulator(b"lamma\0robot\0--run-dir\0simulator\0"));
-    assert!(runs_coordinator_or_simulator(b"lamma\0fault\0sim\0"));
-    assert!(!runs_coordinator_or_simulator(b"lamma\0fault\0run\0"));
-    assert!(runs_coordinator_or_simulator(b"lamma\0rally\0--role\0simulator\0"));
-    assert!(!runs_coordinator_or_simulator(b"lamma\0rally\0--role\0robots\0"));
-    assert!(!runs_coordinator_or_simulator(b""));
+fn only_the_command_and_the_use_of_workers_decide() {
+    assert!(is_busy_process(b"/usr/bin/lamma\0simulator\0--run-dir\0run\0"));
+    assert!(is_busy_process(b"lamma\0coordinator\0"));
+    assert!(!is_busy_process(b"lamma\0robot\0--run-dir\0simulator\0"));
+    assert!(is_busy_process(b"lamma\0fault\0sim\0"));
+    assert!(!is_busy_process(b"lamma\0fault\0run\0"));
+    assert!(is_busy_process(b"lamma\0rally\0--role\0simulator\0"));
+    assert!(!is_busy_process(b"lamma\0rally\0--role\0robots\0"));
+    assert!(is_busy_process(b"lamma\0robot\0--scope\0tag:900:450:root\0"));
+    assert!(!is_busy_process(b"lamma\0robot\0--scope\0tag:900:1:root\0"));
+    assert!(is_busy_process(b"lamma\0run\0--workers=2\0") && !is_busy_process(b"lamma\0run\0--world=w\0"));
+    assert!(!is_busy_process(b""));
 }
