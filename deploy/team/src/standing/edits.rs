@@ -1,6 +1,7 @@
 //! Edits of the world's files between `down` and `up`: applied to the team's state, or refused with their line.
 
 use std::collections::BTreeMap;
+use std::fs::{self, File};
 use std::path::Path;
 
 use lamma_bus::iceoryx::{Space, address_space_limit, spare_by_address_space, team_by_open_files};
@@ -23,6 +24,9 @@ use crate::team::journals::Kept;
 use crate::team::machines::task_world;
 use crate::team::options::{with_wall_clock, world_options};
 use crate::team::roster::{self, Roster};
+
+/// For more robots' domains than this, waiting once for the whole file system is quicker than waiting for each file.
+const MOST_SYNCED_SINGLY: usize = 256;
 
 /// How many added robots a team may have at once.
 const MAX_ADDED_ROBOTS: u16 = 1_000;
@@ -134,23 +138,36 @@ pub(super) fn adopt_world(
     // In this order, a crash at any point leaves a team from which the same edits lead to the same state.
     write_spec(folder, &spec)?;
     kept.journal.append(snapshot).map_err(Failure::fault)?;
-    for robot in robots.values() {
-        replace_file(
-            &domain_file(folder, robot.name.as_str()),
-            task.domain_of(robot).to_string().as_bytes(),
-        )?;
-    }
+    write_domains(folder, &task, &robots)?;
     // The coordinator takes out those that are removed.
     write_roster(folder, &robots.iter().map(|(slot, robot)| (*slot, robot.name.to_string())).collect())?;
     stored_world::commit(folder).map_err(unwritable)?;
     Ok(note)
 }
 
+/// Writes the robots' domains, and waits until they are on the disk.
+fn write_domains(folder: &Path, task: &TeamTask, robots: &BTreeMap<u16, TeamAgent>) -> Result<(), Failure> {
+    let mut files =
+        robots.values().map(|it| (domain_file(folder, it.name.as_str()), task.domain_of(it).to_string()));
+    if robots.len() <= MOST_SYNCED_SINGLY {
+        return files.try_for_each(|(path, text)| replace_file(&path, text.as_bytes()));
+    }
+    for (path, text) in files.filter(|(path, text)| !fs::read(path).is_ok_and(|old| old == text.as_bytes())) {
+        let new = path.with_extension("new");
+        fs::write(&new, text)
+            .and_then(|()| fs::rename(&new, &path))
+            .map_err(|e| Failure::io("write", &path, &e))?;
+    }
+    File::open(folder)
+        .and_then(|it| Ok(rustix::fs::syncfs(it)?))
+        .map_err(|e| Failure::io("write", folder, &e))
+}
+
 /// Whether a robot's domain is there, and has no constraints compiled into it as release adcfa98 wrote them.
 fn is_usable(domain: &Path) -> bool {
     let is_compiled =
         |text: String| text.split([' ', '(', ')', '\n']).any(|word| is_monitor_fact(&Name::new(word)));
-    std::fs::read_to_string(domain).is_ok_and(|text| !is_compiled(text))
+    fs::read_to_string(domain).is_ok_and(|text| !is_compiled(text))
 }
 
 /// The slots that added robots have used, which newly declared robots must not get. One keeps a name only if the edited
