@@ -110,8 +110,7 @@ impl Observable {
         let signature =
             signature.ok_or("it is a derived fact; observe the facts that it is derived from instead")?;
         for (param, arg) in signature.params.iter().zip(&atom.args) {
-            let fits =
-                param.types.iter().any(|kind| interpreter.objects_of(kind).any(|object| object == arg));
+            let fits = param.types.iter().any(|kind| interpreter.is_of_type(arg, kind));
             if let (false, Some(kind)) = (fits, param.types.first()) {
                 return Err(format!("{arg} is not of type {kind}"));
             }

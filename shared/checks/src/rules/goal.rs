@@ -13,8 +13,15 @@ use crate::warning::Warnings;
 
 pub(super) fn check(site: &Site<'_>, found: &mut Warnings<'_>) {
     // Each predicate of which some step must change a fact, with the truth value that it must get.
-    let goals = site.world.task.goal.conjuncts();
-    let mut needed = Vec::from_iter(goals.into_iter().filter_map(|goal| unmet(site, goal, true)));
+    let mut needed = Vec::new();
+    for (atom, holds) in
+        site.world.task.goal.conjuncts().into_iter().rev().filter_map(|goal| literal(goal, true))
+    {
+        // One unmet fact of a predicate is enough, which spares a large goal a search of the facts for each.
+        if !needed.contains(&(&atom.predicate, holds)) && is_stated(site, atom) != holds {
+            needed.insert(0, (&atom.predicate, holds));
+        }
+    }
     let mut seen = BTreeSet::new();
     while let Some((predicate, holds)) = needed.pop() {
         if !seen.insert((predicate, holds)) || site.is_timed(predicate) {
@@ -40,11 +47,11 @@ pub(super) fn check(site: &Site<'_>, found: &mut Warnings<'_>) {
     }
 }
 
-/// The predicate and the wanted truth value, if the goal is a fact or its negation and is false at the start.
-fn unmet<'a>(site: &Site<'_>, goal: &'a Condition, holds: bool) -> Option<(&'a Name, bool)> {
+/// The fact and the wanted truth value, if the goal is a fact or its negation.
+fn literal(goal: &Condition, holds: bool) -> Option<(&Atom, bool)> {
     match goal {
-        Condition::Not(inner) => unmet(site, inner, !holds),
-        Condition::Atom(atom) if is_stated(site, atom) != holds => Some((&atom.predicate, holds)),
+        Condition::Not(inner) => literal(inner, !holds),
+        Condition::Atom(atom) => Some((atom, holds)),
         _ => None,
     }
 }
