@@ -54,7 +54,7 @@ impl Roadmap {
             energy,
         };
         let moves = own.moves.edges.iter().flatten().map(segment);
-        let mut distances = Distances::new(self.places(), moves).one_of(self.graphs.len());
+        let mut distances = Distances::new(self.places(), moves).one_of(2 * self.graphs.len());
         if when == When::Now {
             if own.battery.is_some() {
                 distances = distances.counting_energy(&own.moves.turns);
