@@ -26,6 +26,8 @@ const ASSIGNMENTS_PER_STEP: u64 = 4;
 /// From so many robots on, the matching is only repaired between full assignments, and routes are looked at once for each
 /// call. That gives up a little throughput for much less computing.
 pub(crate) const LARGE_TEAM: usize = 128;
+/// From so many robots on, routes are long and meet many others, so the searches for them are cut shorter.
+pub(crate) const CROWD: usize = 512;
 /// A job with so many setbacks is stalled. Fewer would call a planner for passing jams; more would let a real one last longer.
 const MOST_SETBACKS: usize = 6;
 /// Rounds without a step before robots that all stand count as stalled. In each, a job may go to another robot.

@@ -23,6 +23,7 @@ mod timing;
 use std::collections::BTreeSet;
 
 use reservations::Reservations;
+use timing::KeptTimes;
 
 use crate::ids::{Place, RobotId};
 use crate::job::BeforeWork;
@@ -51,8 +52,8 @@ pub(crate) struct Traffic {
     pub now: Time,
     /// The value of `now` when the routes were last looked at; `None` if they may no longer fit the agendas or the map.
     pub routed_at: Option<Time>,
-    /// Until when the times of the steps need not be renewed.
-    timed_until: Time,
+    /// `None` if the times of all steps have to be renewed before the next search.
+    kept_times: Option<KeptTimes>,
     /// The states that searches may still expand to improve routes, and the time up to which that has been granted.
     credit: f64,
     credited_at: Time,
@@ -73,7 +74,7 @@ impl Traffic {
         Traffic {
             now: 0.0,
             routed_at: None,
-            timed_until: Time::NEG_INFINITY,
+            kept_times: None,
             credit: f64::INFINITY,
             credited_at: 0.0,
             reviewed: None,
@@ -93,7 +94,7 @@ impl Traffic {
     /// Has all routes checked and timed again before the next search, since some may have become impossible.
     pub fn invalidate_times(&mut self) {
         self.routed_at = None;
-        self.timed_until = Time::NEG_INFINITY;
+        self.kept_times = None;
     }
 
     fn count_entry(&mut self, place: Place) {

@@ -9,7 +9,7 @@
 
 use std::cmp::Reverse;
 
-use crate::dispatcher::Dispatcher;
+use crate::dispatcher::{CROWD, Dispatcher};
 use crate::floor::Floor;
 use crate::ids::{Place, RobotId};
 use crate::job::{Obstruction, Purpose, Visit};
@@ -34,10 +34,11 @@ const NOTABLE: Time = 1.5;
 /// and take more searches.
 const GROUPS: usize = 4;
 const MOST_RIVALS: usize = 4;
-/// The states that searches may expand in the time of a typical move, and how many of them can be saved up. Beyond that, routes
-/// are found but not improved: a large team then loses a little to traffic, and not much more by waiting for its steps.
+/// The states that searches may expand in the time of a typical move, and for how many moves they can be saved up. Beyond that,
+/// routes are found but not improved: a large team then loses a little to traffic, and not much more by waiting for its steps.
 const CREDIT_PER_MOVE: f64 = 40_000.0;
-const MOST_CREDIT: f64 = 3.0 * CREDIT_PER_MOVE;
+const CREDIT_PER_MOVE_IN_CROWD: f64 = 15_000.0;
+const SAVED_MOVES: f64 = 3.0;
 
 impl Dispatcher {
     /// Routing goes through every robot, so it is not done each time that a step ends.
@@ -70,7 +71,8 @@ impl Dispatcher {
         let traffic = &mut self.traffic;
         let moves =
             (traffic.now - std::mem::replace(&mut traffic.credited_at, traffic.now)) / self.roadmap.step;
-        traffic.credit = (traffic.credit.max(0.0) + CREDIT_PER_MOVE * moves).min(MOST_CREDIT);
+        let per_move = if self.robots.len() < CROWD { CREDIT_PER_MOVE } else { CREDIT_PER_MOVE_IN_CROWD };
+        traffic.credit = (traffic.credit.max(0.0) + per_move * moves).min(SAVED_MOVES * per_move);
         self.roadmap.effort.allow(allowance);
         self.drop_stale_moves();
         let mut reviewed = self.traffic.reviewed.take().unwrap_or_default();

@@ -13,7 +13,7 @@ use std::ops::Range;
 use lamma_roadmap::{Guide, Turn};
 
 use super::reservations::Interval;
-use crate::dispatcher::Dispatcher;
+use crate::dispatcher::{CROWD, Dispatcher};
 use crate::ids::{Place, Pose, RobotId};
 use crate::job::Visit;
 use crate::roadmap::{Link, Resource, Time};
@@ -31,10 +31,8 @@ const NOT_CLEAR: Time = 50.0;
 /// The weight of the estimate. Just above 1, it makes the search follow one of many equally good ways to its end, and a route
 /// may cost that much more than the best.
 const GREED: f64 = 1.0 + 1.0 / 64.0;
-/// From so many robots on, routes are long and meet many others, so the estimate is far too low, and the search would visit
-/// the whole area between its goals. It then has this weight, and the search goes on from the first arrival at each goal:
-/// each goal that is left counts for so many typical moves.
-const CROWD: usize = 512;
+/// In a [`CROWD`] the estimate is far too low, and the search would visit the whole area between its goals. So the estimate
+/// has a greater weight, and the search goes on from the first arrival at each goal: each that is left counts for many moves.
 const GREED_IN_CROWD: f64 = 1.05;
 const PER_GOAL_IN_CROWD: Time = 1_000.0;
 /// The states that one search may expand: for each pose at each place, and at least and at most. More find routes through
@@ -72,7 +70,7 @@ impl Availability {
 }
 
 #[derive(Clone, Copy)]
-struct Node {
+struct Node<'a> {
     place: Place,
     pose: Pose,
     /// A position in [`Search::intervals`].
@@ -84,7 +82,16 @@ struct Node {
     charge: f64,
     has_moved: bool,
     /// The node before, and the step from there.
-    parent: Option<(usize, Step)>,
+    parent: Option<(usize, Arrival<'a>)>,
+}
+
+/// The step to a node, in less memory than a [`Step`].
+#[derive(Clone, Copy)]
+struct Arrival<'a> {
+    /// `None` for the work of a goal.
+    link: Option<&'a Link>,
+    start: Time,
+    turning: Time,
 }
 
 /// Lower bounds of the distances to the next goal that has a place, and the least cost from there on.
@@ -104,7 +111,7 @@ struct Search<'a> {
     full: Vec<Interval>,
     /// By interval, stage and pose: the earliest time with which it has been expanded.
     expanded: Vec<Time>,
-    nodes: Vec<Node>,
+    nodes: Vec<Node<'a>>,
     /// The estimated cost as bits, the node, and whether the route ends there.
     open: BinaryHeap<(Reverse<u64>, usize, bool)>,
 }
@@ -177,7 +184,7 @@ impl Dispatcher {
     }
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
     fn run(mut self) -> Option<Route> {
         let Robot { place, pose, ready, charge, has_moved, .. } = *self.robot;
         let place = place?;
@@ -213,7 +220,7 @@ impl Search<'_> {
         None
     }
 
-    fn key(&self, node: &Node) -> usize {
+    fn key(&self, node: &Node<'_>) -> usize {
         let poses = self.dispatcher.roadmap.poses;
         (node.interval * self.estimates.len() + node.stage) * poses + usize::from(node.pose).min(poses - 1)
     }
@@ -253,7 +260,7 @@ impl Search<'_> {
         Availability { safe: first..self.intervals.len(), ..availability }
     }
 
-    fn push(&mut self, node: Node) {
+    fn push(&mut self, node: Node<'a>) {
         let (guide, rest) = &self.estimates[node.stage];
         let way = guide.as_ref().map_or(0.0, |guide| guide.from(node.place));
         let least = way * self.robot.pace * (1.0 + DRIVING) + rest;
@@ -306,7 +313,7 @@ impl Search<'_> {
                 cost: node.cost + (end - node.time),
                 charge: self.dispatcher.charge_after(self.robot, node.charge, goal),
                 has_moved: false,
-                parent: Some((index, Step::new(Action::Work(*goal), node.time, end))),
+                parent: Some((index, Arrival { link: None, start: node.time, turning: 0.0 })),
                 ..node
             });
         }
@@ -327,7 +334,7 @@ impl Search<'_> {
     }
 
     /// Tries a move into each safe interval of its target, as early as it can be.
-    fn drive(&mut self, index: usize, link: &Link, turn: Turn<Time>) {
+    fn drive(&mut self, index: usize, link: &'a Link, turn: Turn<Time>) {
         let Dispatcher { roadmap, traffic, .. } = self.dispatcher;
         let node = self.nodes[index];
         let duration = link.duration * self.robot.pace;
@@ -354,7 +361,7 @@ impl Search<'_> {
                 cost: node.cost + time_weight * (end - node.time) + DRIVING * duration + price,
                 charge: node.charge - turn.energy - link.energy,
                 has_moved: true,
-                parent: Some((index, Step { action: Action::Move(*link), start, end, turning })),
+                parent: Some((index, Arrival { link: Some(link), start, turning })),
                 ..node
             });
         }
@@ -372,9 +379,13 @@ impl Search<'_> {
     }
 
     fn route_to(&self, index: usize) -> Route {
-        let parents =
-            std::iter::successors(self.nodes[index].parent, |(parent, _)| self.nodes[*parent].parent);
-        let mut steps = Vec::from_iter(parents.map(|(_, step)| step));
+        let (mut steps, mut node) = (Vec::new(), &self.nodes[index]);
+        while let Some((parent, Arrival { link, start, turning })) = node.parent {
+            let action =
+                link.map_or_else(|| Action::Work(self.query.goals[node.stage - 1]), |it| Action::Move(*it));
+            steps.push(Step { action, start, end: node.time, turning });
+            node = &self.nodes[parent];
+        }
         steps.reverse();
         Route { steps }
     }

@@ -10,10 +10,19 @@ use crate::ids::{Place, RobotId};
 use crate::roadmap::{Link, Resource, Roadmap, Time};
 use crate::route::Step;
 
-/// In a large team, times are kept for one typical move for each so many planned steps, up to `LONGEST_KEPT` moves. Old times
-/// still give a valid order, but new routes then expect late robots to be on time.
-const STEPS_PER_KEPT_MOVE: usize = 16_384;
+/// In a large team, times are kept while each robot takes one step for each so many planned steps, up to `LONGEST_KEPT`. Old
+/// times still give a valid order, but new routes then expect late robots to be on time.
+const PLANNED_PER_KEPT_STEP: usize = 16_384;
 const LONGEST_KEPT: usize = 4;
+
+/// When the times were last renewed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct KeptTimes {
+    at: Time,
+    /// The number of committed steps then, and that at which the next renewal is due.
+    steps: u64,
+    until: u64,
+}
 
 /// The resources, while the steps are gone through in their order.
 struct Occupancy<'a> {
@@ -114,14 +123,18 @@ impl Dispatcher {
 
     /// Renews all times if that is due. Otherwise only the robots that stand still learn how late it is.
     pub(crate) fn update_times(&mut self, floor: &dyn Floor) {
-        if self.traffic.now >= self.traffic.timed_until || self.is_quiet() {
+        let Some(kept) = self.traffic.kept_times.filter(|kept| self.steps < kept.until && !self.is_quiet())
+        else {
             return self.retime(floor);
-        }
-        let Dispatcher { roadmap, robots, traffic, .. } = self;
+        };
+        let Dispatcher { roadmap, robots, traffic, steps, .. } = self;
+        // The traffic's clock follows the robot that is farthest ahead of its old times, and most are not.
+        let passed = steps.saturating_sub(kept.steps) as Time / robots.len() as Time * roadmap.step;
+        let now = traffic.now.min(kept.at + passed);
         for (index, robot) in robots.iter_mut().enumerate() {
-            if robot.route.steps.is_empty() && robot.ready < traffic.now {
+            if robot.route.steps.is_empty() && robot.ready < now {
                 traffic.reservations.withdraw(roadmap, RobotId(index), robot);
-                robot.ready = traffic.now;
+                robot.ready = now;
                 traffic.reservations.reserve(roadmap, RobotId(index), robot);
             }
         }
@@ -130,13 +143,13 @@ impl Dispatcher {
     /// Renews the times of all pending and planned steps, and rebuilds the reservations from them.
     pub(crate) fn retime(&mut self, floor: &dyn Floor) {
         let order = self.steps_in_order(Time::INFINITY);
-        let Dispatcher { roadmap, robots, traffic, .. } = self;
+        let Dispatcher { roadmap, robots, traffic, steps, .. } = self;
         let now = traffic.now;
         roadmap.effort.add(ITEM * (order.len() + traffic.pending.len()));
         traffic.reservations.reset(roadmap);
-        let kept =
-            if robots.len() < LARGE_TEAM { 0 } else { (order.len() / STEPS_PER_KEPT_MOVE).min(LONGEST_KEPT) };
-        traffic.timed_until = now + kept as Time * roadmap.step;
+        let kept = (robots.len() * (order.len() / PLANNED_PER_KEPT_STEP).min(LONGEST_KEPT)) as u64;
+        let is_kept = robots.len() >= LARGE_TEAM && kept > 0;
+        traffic.kept_times = is_kept.then_some(KeptTimes { at: now, steps: *steps, until: *steps + kept });
 
         let mut origins = Vec::from_iter(robots.iter().map(|robot| robot.place));
         for pending in traffic.pending.iter().rev() {
