@@ -32,6 +32,10 @@ use crate::outbox::Outbox;
 const MOST_MISSIONS: usize = 64;
 /// A large team takes one mission for so many robots instead, since each enquiry analyses all of them.
 const ROBOTS_PER_MISSION: usize = 4;
+/// From so many robots on, an enquiry also takes `MISSIONS_PER_IDLE_ROBOT` for each robot without work. With fewer jobs than
+/// robots, those would set out for far ones, and need new routes after each enquiry.
+const VERY_LARGE_TEAM: usize = 512;
+const MISSIONS_PER_IDLE_ROBOT: usize = 2;
 /// An enquiry reads the whole world. So while jobs wait for robots anyway, new missions without a deadline or a raised
 /// priority are collected: until there is one for every `WAITING_PER_NEW` waiting jobs, or for the time of
 /// `COLLECTING_STEPS` usual steps. The wait is short in any case, since the new missions may be for robots that are
@@ -143,8 +147,8 @@ impl Dispatching {
             Approach::PlannedWork => mission.prepared().is_some(),
             Approach::Scheduled | Approach::WholePlan | Approach::Round => false,
         };
-        let mut wanted =
-            Vec::from_iter(self.without_jobs(missions).filter(needs_jobs).take(most_missions(core)));
+        let most = most_missions(core).max(self.missions_for_idle_robots(core));
+        let mut wanted = Vec::from_iter(self.without_jobs(missions).filter(needs_jobs).take(most));
         wanted.extend(missions.unusual(is_retried).take(MOST_MISSIONS));
         if wanted.is_empty() && survey.is_some() {
             return;
@@ -286,6 +290,15 @@ impl Dispatching {
             }
         }
         commands
+    }
+
+    fn missions_for_idle_robots(&self, core: &ServiceView) -> usize {
+        let robots = core.team().members.len();
+        if robots < VERY_LARGE_TEAM {
+            return 0;
+        }
+        let jobs = self.plan.as_ref().map_or(0, |plan| plan.missions().count());
+        MISSIONS_PER_IDLE_ROBOT * robots.saturating_sub(jobs)
     }
 
     /// Says whether the mission has entered the plan.
