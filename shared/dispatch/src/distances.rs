@@ -3,24 +3,16 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, MutexGuard, PoisonError};
 
-use lamma_roadmap::{Distances, Guide, LocalSearch, Place, Segment};
+use lamma_roadmap::{Distances, Guide, Place, Segment};
 
 use crate::effort::TABLE_ENTRY;
-use crate::roadmap::{Closures, Link, LinkId, Roadmap, Time};
+use crate::roadmap::{Cache, Closures, Link, LinkId, Roadmap, Time};
 
 /// Whether the closures count.
 #[derive(Clone, Copy, PartialEq)]
 enum When {
     Now,
     Open,
-}
-
-/// What the roadmap's searches keep.
-#[derive(Debug, Default)]
-pub(crate) struct Cache {
-    /// By graph and [`When`], from when they are first asked for.
-    distances: Vec<[Option<Distances>; 2]>,
-    local: LocalSearch,
 }
 
 impl Roadmap {

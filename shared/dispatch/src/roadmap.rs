@@ -7,9 +7,8 @@ use std::sync::Mutex;
 
 pub use lamma_roadmap::Zone;
 use lamma_roadmap::energy::EnergyPolicy;
-use lamma_roadmap::{Place, Pose, Turn, Turns, UNLIMITED, turn_from};
+use lamma_roadmap::{Distances, LocalSearch, Place, Pose, Turn, Turns, UNLIMITED, turn_from};
 
-use crate::distances::Cache;
 use crate::effort::Effort;
 use crate::reserves::Reserves;
 
@@ -186,6 +185,14 @@ fn dead_ends(neighbours: &[Vec<Place>]) -> Vec<Option<DeadEnd>> {
         }
     }
     all
+}
+
+/// What the roadmap's searches keep.
+#[derive(Debug, Default)]
+pub(crate) struct Cache {
+    /// By graph, with the present closures and without any, from when they are first asked for.
+    pub distances: Vec<[Option<Distances>; 2]>,
+    pub local: LocalSearch,
 }
 
 /// The map of all robots.

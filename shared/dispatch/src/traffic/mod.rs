@@ -23,7 +23,6 @@ mod timing;
 use std::collections::BTreeSet;
 
 use reservations::Reservations;
-use timing::KeptTimes;
 
 use crate::ids::{Place, RobotId};
 use crate::job::BeforeWork;
@@ -44,6 +43,15 @@ struct Pending {
     /// How many of the floor's steps the robot has done once it has ended.
     count: usize,
     before: BeforeWork,
+}
+
+/// When the times were last renewed.
+#[derive(Clone, Copy, Debug)]
+struct KeptTimes {
+    at: Time,
+    /// The number of committed steps then, and that at which the next renewal is due.
+    steps: u64,
+    until: u64,
 }
 
 #[derive(Debug)]

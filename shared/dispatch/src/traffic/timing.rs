@@ -3,6 +3,7 @@
 //! The same pass cuts the routes that have become impossible, and then those that relied on them. A *resource* is a place,
 //! lane or zone that holds only so many robots. The *floor* is the dispatcher's caller, which knows which steps have ended.
 
+use super::KeptTimes;
 use crate::dispatcher::{Dispatcher, LARGE_TEAM};
 use crate::effort::ITEM;
 use crate::floor::Floor;
@@ -14,15 +15,6 @@ use crate::route::Step;
 /// times still give a valid order, but new routes then expect late robots to be on time.
 const PLANNED_PER_KEPT_STEP: usize = 16_384;
 const LONGEST_KEPT: usize = 4;
-
-/// When the times were last renewed.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct KeptTimes {
-    at: Time,
-    /// The number of committed steps then, and that at which the next renewal is due.
-    steps: u64,
-    until: u64,
-}
 
 /// The resources, while the steps are gone through in their order.
 struct Occupancy<'a> {
