@@ -53,6 +53,13 @@ fn sites_on_which_a_robot_hangs_at_an_awkward_moment_are_served() {
     }
 }
 
+/// The robot is on its way to a charger when the plan for its idle rule is ready, which leads to a dead one.
+#[test]
+#[ignore = "long"]
+fn an_idle_rule_takes_no_robot_from_the_charger_that_it_has_chosen() {
+    assert_eq!(Schedules::default().run_tight_site(356), Ok(()));
+}
+
 /// All chargers are dead, and an epoch begins during a recharge. The robot must not drive off when that fails.
 /// In 449, a second robot must not set out for that charger meanwhile.
 #[test]

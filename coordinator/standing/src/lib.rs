@@ -359,7 +359,7 @@ impl Standing {
             .watch(&cx.core, &cx.vocabulary, &cx.robots, missions, &mut cx.generation)
             .carry_out(&mut cx.core, &mut cx.epochs);
         self.dispatching.set_downs.look(&cx.core, &cx.vocabulary, missions);
-        self.idle_robots.look(cx, missions);
+        self.idle_robots.look(cx, missions, self.dispatching.plan());
         self.dispatching.watch_batteries(cx);
         if cx.stopping.is_none() {
             self.tidying.look(&cx.core, missions, cx.generation);

@@ -156,6 +156,11 @@ impl RollingPlan {
         }
     }
 
+    /// Whether a member has chosen a charger, and is yet to recharge there.
+    pub fn is_bound_for_charger(&self, member: usize) -> bool {
+        self.site.robot(member).is_some_and(|robot| self.dispatcher.charger_of(robot).is_some())
+    }
+
     /// Whether a member cannot recharge before a charger is repaired.
     pub fn lacks_charger(&self, member: usize) -> bool {
         self.site.robot(member).is_some_and(|robot| self.dispatcher.lacks_charger(robot))

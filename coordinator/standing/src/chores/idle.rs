@@ -12,6 +12,7 @@ use lamma_planner::WorldState;
 use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::status::Attempt;
 use lamma_protocol::{AgentId, Tick};
+use lamma_rolling::RollingPlan;
 
 use crate::api::{Objective, Submission};
 use crate::commands::Commands;
@@ -48,7 +49,7 @@ pub(crate) struct IdleRobots {
 
 impl IdleRobots {
     /// Applies the idle rule, and notes whose range has to be checked.
-    pub fn look(&mut self, cx: &mut Context, missions: &mut Missions) {
+    pub fn look(&mut self, cx: &mut Context, missions: &mut Missions, plan: Option<&RollingPlan>) {
         let version = cx.core.view().frame().map(|frame| frame.version());
         let is_calm = version == self.version && !cx.robots.ranges.has_moved_robots();
         let is_due = cx.now() >= self.looked_at.after_ms(if is_calm { LOOK_AGAIN_MS } else { LOOK_MS });
@@ -58,7 +59,7 @@ impl IdleRobots {
         }
         let Some(state) = cx.core.shared_state() else { return };
         *self = IdleRobots { looked_at: cx.now(), version };
-        apply_idle_rule(cx, missions, &state).carry_out(&mut cx.core, &mut cx.epochs);
+        apply_idle_rule(cx, missions, plan, &state).carry_out(&mut cx.core, &mut cx.epochs);
         for (step, _) in cx.unavailable.failing_steps() {
             let mut schemas = cx.core.team().domain.actions.iter().filter(|it| it.name == step.action);
             if schemas.any(|action| cx.vocabulary.structure.consumables.is_refill(action)) {
@@ -84,7 +85,12 @@ impl IdleRobots {
 }
 
 /// Gives each robot without work its idle job, or takes it from one that has got work.
-fn apply_idle_rule(cx: &Context, missions: &mut Missions, state: &WorldState) -> Commands {
+fn apply_idle_rule(
+    cx: &Context,
+    missions: &mut Missions,
+    plan: Option<&RollingPlan>,
+    state: &WorldState,
+) -> Commands {
     let mut commands = Commands::default();
     let Some(rule) = cx.settings.idle.clone() else { return commands };
     let available = cx.core.roster().available();
@@ -107,7 +113,8 @@ fn apply_idle_rule(cx: &Context, missions: &mut Missions, state: &WorldState) ->
         }
         let has_chore = [chore, Chore::SetDown(agent)].iter().any(|it| missions.get(it.key()).is_some());
         let name = cx.core.name_of(agent);
-        if has_chore || in_step.contains(&agent) || between_turns.contains(&name) {
+        let will_recharge = plan.is_some_and(|plan| plan.is_bound_for_charger(agent.index()));
+        if has_chore || will_recharge || in_step.contains(&agent) || between_turns.contains(&name) {
             continue;
         }
         // The rule may not fit this kind of robot.

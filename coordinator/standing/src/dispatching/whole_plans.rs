@@ -22,7 +22,7 @@ use crate::epochs::Cause;
 use crate::lifecycle::verdicts::{await_chargers, block, obstruct, verdict};
 use crate::missions::escalation::Approach;
 use crate::missions::retry::AfterDrainingPlan;
-use crate::missions::{Event, Key, Mission, Missions};
+use crate::missions::{Chore, Event, Key, Mission, Missions};
 
 fn whole_plan(cx: &Context, mission: &Mission) -> Option<WholePlan> {
     let core = &cx.core;
@@ -97,6 +97,10 @@ impl Dispatching {
                 return;
             }
             let key = whole.mission;
+            if let Some(chore) = Chore::of(key).filter(|&chore| self.yields_to_recharge(chore)) {
+                missions.end_chore(chore);
+                continue;
+            }
             missions.note(key, |mission| mission.not_before = None);
             self.set_situation(cx, missions);
             self.seen.world = None;
@@ -122,6 +126,11 @@ impl Dispatching {
                 Err(misfit) => self.plan_again(cx, missions, &whole, misfit),
             }
         }
+    }
+
+    /// A planner might send the robot to another charger. The idle rule applies again after the recharge.
+    fn yields_to_recharge(&self, chore: Chore) -> bool {
+        matches!(chore, Chore::Idle(agent) if self.plan().is_some_and(|it| it.is_bound_for_charger(agent.index())))
     }
 
     /// The step that hangs, is in doubt or takes long, and that the robots of a plan would have to wait for.
