@@ -60,6 +60,13 @@ fn an_idle_rule_takes_no_robot_from_the_charger_that_it_has_chosen() {
     assert_eq!(Schedules::default().run_tight_site(356), Ok(()));
 }
 
+/// All chargers are dead, and a planner's plan would leave the robot nothing to stand on until they work again.
+#[test]
+#[ignore = "long"]
+fn a_robot_that_awaits_a_repair_keeps_its_margin() {
+    assert_eq!(Schedules::default().run_tight_site(229), Ok(()));
+}
+
 /// All chargers are dead, and an epoch begins during a recharge. The robot must not drive off when that fails.
 /// In 449, a second robot must not set out for that charger meanwhile.
 #[test]

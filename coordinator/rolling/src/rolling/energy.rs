@@ -271,7 +271,10 @@ impl RollingPlan {
             return None;
         }
         let end = last.places[1];
-        let is_enough = plan.thrift != Thrift::WorkingLevel
+        // A robot that has to wait for a repair away from the chargers uses charge meanwhile.
+        let needs_margin =
+            plan.thrift == Thrift::WorkingLevel || self.dispatcher.lacks_charger(robot) && reserve(end) > 0.0;
+        let is_enough = !needs_margin
             || covers(gauge.charge - reserve(end), levels(end).margin.min(spare_before))
             || covers(gauge.charge, ample(gauge.full));
         is_enough.then_some(gauge.charge)
