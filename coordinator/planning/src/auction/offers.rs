@@ -249,10 +249,13 @@ mod tests {
 
     /// For each goal the steps of its recipes without their robot, if it has jobs; and the calls that were sent.
     fn enquire(robots: usize, goals: &[String]) -> (Vec<Option<String>>, Vec<String>) {
+        enquire_in(request(robots), goals)
+    }
+
+    fn enquire_in(request: Request, goals: &[String]) -> (Vec<Option<String>>, Vec<String>) {
         let subgoal =
             |goal: &String| MissionSpec::of_goal(&parse_condition(goal).unwrap()).subgoals.remove(0);
-        let request =
-            Request { subgoals: goals.iter().map(subgoal).collect(), is_online: true, ..request(robots) };
+        let request = Request { subgoals: goals.iter().map(subgoal).collect(), is_online: true, ..request };
         let (domain, cancel) = (request.team.domain.clone(), Arc::new(AtomicBool::new(false)));
         let enquiry =
             Enquiry { request, missions: (0..goals.len()).collect(), plans: BTreeMap::new(), survey: None };
@@ -298,6 +301,19 @@ mod tests {
         let ((by_bids, all_calls), (offers, calls)) = (enquire(99, &goals), enquire(100, &goals));
         assert!(offers[3].as_ref().is_some_and(|steps| steps.contains("wash [t390")), "{offers:?}");
         assert_eq!((offers, calls.len()), (by_bids, all_calls.len()));
+    }
+
+    #[test]
+    fn nobody_in_a_large_team_bids_for_the_load_of_an_unavailable_robot() {
+        let fact = |text| lamma_pddl::parse_ground_atom(text).unwrap();
+        for is_available in [true, false] {
+            let mut request = request(100);
+            request.state.facts.retain(|it| ![fact("(in t5 p5)"), fact("(empty r7)")].contains(it));
+            request.state.facts.insert(fact("(holds r7 t5)"));
+            request.available.retain(|&member| is_available || member != 7);
+            let (offers, calls) = enquire_in(request, &["(in t5 p9)".into()]);
+            assert_eq!((offers[0].is_some(), calls.len()), (is_available, usize::from(is_available)));
+        }
     }
 
     #[test]

@@ -78,6 +78,8 @@ struct Tender<'a, 'm> {
     small: usize,
     /// Whether a job may get the recipes of another, instead of bids.
     reuses_recipes: bool,
+    /// Whether nobody bids for a load that an unavailable robot holds. After the loss of a worker, there may be thousands.
+    skips_held_loads: bool,
 }
 
 /// Extends the plan by a schedule for these lots, that keeps the work among the `kept` steps. The final places that the
@@ -199,7 +201,9 @@ pub(super) async fn recipes<'a>(
 ) -> Catalogue<'a> {
     // Only a bid takes the hints of constraints into account.
     let reuses_recipes = analysis.members.len() >= MANY_ROBOTS && market.request.hinted.is_none();
-    let mut tender = Tender { small: 0, reuses_recipes, ..Tender::new(market, analysis, goals) };
+    let skips_held_loads = market.request.team.members.len() >= MANY_ROBOTS;
+    let mut tender =
+        Tender { small: 0, reuses_recipes, skips_held_loads, ..Tender::new(market, analysis, goals) };
     let _unfit = tender.collect(&[]).await;
     tender.catalogue
 }
@@ -242,6 +246,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             kinds: BTreeSet::from_iter(analysis.members.iter().map(|&member| market.kinds[member])).len(),
             small: SMALL,
             reuses_recipes: false,
+            skips_held_loads: false,
         }
     }
 
@@ -313,8 +318,11 @@ impl<'a, 'm> Tender<'a, 'm> {
     /// Finds recipes for the jobs.
     async fn collect(&mut self, kept: &[KeptStep]) -> Result<(), Unfit> {
         let mut chains = self.catalogue.kept_chains(kept);
-        let (carried, others): (Vec<JobId>, Vec<JobId>) =
+        let (carried, mut others): (Vec<JobId>, Vec<JobId>) =
             JobId::all(self.bid_records.len()).partition(|&job| self.catalogue.carriers[job].is_some());
+        if self.skips_held_loads {
+            others.retain(|&job| !self.catalogue.has_absent_carrier(job, &self.market.request.available));
+        }
         for mut jobs in [carried, others] {
             for &job in &jobs {
                 let Some(chain) = chains.remove(&job) else { continue };

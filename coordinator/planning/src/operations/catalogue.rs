@@ -86,6 +86,11 @@ impl<'a> Catalogue<'a> {
         !self.recipes[job].is_empty() || self.included_in[job].is_some()
     }
 
+    /// Whether a member that is not available holds one of a job's objects.
+    pub fn has_absent_carrier(&self, job: JobId, available: &[usize]) -> bool {
+        self.index.holders(&self.goals[job]).any(|member| available.binary_search(&member).is_err())
+    }
+
     /// Whether each job is one robot's from start to end, and independent of the others.
     pub fn has_only_plain_jobs(&self) -> bool {
         let is_plain = |recipe: &Recipe| matches!(&recipe.subjobs[..], [only] if !only.is_divisible);

@@ -192,13 +192,17 @@ impl<'a> Index<'a> {
 
     /// The robot that holds one of the goal's objects.
     pub fn carrier(&self, goal: &Goal) -> Option<RobotId> {
+        self.holders(goal).find_map(|member| self.analysis.robot_of(member))
+    }
+
+    /// The members that hold one of the goal's objects, available or not.
+    pub fn holders(&self, goal: &Goal) -> impl Iterator<Item = usize> {
         let analysis = self.analysis;
         let facts = goal.things.iter().filter_map(|thing| self.about.get(thing)).flatten();
         let roles = &analysis.map.roles;
         let changing =
             facts.filter(|it| !roles.is_monotone(&it.predicate) && !roles.switched.contains(&it.predicate));
-        let mut owners = changing.flat_map(|fact| &fact.args).filter_map(|arg| analysis.owner(arg));
-        owners.find_map(|member| analysis.robot_of(member))
+        changing.flat_map(|fact| &fact.args).filter_map(|arg| analysis.owner(arg))
     }
 
     /// The places that facts put the goal's objects at.

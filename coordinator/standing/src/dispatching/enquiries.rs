@@ -17,6 +17,9 @@ use crate::jobs::FIRST_ENQUIRY;
 use crate::missions::Key;
 use crate::outbox::Outbox;
 
+/// An enquiry starts again once so many robots have come back, as those of a restarted worker do. Its survey would lack them.
+const MANY_RETURNED: usize = 64;
+
 type Bidding = Auction<'static, Result<Offers, Undispatchable>>;
 
 #[derive(Default)]
@@ -64,6 +67,14 @@ enum Awaited {
 impl Enquiries {
     pub fn is_running(&self) -> bool {
         self.running.is_some()
+    }
+
+    /// Whether the running enquiry has begun without many of the robots that are available now.
+    pub fn lacks_many_robots(&self, core: &ServiceView) -> bool {
+        self.running
+            .as_ref()
+            .map(|running| running.setting.0.len() + MANY_RETURNED)
+            .is_some_and(|many| many <= core.team().members.len() && many <= core.roster().available().len())
     }
 
     /// The members that have calls to answer.

@@ -132,6 +132,9 @@ impl Dispatching {
 
     /// Starts an enquiry, if there is a mission to bid for or a map to survey.
     pub(super) fn enquire(&mut self, core: &ServiceView, missions: &Missions, outbox: &mut Outbox) {
+        if self.enquiries.lacks_many_robots(core) {
+            self.end_enquiry(outbox);
+        }
         let is_due = self.has_news || self.collects_until.is_some_and(|until| until <= core.now());
         if self.enquiries.is_running() || !is_due {
             return;
