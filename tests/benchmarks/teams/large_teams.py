@@ -39,7 +39,7 @@ from team_watch import Watch, main_thread_cpu_s
 from tick_executor import SOCKET, Json, TickExecutor
 
 Row = dict[str, str]
-ROWS = ["standing:1000", "standing:3000:40", "standing:10000:20", "hall:900:20", "kill:3000:60"]
+ROWS = ["standing:1000", "standing:3000:40", "standing:10000:40", "hall:900:20", "kill:3000:60"]
 ROWS += ["warehouse:10000:2", "traffic:3000:2"]
 TICKS = 80
 LIMITS = ["--join-limit=600", "--time-limit=1500"]
