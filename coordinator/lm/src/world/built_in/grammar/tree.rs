@@ -51,7 +51,9 @@ impl Node {
     }
 
     pub fn leaf(label: &'static str, span: Range<usize>, word: Word, objects: Rc<[Name]>) -> Rc<Self> {
-        let key = key_of((label, &span, &word.text, objects.first(), objects.len()));
+        // Keys order the readings that tie, so they must not change with the way in which a `Name` is hashed.
+        let first = objects.first().map(|name| name.as_str().to_ascii_lowercase());
+        let key = key_of((label, &span, &word.text, first, objects.len()));
         Rc::new(Node { label, span, word: Some(word), objects, key, ..Node::default() })
     }
 
