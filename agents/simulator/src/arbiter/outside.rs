@@ -120,6 +120,11 @@ impl Arbiter {
         if stall_us > OWN_STALL_US {
             self.reported_at.values_mut().for_each(|at| *at = at.after_us(stall_us));
         }
+        // The journal is ahead of the clock if the time of day was set back. Pauses from its replay would last for that long.
+        if now < self.now {
+            self.publisher.end_pauses();
+            self.listen_at = Tick(0);
+        }
         self.now = now;
     }
 

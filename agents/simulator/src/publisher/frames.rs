@@ -78,6 +78,10 @@ impl Frames {
         now >= self.quiet_until && self.repeat.take(now)
     }
 
+    pub(super) fn end_pause(&mut self) {
+        (self.free_at, self.quiet_until, self.repeat) = Default::default();
+    }
+
     pub(super) fn published(&mut self, now: Tick, load: Load) {
         self.is_owed = false;
         self.free_at = now.after_us(load.pause_us());

@@ -41,6 +41,13 @@ impl Publisher {
         }
     }
 
+    /// Lets everything be published at once again.
+    pub fn end_pauses(&mut self) {
+        self.frames.end_pause();
+        self.table.end_pause();
+        self.acks_repeat_at = Tick(0);
+    }
+
     /// When a change that has been held back is to be published.
     pub fn due(&self, facts: &FactTable, objects: &ObjectChanges) -> Option<Tick> {
         self.table.due(facts, objects).into_iter().chain(self.frames.due()).min()

@@ -57,6 +57,10 @@ impl Table {
         Table { frames_carry_facts, ..Table::default() }
     }
 
+    pub(super) fn end_pause(&mut self) {
+        (self.free_at, self.published.at, self.repeat) = Default::default();
+    }
+
     /// The table has grown or was numbered afresh.
     pub fn changed(&mut self) {
         self.is_owed = true;
