@@ -457,11 +457,7 @@ impl ProjectedFloor<'_> {
 
     /// Whether a step of a job's mission has not ended, such as the closing of a door behind its robot.
     fn has_pending_steps(&self, job: JobId) -> bool {
-        let Some(job) = self.jobs.get(&job) else { return false };
-        self.projection
-            .pending
-            .iter()
-            .any(|step| step.mission == Some(job.mission) && step.kind != Kind::MakingWay)
+        self.jobs.get(&job).is_some_and(|job| self.projection.pending.serves(job.mission))
     }
 
     /// The visits of an agenda that finish jobs which have begun.

@@ -17,6 +17,7 @@ mod jobs;
 mod obstacles;
 mod order;
 mod outage;
+mod pending;
 mod probe;
 mod projection;
 mod restrictions;

@@ -5,7 +5,7 @@
 //! and numbers that a step reads and writes. A *time bound* is a constraint's running deadline. A *whole plan* is a planner's
 //! plan for one mission, travel included.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_bidding::schema::fluents;
 use lamma_dispatch::Progress;
@@ -28,6 +28,7 @@ use lamma_structure::{Clock, Statics, World};
 
 use super::independence::are_independent;
 use super::order::{Order, latest};
+use super::pending::PendingSteps;
 use super::rules::{Obligations, Restraints, Rules};
 use super::time_bounds::{Room, TimeBounds};
 
@@ -168,8 +169,7 @@ pub(super) struct Projection {
     done: Vec<usize>,
     /// By member: the last step of another robot that it takes part in, until its own next step.
     joined: BTreeMap<AgentId, Gate>,
-    /// The steps that have not ended, in the order of their commitment.
-    pub pending: VecDeque<Committed>,
+    pub pending: PendingSteps,
 }
 
 impl Projection {
@@ -234,7 +234,7 @@ impl Projection {
     pub fn times_left(&self, missions: impl Iterator<Item = u64>) -> BTreeMap<u64, f64> {
         let first = self.pending.iter().map(|step| step.start).fold(f64::INFINITY, f64::min);
         let mut times = BTreeMap::from_iter(missions.map(|mission| (mission, 0.0_f64)));
-        for step in &self.pending {
+        for step in self.pending.iter() {
             if let Some(time) = step.mission.and_then(|mission| times.get_mut(&mission)) {
                 *time = time.max(step.start + step.duration - first);
             }
@@ -250,7 +250,7 @@ impl Projection {
     /// Takes note of how many steps each member has done.
     pub fn follow(&mut self, done: impl Fn(AgentId) -> StepIndex) {
         (0..).map(AgentId).zip(&mut self.done).for_each(|(agent, own)| *own = done(agent).index());
-        self.pending.retain(|step| step.index.index() >= self.done[step.agent.index()]);
+        self.pending.remove_ended(|step| step.index.index() < self.done[step.agent.index()]);
         self.rules.follow(&self.done);
         self.time_bounds.follow(&self.done);
     }
@@ -620,7 +620,9 @@ impl Projection {
         if let Some((room, last)) = room.zip(before.pop()) {
             self.time_bounds.add(Room::Steps(room), last);
         }
-        self.pending.extend(committed.iter().cloned());
+        for step in &committed {
+            self.pending.push(step.clone());
+        }
         committed
     }
 
@@ -737,7 +739,7 @@ impl Projection {
         // With overlapping steps, a member is not free before its longest has ended.
         let ends = &mut self.ends[step.agent.index()];
         ends.push(ends.last().copied().unwrap_or(0.0).max(step.start + step.duration));
-        self.pending.push_back(step.clone());
+        self.pending.push(step.clone());
     }
 }
 
