@@ -2,7 +2,32 @@
 
 use std::collections::BTreeMap;
 
-use super::projection::{Committed, Kind};
+use lamma_protocol::internal::Step;
+use lamma_protocol::{AgentId, StepIndex};
+
+/// A step that a robot is given.
+#[derive(Clone, Debug)]
+pub struct Committed {
+    pub agent: AgentId,
+    pub index: StepIndex,
+    /// It has a slot if it belongs to a plan that relies on its times.
+    pub step: Step,
+    /// In logical time since the epoch began.
+    pub start: f64,
+    pub duration: f64,
+    /// The mission that it serves.
+    pub mission: Option<u64>,
+    pub kind: Kind,
+}
+
+/// How a step serves its mission.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Work,
+    Travel,
+    /// Its robot has no part in the mission.
+    MakingWay,
+}
 
 /// The steps in the order of their commitment.
 #[derive(Debug, Default)]
@@ -52,9 +77,7 @@ impl PendingSteps {
 
 #[cfg(test)]
 mod tests {
-    use lamma_protocol::internal::Step;
     use lamma_protocol::message::Act;
-    use lamma_protocol::{AgentId, StepIndex};
 
     use super::*;
 

@@ -28,7 +28,7 @@ use lamma_structure::{Clock, Statics, World};
 
 use super::independence::are_independent;
 use super::order::{Order, latest};
-use super::pending::PendingSteps;
+use super::pending::{Committed, Kind, PendingSteps};
 use super::rules::{Obligations, Restraints, Rules};
 use super::time_bounds::{Room, TimeBounds};
 
@@ -75,30 +75,6 @@ impl<'a> Semantics<'a> {
 /// until it has ended.
 #[derive(Debug)]
 pub struct Unended(pub Vec<Vec<Literal>>);
-
-/// A step that a robot is given.
-#[derive(Clone, Debug)]
-pub struct Committed {
-    pub agent: AgentId,
-    pub index: StepIndex,
-    /// It has a slot if it belongs to a plan that relies on its times.
-    pub step: Step,
-    /// In logical time since the epoch began.
-    pub start: f64,
-    pub duration: f64,
-    /// The mission that it serves.
-    pub mission: Option<u64>,
-    pub kind: Kind,
-}
-
-/// How a step serves its mission.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    Work,
-    Travel,
-    /// Its robot has no part in the mission.
-    MakingWay,
-}
 
 /// Steps that are applied to the projection, and are then either committed or taken back.
 #[derive(Default)]

@@ -25,7 +25,8 @@ use lamma_protocol::timing::{Slot, Time};
 use lamma_protocol::{AgentId, StepIndex};
 
 use super::order::latest;
-use super::projection::{Committed, Kind, Projection, Semantics};
+use super::pending::{Committed, Kind};
+use super::projection::{Projection, Semantics};
 use super::rules::next_due;
 use super::time_bounds::Room;
 use super::whole_plan::{Bans, Misfit, WholePlan, is_banned};

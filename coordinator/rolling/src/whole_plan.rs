@@ -13,7 +13,8 @@ use lamma_protocol::internal::Step;
 use lamma_protocol::message::Act;
 use lamma_structure::Roles;
 
-use super::projection::{Kind, Projection, Semantics, Trial};
+use super::pending::Kind;
+use super::projection::{Projection, Semantics, Trial};
 
 use super::rules::Restraints;
 
