@@ -18,7 +18,6 @@ mod sequential;
 mod stages;
 mod tender;
 
-use std::pin::Pin;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll, Waker};
@@ -27,7 +26,7 @@ use crate::plan::allocation::NoAllocation;
 pub use crate::plan::request::{KeptStep, LeftOut, Planned, Request, Scope};
 pub use alone::plan_alone;
 pub use bidding::exchange::{Addressed, Stage};
-use bidding::exchange::{Exchange, Round};
+use bidding::exchange::{Course, Exchange, Round};
 pub use bidding::stage_log::StageLog;
 use lamma_protocol::internal::Answer;
 pub use offers::{Enquiry, Offers, Undispatchable};
@@ -40,7 +39,6 @@ pub struct Auction<'a, T = Outcome> {
 }
 
 type Outcome = Result<Box<Planned>, NoAllocation>;
-type Course<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// Where an auction has stopped.
 #[derive(Debug)]

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::future::poll_fn;
+use std::pin::Pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 
@@ -14,6 +15,12 @@ use lamma_protocol::message::PlanResult;
 use super::stage_log::StageLog;
 use crate::plan::lots::Lot;
 use crate::plan::own_methods::Withheld;
+
+/// A part of an auction, with its state on the heap.
+///
+/// The future of an `async fn` contains those that it awaits, and an unoptimised build keeps several copies of each on the
+/// stack for every `.await`. Over many layers that takes megabytes. So each layer returns one of these instead.
+pub(crate) type Course<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// A member, and the text of a call to it.
 pub type Addressed = (usize, String);

@@ -13,7 +13,7 @@ use lamma_planner::internal::Invalid;
 use lamma_protocol::internal::Awaited;
 
 use super::delays;
-use crate::auction::bidding::exchange::Exchange;
+use crate::auction::bidding::exchange::{Course, Exchange};
 use crate::optimise::{BRIEF_SEARCH, plan_jointly_within};
 use crate::plan::allocation::NoAllocation;
 use crate::plan::constraints::judge;
@@ -24,41 +24,44 @@ use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::TeamPlan;
 use crate::proof::refute::refute;
 
-pub async fn plan(
+pub fn plan<'a>(
     request: Request,
-    exchange: &Exchange,
-    cancel: &AtomicBool,
-) -> Result<Planned, NoAllocation> {
-    let written = request.with_invariants_monitored().map_err(gave_up)?;
-    if written.constraints.monitors.is_empty() {
-        return delays::plan(written, exchange, cancel).await;
-    }
-    let countdown = Countdown::from(written.time);
-    // A count of steps makes every action change a number, which slows the search greatly. Most plans keep the bound anyway.
-    if let Some(mut request) = written.with_hints_but_step_counts(Hints::Reserving).map_err(gave_up)? {
-        request.time = written.time / 4;
-        let planned = attempt(&written, request, exchange, cancel).await;
-        if planned.as_ref().is_ok_and(|it| it.left_out.is_empty()) {
-            return planned;
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
+        let written = request.with_invariants_monitored().map_err(gave_up)?;
+        if written.constraints.monitors.is_empty() {
+            return delays::plan(written, exchange, cancel).await;
         }
-    }
-    let mut request = written.with_hints(Hints::Reserving).map_err(gave_up)?;
-    request.time = countdown.left().unwrap_or(written.time);
-    if !request.hinted.as_ref().is_some_and(|hinted| hinted.compiled.reserves) {
-        return attempt(&written, request, exchange, cancel).await;
-    }
-    // Reserving a place before it is reached is stricter than the constraint.
-    request.time = request.time / 4 * 3;
-    let reserving = attempt(&written, request, exchange, cancel).await;
-    let left_out =
-        |planned: &Result<Planned, NoAllocation>| planned.as_ref().map_or(usize::MAX, |it| it.left_out.len());
-    if left_out(&reserving) == 0 || matches!(reserving, Err(NoAllocation::Infeasible(_))) {
-        return reserving;
-    }
-    let mut request = written.with_hints(Hints::All).map_err(gave_up)?;
-    request.time = countdown.left().unwrap_or(written.time);
-    let exact = attempt(&written, request, exchange, cancel).await;
-    if left_out(&reserving) < left_out(&exact) { reserving } else { exact }
+        let countdown = Countdown::from(written.time);
+        // A count of steps makes every action change a number, which slows the search greatly. Most plans keep the bound anyway.
+        if let Some(mut request) = written.with_hints_but_step_counts(Hints::Reserving).map_err(gave_up)? {
+            request.time = written.time / 4;
+            let planned = attempt(&written, request, exchange, cancel).await;
+            if planned.as_ref().is_ok_and(|it| it.left_out.is_empty()) {
+                return planned;
+            }
+        }
+        let mut request = written.with_hints(Hints::Reserving).map_err(gave_up)?;
+        request.time = countdown.left().unwrap_or(written.time);
+        if !request.hinted.as_ref().is_some_and(|hinted| hinted.compiled.reserves) {
+            return attempt(&written, request, exchange, cancel).await;
+        }
+        // Reserving a place before it is reached is stricter than the constraint.
+        request.time = request.time / 4 * 3;
+        let reserving = attempt(&written, request, exchange, cancel).await;
+        let left_out = |planned: &Result<Planned, NoAllocation>| {
+            planned.as_ref().map_or(usize::MAX, |it| it.left_out.len())
+        };
+        if left_out(&reserving) == 0 || matches!(reserving, Err(NoAllocation::Infeasible(_))) {
+            return reserving;
+        }
+        let mut request = written.with_hints(Hints::All).map_err(gave_up)?;
+        request.time = countdown.left().unwrap_or(written.time);
+        let exact = attempt(&written, request, exchange, cancel).await;
+        if left_out(&reserving) < left_out(&exact) { reserving } else { exact }
+    })
 }
 
 /// Plans for `request`, which is `written` with hints.

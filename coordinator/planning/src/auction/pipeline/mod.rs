@@ -19,7 +19,7 @@ use std::sync::atomic::AtomicBool;
 
 use lamma_planner::Countdown;
 
-use super::bidding::exchange::{Exchange, Stage};
+use super::bidding::exchange::{Course, Exchange, Stage};
 use super::bidding::local::OUT_OF_TIME;
 use super::bidding::market::Market;
 use super::bidding::stage_log::{StageEntry, StageTimer};
@@ -65,31 +65,34 @@ const IMPROVERS: [&dyn Improver; 7] =
     [&Grounding, &optimise::JointSearch, &Windows, &Shortest, &Relocation, &Reinsertion, &LocalSearch];
 
 /// Allocates and improves. For a repair, see [`replanning`].
-pub(super) async fn plan(
-    request: &Request,
-    exchange: &Exchange,
-    cancel: &AtomicBool,
-) -> Result<Planned, NoAllocation> {
-    let countdown = Countdown::from(request.time);
-    let mut planned = allocate_and_improve(request, Search::Full, exchange, cancel).await?;
-    if let Some(mut other) = tidy::with_other_robots(request, &planned) {
-        other.time = countdown.left().map_or(request.time, |left| left / 2);
-        let tidier = allocate_and_improve(&other, Search::OneAttempt, exchange, cancel).await.ok();
-        let is_tidier =
-            |it: &Planned| it.left_out.is_empty() && it.unrestored.len() < planned.unrestored.len();
-        planned = tidier.filter(is_tidier).unwrap_or(planned);
-    }
-    if planned.allocator == resume::RESUMED || !frozen::is_poor(request, &planned) {
-        return Ok(planned);
-    }
-    let timer = StageTimer::start();
-    // Half of the time is kept for carrying out the repair, in case no better plan is found.
-    let time = countdown.left().map_or(request.time, |left| left / 2);
-    let afresh = Request { kept: Vec::new(), routed: Vec::new(), may_resume: false, time, ..request.clone() };
-    let fresh = allocate_and_improve(&afresh, Search::Full, exchange, cancel).await.ok();
-    let (chosen, entry) = frozen::choose(planned, fresh, timer.entry_named("replanning"));
-    exchange.stage_log().add(entry);
-    Ok(chosen)
+pub(super) fn plan<'a>(
+    request: &'a Request,
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
+        let countdown = Countdown::from(request.time);
+        let mut planned = allocate_and_improve(request, Search::Full, exchange, cancel).await?;
+        if let Some(mut other) = tidy::with_other_robots(request, &planned) {
+            other.time = countdown.left().map_or(request.time, |left| left / 2);
+            let tidier = allocate_and_improve(&other, Search::OneAttempt, exchange, cancel).await.ok();
+            let is_tidier =
+                |it: &Planned| it.left_out.is_empty() && it.unrestored.len() < planned.unrestored.len();
+            planned = tidier.filter(is_tidier).unwrap_or(planned);
+        }
+        if planned.allocator == resume::RESUMED || !frozen::is_poor(request, &planned) {
+            return Ok(planned);
+        }
+        let timer = StageTimer::start();
+        // Half of the time is kept for carrying out the repair, in case no better plan is found.
+        let time = countdown.left().map_or(request.time, |left| left / 2);
+        let afresh =
+            Request { kept: Vec::new(), routed: Vec::new(), may_resume: false, time, ..request.clone() };
+        let fresh = allocate_and_improve(&afresh, Search::Full, exchange, cancel).await.ok();
+        let (chosen, entry) = frozen::choose(planned, fresh, timer.entry_named("replanning"));
+        exchange.stage_log().add(entry);
+        Ok(chosen)
+    })
 }
 
 /// How hard a first plan is looked for.
@@ -100,59 +103,61 @@ enum Search {
     OneAttempt,
 }
 
-async fn allocate_and_improve(
-    request: &Request,
+fn allocate_and_improve<'a>(
+    request: &'a Request,
     search: Search,
-    exchange: &Exchange,
-    cancel: &AtomicBool,
-) -> Result<Planned, NoAllocation> {
-    let countdown = Countdown::from(request.time);
-    let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
-    let (asked, quick, afresh) = (request, replanning::quick_request(request), OnceLock::new());
-    let request = quick.as_ref().unwrap_or(asked);
-    let mut declined = Vec::new();
-    let mut attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
-    if let Some(Sold { market, plan }) = resume::resume(&attempts) {
-        let (plan, unrestored) = tidy::go_on(&market, plan).await;
-        return Ok(explained(&market, plan, declined, unrestored));
-    }
-    let Sold { market, plan } = match search {
-        Search::Full => allocate(attempts, &mut declined).await?,
-        Search::OneAttempt => {
-            let sold = SequentialAuction::once(&mut attempts).await;
-            sold.map_err(|_| NoAllocation::GaveUp(attempts.why))?
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
+        let countdown = Countdown::from(request.time);
+        let model = &Model::new(request).map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
+        let (asked, quick, afresh) = (request, replanning::quick_request(request), OnceLock::new());
+        let request = quick.as_ref().unwrap_or(asked);
+        let mut declined = Vec::new();
+        let mut attempts = Attempts::new(request, model, exchange, cancel, countdown)?;
+        if let Some(Sold { market, plan }) = resume::resume(&attempts) {
+            let (plan, unrestored) = tidy::go_on(&market, plan).await;
+            return Ok(explained(&market, plan, declined, unrestored));
         }
-    };
-    // Only steps from the scheduler are sure to leave each robot the charge to reach a charger.
-    let plan = if market.scheduled_steps == plan.steps.len() {
-        plan
-    } else {
-        recharging::with_reserves(&market, plan, cancel, countdown).await?
-    };
-    let mut sold = Sold { market, plan };
-    if quick.is_some() {
-        // Where steps continue, `resume` has tried the rest of the last plan already.
-        if !request.may_resume {
-            insertion::resume(&mut sold.market, &mut sold.plan, countdown);
+        let Sold { market, plan } = match search {
+            Search::Full => allocate(attempts, &mut declined).await?,
+            Search::OneAttempt => {
+                let sold = SequentialAuction::once(&mut attempts).await;
+                sold.map_err(|_| NoAllocation::GaveUp(attempts.why))?
+            }
+        };
+        // Only steps from the scheduler are sure to leave each robot the charge to reach a charger.
+        let plan = if market.scheduled_steps == plan.steps.len() {
+            plan
+        } else {
+            recharging::with_reserves(&market, plan, cancel, countdown).await?
+        };
+        let mut sold = Sold { market, plan };
+        if quick.is_some() {
+            // Where steps continue, `resume` has tried the rest of the last plan already.
+            if !request.may_resume {
+                insertion::resume(&mut sold.market, &mut sold.plan, countdown);
+            }
+            if let Some(request) = replanning::request(asked, &sold, countdown) {
+                sold = replanning::replan(sold, afresh.get_or_init(|| request)).await;
+            }
         }
-        if let Some(request) = replanning::request(asked, &sold, countdown) {
-            sold = replanning::replan(sold, afresh.get_or_init(|| request)).await;
+        let Sold { mut market, plan } = sold;
+        exchange.enter(Stage::Combining).await;
+        let (plan, unrestored) = polish_and_tidy(&mut market, plan, countdown).await;
+        declined.retain(|other| other.allocator != market.allocator);
+        // Crews are tried within the scheduler's turn, and matter only if that has not planned everything.
+        let crews =
+            Vec::from_iter(declined.extract_if(.., |other| other.allocator == PlanningStage::Crews.name()));
+        if market.allocator != Scheduler.name() || market.unscheduled.is_some() {
+            declined.extend(crews);
         }
-    }
-    let Sold { mut market, plan } = sold;
-    exchange.enter(Stage::Combining).await;
-    let (plan, unrestored) = polish_and_tidy(&mut market, plan, countdown).await;
-    declined.retain(|other| other.allocator != market.allocator);
-    // Crews are tried within the scheduler's turn, and matter only if that has not planned everything.
-    let crews =
-        Vec::from_iter(declined.extract_if(.., |other| other.allocator == PlanningStage::Crews.name()));
-    if market.allocator != Scheduler.name() || market.unscheduled.is_some() {
-        declined.extend(crews);
-    }
-    if let Some(unfit) = &market.unscheduled {
-        declined.insert(0, Declined::new(Scheduler.name(), unfit.to_string()));
-    }
-    Ok(explained(&market, plan, declined, unrestored))
+        if let Some(unfit) = &market.unscheduled {
+            declined.insert(0, Declined::new(Scheduler.name(), unfit.to_string()));
+        }
+        Ok(explained(&market, plan, declined, unrestored))
+    })
 }
 
 fn explained(
@@ -265,56 +270,58 @@ async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Countdown) -> P
 }
 
 /// The plan of the first allocator that has one, or else the one that leaves out least.
-async fn allocate<'a>(
+fn allocate<'s, 'a: 's>(
     mut attempts: Attempts<'a>,
-    declined: &mut Vec<Declined>,
-) -> Result<Sold<'a>, NoAllocation> {
-    let mut no_crews = String::new();
-    for allocator in allocators(&attempts) {
-        if let Some(why) = attempts.exchange.failure() {
-            return Err(NoAllocation::GaveUp(why));
-        }
-        if allocator.stage().is_off() {
-            if attempts.why.is_empty() {
-                attempts.why = format!("the {} allocator is disabled", allocator.name());
+    declined: &'s mut Vec<Declined>,
+) -> Course<'s, Result<Sold<'a>, NoAllocation>> {
+    Box::pin(async move {
+        let mut no_crews = String::new();
+        for allocator in allocators(&attempts) {
+            if let Some(why) = attempts.exchange.failure() {
+                return Err(NoAllocation::GaveUp(why));
             }
-            continue;
-        }
-        attempts.allocator = allocator.name();
-        let timer = StageTimer::start();
-        let allocated = allocator.allocate(&mut attempts).await;
-        if let Some(reason) = attempts.no_crews.take() {
-            no_crews = format!("; no crews were scheduled, since {reason}");
-            declined.push(Declined::new(PlanningStage::Crews.name(), reason));
-        }
-        match allocated {
-            Ok(sold) => {
-                let sold = with_second_opinion(&mut attempts, sold).await;
-                log_first_plan(&sold, &timer);
-                return Ok(sold);
-            }
-            Err(Failure::Declined(reason)) => {
-                let entry = StageEntry { why: Some(reason.clone()), ..timer.entry(allocator.stage()) };
-                attempts.exchange.stage_log().add(entry);
-                declined.push(Declined::new(allocator.name(), reason));
-                if attempts.is_out_of_time() && attempts.partial.is_none() {
-                    if !attempts.why.contains(OUT_OF_TIME) {
-                        let separator = if attempts.why.is_empty() { "" } else { ": " };
-                        attempts.why = format!("{OUT_OF_TIME}{separator}{}", attempts.why);
-                    }
-                    break;
+            if allocator.stage().is_off() {
+                if attempts.why.is_empty() {
+                    attempts.why = format!("the {} allocator is disabled", allocator.name());
                 }
+                continue;
             }
-            Err(Failure::Final(end)) => return Err(end),
+            attempts.allocator = allocator.name();
+            let timer = StageTimer::start();
+            let allocated = allocator.allocate(&mut attempts).await;
+            if let Some(reason) = attempts.no_crews.take() {
+                no_crews = format!("; no crews were scheduled, since {reason}");
+                declined.push(Declined::new(PlanningStage::Crews.name(), reason));
+            }
+            match allocated {
+                Ok(sold) => {
+                    let sold = with_second_opinion(&mut attempts, sold).await;
+                    log_first_plan(&sold, &timer);
+                    return Ok(sold);
+                }
+                Err(Failure::Declined(reason)) => {
+                    let entry = StageEntry { why: Some(reason.clone()), ..timer.entry(allocator.stage()) };
+                    attempts.exchange.stage_log().add(entry);
+                    declined.push(Declined::new(allocator.name(), reason));
+                    if attempts.is_out_of_time() && attempts.partial.is_none() {
+                        if !attempts.why.contains(OUT_OF_TIME) {
+                            let separator = if attempts.why.is_empty() { "" } else { ": " };
+                            attempts.why = format!("{OUT_OF_TIME}{separator}{}", attempts.why);
+                        }
+                        break;
+                    }
+                }
+                Err(Failure::Final(end)) => return Err(end),
+            }
         }
-    }
-    let timer = StageTimer::start();
-    if let Err(Failure::Final(end)) = give_up_late_lots(&mut attempts).await {
-        return Err(end);
-    }
-    let sold = attempts.partial.ok_or(NoAllocation::GaveUp(attempts.why + &no_crews))?;
-    log_first_plan(&sold, &timer);
-    Ok(sold)
+        let timer = StageTimer::start();
+        if let Err(Failure::Final(end)) = give_up_late_lots(&mut attempts).await {
+            return Err(end);
+        }
+        let sold = attempts.partial.ok_or(NoAllocation::GaveUp(attempts.why + &no_crews))?;
+        log_first_plan(&sold, &timer);
+        Ok(sold)
+    })
 }
 
 /// An allocator may have called on another, so the market says whose plan it is.

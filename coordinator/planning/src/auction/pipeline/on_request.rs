@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 use lamma_planner::Countdown;
 
 use super::sparing;
-use crate::auction::bidding::exchange::Exchange;
+use crate::auction::bidding::exchange::{Course, Exchange};
 use crate::auction::bidding::local::with_local_bids;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::cut_short::CutShort;
@@ -16,31 +16,33 @@ use crate::proof::refute::Proof;
 /// The most states that one search for the explanation expands.
 const EXPANSIONS: u64 = 5_000;
 
-pub async fn plan(
+pub fn plan<'a>(
     request: Request,
-    exchange: &Exchange,
-    cancel: &AtomicBool,
-) -> Result<Planned, NoAllocation> {
-    if request.on_request.is_empty() {
-        return sparing::plan(request, exchange, cancel).await;
-    }
-    let countdown = Countdown::from(request.time);
-    let mut planned = sparing::plan(request.clone(), exchange, cancel).await;
-    let reason = match &mut planned {
-        Err(NoAllocation::Infeasible(why)) => Some(why),
-        Ok(planned) => planned.left_out.iter_mut().find(|part| part.proved).map(|part| &mut part.why),
-        Err(NoAllocation::GaveUp(_) | NoAllocation::NotThisWay(_)) => None,
-    };
-    if let Some(reason) = reason {
-        let time = countdown.left().map_or(request.time, |left| left / 2);
-        if let Some(step) = step_that_would_help(Request { time, ..request }, cancel) {
-            *reason = format!(
-                "the goal cannot be reached without a step such as {step}, which this world allows only when a goal \
-                 asks for its effect"
-            );
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
+        if request.on_request.is_empty() {
+            return sparing::plan(request, exchange, cancel).await;
         }
-    }
-    planned
+        let countdown = Countdown::from(request.time);
+        let mut planned = sparing::plan(request.clone(), exchange, cancel).await;
+        let reason = match &mut planned {
+            Err(NoAllocation::Infeasible(why)) => Some(why),
+            Ok(planned) => planned.left_out.iter_mut().find(|part| part.proved).map(|part| &mut part.why),
+            Err(NoAllocation::GaveUp(_) | NoAllocation::NotThisWay(_)) => None,
+        };
+        if let Some(reason) = reason {
+            let time = countdown.left().map_or(request.time, |left| left / 2);
+            if let Some(step) = step_that_would_help(Request { time, ..request }, cancel) {
+                *reason = format!(
+                    "the goal cannot be reached without a step such as {step}, which this world allows only when a goal \
+                 asks for its effect"
+                );
+            }
+        }
+        planned
+    })
 }
 
 /// A forbidden step of a plan that reaches the whole goal once all of `[on_request]` is allowed.

@@ -5,7 +5,6 @@
 //! robots, and has the followers' goals for them.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::pin::Pin;
 use std::sync::atomic::AtomicBool;
 
 use lamma_pddl::Name;
@@ -13,7 +12,7 @@ use lamma_pddl::ast::Condition;
 use lamma_planner::{Countdown, Interpreter};
 
 use super::on_request;
-use crate::auction::bidding::exchange::Exchange;
+use crate::auction::bidding::exchange::{Course, Exchange};
 use crate::mission::same_robot::{Followers, is_open};
 use crate::plan::allocation::NoAllocation;
 use crate::plan::replay::{apply_effects, sort_by_effect};
@@ -26,64 +25,60 @@ const MOST_TRIED_ALONE: usize = 2;
 /// For each leader, the robots that work on it.
 type Workers = BTreeMap<usize, BTreeSet<Name>>;
 
-/// One auction of the inner layers. Its future is large, and this layer has several, which would overflow the stack.
-fn auction<'a>(
-    request: Request,
+pub fn plan<'a>(
+    mut request: Request,
     exchange: &'a Exchange,
     cancel: &'a AtomicBool,
-) -> Pin<Box<dyn Future<Output = Result<Planned, NoAllocation>> + Send + 'a>> {
-    Box::pin(on_request::plan(request, exchange, cancel))
-}
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
+        if !request.subgoals.iter().any(is_open) {
+            return on_request::plan(request, exchange, cancel).await;
+        }
+        let countdown = Countdown::from(request.time);
+        let interpreter =
+            request.team.interpreter().map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
+        let past = bind_to_past_work(&mut request, &interpreter);
+        if !request.subgoals.iter().any(is_open) {
+            return on_request::plan(request, exchange, cancel).await;
+        }
 
-pub async fn plan(
-    mut request: Request,
-    exchange: &Exchange,
-    cancel: &AtomicBool,
-) -> Result<Planned, NoAllocation> {
-    if !request.subgoals.iter().any(is_open) {
-        return auction(request, exchange, cancel).await;
-    }
-    let countdown = Countdown::from(request.time);
-    let interpreter = request.team.interpreter().map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
-    let past = bind_to_past_work(&mut request, &interpreter);
-    if !request.subgoals.iter().any(is_open) {
-        return auction(request, exchange, cancel).await;
-    }
-
-    let mut relaxed = Request { improvement: None, restore: None, time: request.time / 2, ..request.clone() };
-    for subgoal in relaxed.subgoals.iter_mut().filter(|subgoal| is_open(subgoal)) {
-        subgoal.goal = Condition::TRUE;
-    }
-    let first = auction(relaxed, exchange, cancel).await?;
-    let followers = Followers::of(&request.subgoals, &request.team, &interpreter);
-    let workers = workers(&request, &interpreter, &followers, &first, &past);
-    let attempt = async |workers: &Workers| {
-        let time = countdown.left().unwrap_or(request.time);
-        auction(Request { time, ..kept_to(&request, &followers, workers) }, exchange, cancel).await
-    };
-    let is_whole = |planned: &Planned| planned.left_out.len() <= first.left_out.len();
-    let mut planned = attempt(&workers).await;
-    let robots = BTreeSet::from_iter(workers.values().flatten());
-    for &robot in robots.iter().take(if robots.len() > 1 { MOST_TRIED_ALONE } else { 0 }) {
-        if planned.as_ref().is_ok_and(is_whole) {
-            break;
+        let mut relaxed =
+            Request { improvement: None, restore: None, time: request.time / 2, ..request.clone() };
+        for subgoal in relaxed.subgoals.iter_mut().filter(|subgoal| is_open(subgoal)) {
+            subgoal.goal = Condition::TRUE;
         }
-        let alone = workers.keys().map(|&leader| (leader, BTreeSet::from([robot.clone()]))).collect();
-        // A further note would say that other robots do this one's work.
-        let is_its_own = |it: &Planned| it.allocation.notes.len() <= first.allocation.notes.len();
-        if let Some(other) = attempt(&alone).await.ok().filter(|it| is_whole(it) && is_its_own(it)) {
-            planned = Ok(other);
+        let first = on_request::plan(relaxed, exchange, cancel).await?;
+        let followers = Followers::of(&request.subgoals, &request.team, &interpreter);
+        let workers = workers(&request, &interpreter, &followers, &first, &past);
+        let attempt = async |workers: &Workers| {
+            let time = countdown.left().unwrap_or(request.time);
+            on_request::plan(Request { time, ..kept_to(&request, &followers, workers) }, exchange, cancel)
+                .await
+        };
+        let is_whole = |planned: &Planned| planned.left_out.len() <= first.left_out.len();
+        let mut planned = attempt(&workers).await;
+        let robots = BTreeSet::from_iter(workers.values().flatten());
+        for &robot in robots.iter().take(if robots.len() > 1 { MOST_TRIED_ALONE } else { 0 }) {
+            if planned.as_ref().is_ok_and(is_whole) {
+                break;
+            }
+            let alone = workers.keys().map(|&leader| (leader, BTreeSet::from([robot.clone()]))).collect();
+            // A further note would say that other robots do this one's work.
+            let is_its_own = |it: &Planned| it.allocation.notes.len() <= first.allocation.notes.len();
+            if let Some(other) = attempt(&alone).await.ok().filter(|it| is_whole(it) && is_its_own(it)) {
+                planned = Ok(other);
+            }
         }
-    }
-    match planned {
-        Ok(planned) => Ok(as_chosen(planned, &first, &request, &workers)),
-        // Other robots might have been able to do both the work and what follows it.
-        Err(NoAllocation::Infeasible(why)) if !robots.is_empty() => {
-            let robots = Vec::from_iter(robots.iter().map(|robot| robot.as_str())).join(" and ");
-            Err(NoAllocation::GaveUp(format!("the work was allocated to {robots}, but then {why}")))
+        match planned {
+            Ok(planned) => Ok(as_chosen(planned, &first, &request, &workers)),
+            // Other robots might have been able to do both the work and what follows it.
+            Err(NoAllocation::Infeasible(why)) if !robots.is_empty() => {
+                let robots = Vec::from_iter(robots.iter().map(|robot| robot.as_str())).join(" and ");
+                Err(NoAllocation::GaveUp(format!("the work was allocated to {robots}, but then {why}")))
+            }
+            Err(error) => Err(error),
         }
-        Err(error) => Err(error),
-    }
+    })
 }
 
 /// Binds followers to the robots of running steps, and settles those whose leaders need no more work. Returns for each

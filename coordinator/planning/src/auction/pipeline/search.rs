@@ -14,7 +14,7 @@ use lamma_planner::{GroundCondition, Interpreter, WorldState};
 use lamma_structure::PartialState;
 
 use super::constrained;
-use crate::auction::bidding::exchange::Exchange;
+use crate::auction::bidding::exchange::{Course, Exchange};
 use crate::conduct::Roles;
 use crate::conduct::restore::{Asked, holds};
 use crate::mission::understand::Subgoal;
@@ -43,38 +43,48 @@ async fn plan_or_explain(
     }
 }
 
-pub async fn plan(
+pub fn plan<'a>(
     request: Request,
-    exchange: &Exchange,
-    cancel: &AtomicBool,
-) -> Result<Planned, NoAllocation> {
-    let Some(uncertainty) = request.uncertainty.clone() else {
-        return plan_or_explain(request, exchange, cancel).await;
-    };
-    let assumed = constrained::plan(request.clone(), exchange, cancel).await;
-    let assumed = without_false_proofs(assumed, &request, cancel);
-    let is_final = matches!(assumed, Err(NoAllocation::Infeasible(_))) || request.scope == Scope::KeptOnly;
-    if is_final || !uncertainty.may_search || uncertainty.unknown.is_empty() {
-        return assumed;
-    }
-    let interpreter = request.team.interpreter().map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
-    let search =
-        Search { request: &request, uncertainty: &uncertainty, interpreter: &interpreter, exchange, cancel };
-    let blind = assumed.as_ref().map_or(Vec::new(), |planned| search.blind_facts(&request, planned));
-    if let Some(first) = blind.first() {
-        let found = match search.for_facts(&blind).await {
-            Some(planned) => Some(planned),
-            None => search.for_anything().await,
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
+        let Some(uncertainty) = request.uncertainty.clone() else {
+            return plan_or_explain(request, exchange, cancel).await;
         };
-        let why =
-            || format!("the plan depends on {first}, but no plan was found in which a robot observes it");
-        return found.ok_or_else(|| NoAllocation::GaveUp(why()));
-    }
-    let is_stuck = assumed.as_ref().map_or(true, |it| !it.left_out.is_empty() && it.plan.timeline.is_empty());
-    if is_stuck && let Some(planned) = search.for_anything().await {
-        return Ok(planned);
-    }
-    assumed
+        let assumed = constrained::plan(request.clone(), exchange, cancel).await;
+        let assumed = without_false_proofs(assumed, &request, cancel);
+        let is_final =
+            matches!(assumed, Err(NoAllocation::Infeasible(_))) || request.scope == Scope::KeptOnly;
+        if is_final || !uncertainty.may_search || uncertainty.unknown.is_empty() {
+            return assumed;
+        }
+        let interpreter =
+            request.team.interpreter().map_err(|error| NoAllocation::GaveUp(error.to_string()))?;
+        let search = Search {
+            request: &request,
+            uncertainty: &uncertainty,
+            interpreter: &interpreter,
+            exchange,
+            cancel,
+        };
+        let blind = assumed.as_ref().map_or(Vec::new(), |planned| search.blind_facts(&request, planned));
+        if let Some(first) = blind.first() {
+            let found = match search.for_facts(&blind).await {
+                Some(planned) => Some(planned),
+                None => search.for_anything().await,
+            };
+            let why =
+                || format!("the plan depends on {first}, but no plan was found in which a robot observes it");
+            return found.ok_or_else(|| NoAllocation::GaveUp(why()));
+        }
+        let is_stuck =
+            assumed.as_ref().map_or(true, |it| !it.left_out.is_empty() && it.plan.timeline.is_empty());
+        if is_stuck && let Some(planned) = search.for_anything().await {
+            return Ok(planned);
+        }
+        assumed
+    })
 }
 
 /// The result for the assumed state, without the proofs and bounds that rest on assumptions.

@@ -4,21 +4,23 @@
 use std::sync::atomic::AtomicBool;
 
 use super::same_robot;
-use crate::auction::bidding::exchange::Exchange;
+use crate::auction::bidding::exchange::{Course, Exchange};
 use crate::plan::allocation::NoAllocation;
 use crate::plan::canonical;
 use crate::plan::request::{Planned, Request};
 
-pub async fn plan(
+pub fn plan<'a>(
     mut request: Request,
-    exchange: &Exchange,
-    cancel: &AtomicBool,
-) -> Result<Planned, NoAllocation> {
-    let Some(numbering) = canonical::sort(&mut request) else {
-        return same_robot::plan(request, exchange, cancel).await;
-    };
-    exchange.set_addresses(numbering.members.clone());
-    let mut planned = same_robot::plan(request, exchange, cancel).await?;
-    numbering.restore(&mut planned);
-    Ok(planned)
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
+        let Some(numbering) = canonical::sort(&mut request) else {
+            return same_robot::plan(request, exchange, cancel).await;
+        };
+        exchange.set_addresses(numbering.members.clone());
+        let mut planned = same_robot::plan(request, exchange, cancel).await?;
+        numbering.restore(&mut planned);
+        Ok(planned)
+    })
 }

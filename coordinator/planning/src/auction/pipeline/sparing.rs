@@ -12,7 +12,7 @@ use lamma_bidding::schema::{fluents, named_objects};
 use lamma_planner::{Countdown, Literal};
 
 use super::search;
-use crate::auction::bidding::exchange::Exchange;
+use crate::auction::bidding::exchange::{Course, Exchange};
 use crate::auction::bidding::local::with_local_bids;
 use crate::mission::constraints::MissionConstraint;
 use crate::mission::parts::condition_of;
@@ -23,18 +23,20 @@ use crate::plan::team_plan::ground_act;
 /// The time for all further searches. It is less than the budget after which a standing team ends a search for others.
 const TIME: Duration = Duration::from_secs(1);
 
-pub async fn plan(
+pub fn plan<'a>(
     request: Request,
-    exchange: &Exchange,
-    cancel: &AtomicBool,
-) -> Result<Planned, NoAllocation> {
-    if request.goal_facts.is_empty() || request.has_own_method() {
-        return search::plan(request, exchange, cancel).await;
-    }
-    let countdown = Countdown::from(request.time);
-    let first = search::plan(request.clone(), exchange, cancel).await?;
-    let time = countdown.left().map_or(TIME, |left| TIME.min(left / 2));
-    Ok(sparing_plan(Request { time, ..request }, &first, cancel).unwrap_or(first))
+    exchange: &'a Exchange,
+    cancel: &'a AtomicBool,
+) -> Course<'a, Result<Planned, NoAllocation>> {
+    Box::pin(async move {
+        if request.goal_facts.is_empty() || request.has_own_method() {
+            return search::plan(request, exchange, cancel).await;
+        }
+        let countdown = Countdown::from(request.time);
+        let first = search::plan(request.clone(), exchange, cancel).await?;
+        let time = countdown.left().map_or(TIME, |left| TIME.min(left / 2));
+        Ok(sparing_plan(Request { time, ..request }, &first, cancel).unwrap_or(first))
+    })
 }
 
 /// A plan that undoes nothing; `None` if the first is such a plan, or if none is found.

@@ -11,7 +11,7 @@ use lamma_planner::Countdown;
 use lamma_timeline::PlannedStep;
 
 use crate::auction::bidding::barred::Bar;
-use crate::auction::bidding::exchange::Exchange;
+use crate::auction::bidding::exchange::{Course, Exchange};
 use crate::auction::bidding::market::Market;
 use crate::auction::sequential::sale::{Method, Reached, Unsold};
 use crate::mission::result::Origin;
@@ -154,61 +154,64 @@ impl<'a> Attempts<'a> {
     }
 
     /// Sells the lots that the market's steps do not reach yet, and makes a plan of all steps.
-    pub async fn sell(
+    pub fn sell(
         &mut self,
         mut market: Market<'a>,
         reached: Reached,
         method: Method,
-    ) -> Result<Sold<'a>, Failure> {
-        let is_fresh = market.draft.steps.is_empty();
-        let is_protected = reached == Reached::Protected;
-        if is_protected && self.partial.is_none() {
-            market.expansions = self.request.expansions;
-        }
-        let sold = market.sell_all(if is_protected { &[] } else { &self.failed }, reached, method).await;
-        self.dead_end = market.barred.next.take();
-        if let Err(Unsold::Unfit(unfit)) = sold {
-            return Err(unfit.into());
-        }
-        let is_complete = self.note_left_out(&market, sold.is_err())?;
-        if sold.is_err() {
-            return Err(self.declined());
-        }
-        // `bundle` has a robot plan all its lots together, and that plan ignores deadlines.
-        if is_fresh
-            && !market.is_scheduled
-            && self.request.is_unconstrained()
-            && (0..self.lots.len()).all(|lot| market.turn(lot).is_none())
-            && self.model.timing.literals.is_empty()
-        {
-            market.bundle().await;
-        }
-        // Recharging for later work is not needless.
-        let may_be_shortened =
-            market.draft.state.values.is_empty() && !market.is_scheduled && !self.request.has_own_planner;
-        let shortened = may_be_shortened.then(|| without_needless_steps(&market.task, market.draft.clone()));
-        let origin = if market.joint { Origin::Joint } else { Origin::Robots };
-        let plan = Plan::new(&market.task, shortened.as_ref().unwrap_or(&market.draft), origin);
-        let in_order = |plan: Plan| match market.broken_order(&plan) {
-            Some(why) => Err(Invalid { why, lots: BTreeSet::new() }),
-            None => Ok(plan),
-        };
-        match plan.and_then(in_order) {
-            Ok(plan) if is_complete => return Ok(Sold { market, plan }),
-            Ok(plan) => {
-                let reached = |market: &Market<'_>| market.task.wanted().count();
-                if self.partial.as_ref().is_none_or(|best| reached(&best.market) < reached(&market)) {
-                    self.partial = Some(Sold { market, plan });
+    ) -> Course<'_, Result<Sold<'a>, Failure>> {
+        Box::pin(async move {
+            let is_fresh = market.draft.steps.is_empty();
+            let is_protected = reached == Reached::Protected;
+            if is_protected && self.partial.is_none() {
+                market.expansions = self.request.expansions;
+            }
+            let sold = market.sell_all(if is_protected { &[] } else { &self.failed }, reached, method).await;
+            self.dead_end = market.barred.next.take();
+            if let Err(Unsold::Unfit(unfit)) = sold {
+                return Err(unfit.into());
+            }
+            let is_complete = self.note_left_out(&market, sold.is_err())?;
+            if sold.is_err() {
+                return Err(self.declined());
+            }
+            // `bundle` has a robot plan all its lots together, and that plan ignores deadlines.
+            if is_fresh
+                && !market.is_scheduled
+                && self.request.is_unconstrained()
+                && (0..self.lots.len()).all(|lot| market.turn(lot).is_none())
+                && self.model.timing.literals.is_empty()
+            {
+                market.bundle().await;
+            }
+            // Recharging for later work is not needless.
+            let may_be_shortened =
+                market.draft.state.values.is_empty() && !market.is_scheduled && !self.request.has_own_planner;
+            let shortened =
+                may_be_shortened.then(|| without_needless_steps(&market.task, market.draft.clone()));
+            let origin = if market.joint { Origin::Joint } else { Origin::Robots };
+            let plan = Plan::new(&market.task, shortened.as_ref().unwrap_or(&market.draft), origin);
+            let in_order = |plan: Plan| match market.broken_order(&plan) {
+                Some(why) => Err(Invalid { why, lots: BTreeSet::new() }),
+                None => Ok(plan),
+            };
+            match plan.and_then(in_order) {
+                Ok(plan) if is_complete => return Ok(Sold { market, plan }),
+                Ok(plan) => {
+                    let reached = |market: &Market<'_>| market.task.wanted().count();
+                    if self.partial.as_ref().is_none_or(|best| reached(&best.market) < reached(&market)) {
+                        self.partial = Some(Sold { market, plan });
+                    }
+                }
+                Err(invalid) => {
+                    for &lot in invalid.lots.range(..self.lots.len()) {
+                        self.fail(lot, "");
+                    }
+                    self.why = invalid.why;
                 }
             }
-            Err(invalid) => {
-                for &lot in invalid.lots.range(..self.lots.len()) {
-                    self.fail(lot, "");
-                }
-                self.why = invalid.why;
-            }
-        }
-        Err(self.declined())
+            Err(self.declined())
+        })
     }
 
     /// Says whether all lots that were left out are proved unreachable, or withheld by the user's allocator. Where all are needed, such a proof is final.
