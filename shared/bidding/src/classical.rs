@@ -47,7 +47,25 @@ pub(crate) fn classical(domain: &Domain, problem: &Problem, is_priced: bool) -> 
     problem.domain = domain.name.clone();
     domain.constants.iter_mut().chain(&mut problem.objects).for_each(|object| object.private_to = None);
     domain.predicates.iter_mut().chain(&mut domain.functions).for_each(|symbol| symbol.private_to = None);
+    root_types(&mut domain);
     (domain, problem)
+}
+
+/// Makes every type a kind of `object`, which a bid's own predicates take. OPTIC does not assume it.
+fn root_types(domain: &mut Domain) {
+    let object = Name::new("object");
+    if domain.types.is_empty() {
+        for param in domain.predicates.iter_mut().flat_map(|predicate| &mut predicate.params) {
+            param.types.clear();
+        }
+    }
+    let mut undeclared = BTreeSet::from_iter(domain.types.iter().flat_map(|kind| &kind.types).cloned());
+    undeclared.retain(|name| domain.types.iter().all(|kind| kind.name != *name));
+    domain.types.extend(undeclared.into_iter().map(|name| TypedName::new(name, "object")));
+    domain.types.retain(|kind| kind.name != object);
+    for kind in domain.types.iter_mut().filter(|kind| kind.types.is_empty()) {
+        kind.types.push(object.clone());
+    }
 }
 
 /// The changes of an effect that stands within these quantifiers and conditions, without those of numbers that are not

@@ -2,6 +2,7 @@
 
 use lamma_pddl::ast::{Domain, Problem};
 use lamma_pddl::{Name, Source};
+use lamma_planner::internal::WrittenPlan;
 use lamma_planner::{GroundAct, read_plan, validate};
 use lamma_protocol::message::PlanResult;
 
@@ -55,6 +56,10 @@ fn checked_plan(
     let (mut domain, mut problem) = classical(domain, problem, is_priced);
     declare_constants(&mut domain, &mut problem);
     let Some(text) = solve(&domain.to_string(), &problem.to_string())? else { return Ok(None) };
+    if !WrittenPlan::has_steps(&text) {
+        // Planners say in many ways that they have no plan. The goal may also hold already.
+        return Ok(validate(&domain, &problem, &[]).is_ok_and(|verdict| verdict.is_valid()).then(Vec::new));
+    }
     let mut acts = read_plan(&Source::new("plan", text))
         .map_err(|_| "wrote a file that is not a plan: each line must be (ACTION ARGUMENT ...)".to_owned())?;
     acts.iter_mut().for_each(|act| respell(act, &domain, &problem));
@@ -109,13 +114,15 @@ mod tests {
     fn a_plan_is_checked_and_spelled_as_the_task_is() {
         assert_eq!(actor_of(CALL), Some("Ben"));
         assert_eq!(bid(Some("(light ben)\n; cost = 1")), PlanResult::Found(vec![Act::new("Light", ["Ben"])]));
-        for wrong in ["(light ada)", "(fly ben)", "((", "; nothing to do"] {
+        for wrong in ["(light ada)", "(fly ben)", "(("] {
             assert!(matches!(bid(Some(wrong)), PlanResult::Malformed(_)), "{wrong}");
         }
     }
 
     #[test]
     fn no_plan_is_no_proof() {
-        assert_eq!(bid(None), PlanResult::GaveUp("it found no plan".into()));
+        for output in [None, Some(";; Problem unsolvable!"), Some("Number of literals: 6")] {
+            assert_eq!(bid(output), PlanResult::GaveUp("it found no plan".into()));
+        }
     }
 }

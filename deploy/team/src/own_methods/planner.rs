@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use lamma_bus::driver::Worker;
 use lamma_coordinator::internal::OwnMethods;
+use lamma_planner::internal::WrittenPlan;
 use lamma_protocol::internal::Answer;
 use lamma_protocol::message::PlanResult;
 use lamma_robot::internal::{actor_of, bid_with};
@@ -24,6 +25,9 @@ const LARGEST_PLAN: u64 = 1 << 20;
 /// The exit statuses with which a planner may say that it has no plan: success, and Fast Downward's for a task that is
 /// unsolvable or unsolved (10 to 13) and for a limit on its time or memory (20 to 24). Its errors begin at 30.
 const NO_PLAN: [i32; 10] = [0, 10, 11, 12, 13, 20, 21, 22, 23, 24];
+/// OPTIC's and POPF's status without a plan. Crashes have it too, so it counts only if the planner has also printed its
+/// log to the plan file, or has called the task unsolvable.
+const MAYBE_NO_PLAN: i32 = 1;
 /// A call for bids that comes this soon after a failure has queued behind the failed call. It fails at once with the
 /// same reason, so that a hanging planner is not waited for once per call.
 const SAME_ROUND: Duration = Duration::from_millis(200);
@@ -87,11 +91,18 @@ impl OwnBidder {
             return PlanResult::Malformed(why.clone());
         }
         let deadline = Deadline::new(self.limit, cancel);
+        let mut written = None;
         let mut solve = |domain: &str, problem: &str| {
-            self.solve(planner, domain, problem, &deadline).map_err(|error| error.to_string())
+            written = self.solve(planner, domain, problem, &deadline).map_err(|error| error.to_string())?;
+            Ok(written.clone())
         };
         let name = format!("{robot}'s planner `{}`", planner.line);
-        match bid_with(&name, &mut solve, &job.domain, &job.package.problem) {
+        let mut result = bid_with(&name, &mut solve, &job.domain, &job.package.problem);
+        // The text may be a complaint about the task, or a plan in an unknown notation.
+        if let (PlanResult::GaveUp(why), Some(text)) = (&mut result, written) {
+            why.push_str(&format!(": its plan file has no step{}", last_words(&text)));
+        }
+        match result {
             PlanResult::Malformed(why) if !cancel.load(Ordering::Relaxed) => {
                 let why = format!("{why}; its files are in {}", self.folder.display());
                 self.failed = Some((Instant::now(), why.clone()));
@@ -105,7 +116,7 @@ impl OwnBidder {
         }
     }
 
-    /// The text of the planner's plan, or `None` if it has found none.
+    /// The text of the planner's plan. If it has found none, that is `None` or a text without steps.
     fn solve(
         &self,
         planner: &Planner,
@@ -132,14 +143,18 @@ impl OwnBidder {
         }
         // An anytime planner searches until it is stopped, and its plans count however it ends.
         let may_be_cut_off = !status.as_ref().is_ok_and(ExitStatus::success);
-        if let Some(plan) = last_plan(&plan_file, may_be_cut_off)? {
-            return Ok(Some(plan));
+        let text = last_plan(&plan_file, may_be_cut_off)?;
+        if text.as_deref().is_some_and(WrittenPlan::has_steps) {
+            return Ok(text);
         }
         let status = status?;
-        if status.code().is_some_and(|code| NO_PLAN.contains(&code)) {
-            Ok(None)
+        let has_answered = text.is_some() || messages.contains("unsolvable");
+        if status.code().is_some_and(|code| NO_PLAN.contains(&code) || code == MAYBE_NO_PLAN && has_answered)
+        {
+            Ok(text)
         } else {
-            Err(NoAnswer::Ended { status, last_words: last_words(&messages) })
+            let said = text.filter(|_| messages.trim().is_empty()).unwrap_or(messages);
+            Err(NoAnswer::Ended { status, last_words: last_words(&said) })
         }
     }
 

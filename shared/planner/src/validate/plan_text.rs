@@ -83,6 +83,11 @@ pub struct WrittenPlan {
 }
 
 impl WrittenPlan {
+    /// Whether a planner's output has any step, if only a malformed one.
+    pub fn has_steps(text: &str) -> bool {
+        output::has_steps(text)
+    }
+
     /// Reads a plan file, or the last complete plan in a planner's output.
     pub fn read(source: &Source) -> Result<WrittenPlan, Report> {
         let (steps, note) = output::last_plan(source)?;

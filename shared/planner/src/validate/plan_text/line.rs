@@ -62,14 +62,21 @@ pub(super) fn lines(text: &str) -> impl Iterator<Item = Line<'_>> {
 }
 
 impl Line<'_> {
-    /// Any number of `[time:] (action argument …) [[duration]]`.
+    /// Any number of `[time:] (action argument …) [[duration]]`, perhaps as an item of a numbered list.
     pub fn steps(&self) -> Result<Vec<Step>, Mistake> {
-        let mut cursor = Cursor { line: self, at: 0 };
+        let mut cursor = Cursor { line: self, at: self.item_number().unwrap_or_default().len() };
         let mut steps = Vec::new();
         while !cursor.rest().is_empty() {
             steps.push(cursor.step()?);
         }
         Ok(steps)
+    }
+
+    /// The `1.` or `1)` before a step. It is no time.
+    fn item_number(&self) -> Option<&str> {
+        let (label, _) = self.code.split_once('(')?;
+        let digits = label.trim_end().strip_suffix(['.', ')'])?;
+        (!digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_digit())).then_some(label)
     }
 
     /// FF's `[step] 3: ACTION ARGUMENT …`, with its number.

@@ -12,7 +12,8 @@ use super::line::{Line, Mistake, Step, lines};
 const MAX_ACTS: usize = 1 << 20;
 const MOST_ERRORS: usize = 5;
 /// The comments that planners write between their plans. People's own comments do not divide a plan.
-const DIVIDING_COMMENTS: [&str; 4] = [COST_COMMENT, "plan found", "solution found", "version lpg"];
+const DIVIDING_COMMENTS: [&str; 5] =
+    [COST_COMMENT, "plan found", "solution found", "post-hoc optimised solution", "version lpg"];
 /// It ends a plan in the format of the competitions.
 const COST_COMMENT: &str = "cost =";
 
@@ -63,6 +64,15 @@ pub(super) fn last_plan(source: &Source) -> Result<(Vec<Step>, Option<String>), 
         _ => Some(format!("{name} has {count} plans: using the last, in {place}")),
     };
     Ok((plan.steps, note))
+}
+
+/// Whether some line is a step, or is surely meant as one.
+pub(super) fn has_steps(text: &str) -> bool {
+    let mut reader = Reader::default();
+    lines(text).any(|line| {
+        reader.read(line);
+        reader.last.is_some()
+    })
 }
 
 /// How a line writes its steps.
