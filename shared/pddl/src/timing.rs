@@ -32,12 +32,14 @@ pub struct Timing {
     pub durative: Vec<DurativeAction>,
     /// The timed initial literals.
     pub literals: Vec<TimedLiteral>,
+    /// Whether the world lets a robot's steps overlap wherever the actions permit it.
+    pub overlapping_steps: bool,
 }
 
 impl Timing {
     /// The table of these actions and literals.
     pub fn new(durative: Vec<DurativeAction>, literals: Vec<TimedLiteral>) -> Self {
-        Timing { durative, literals }
+        Timing { durative, literals, overlapping_steps: false }
     }
 
     /// Whether the task is not temporal.

@@ -3,13 +3,17 @@
 //! It builds the whole team's PDDL task, runs the temporal planner on it, and divides the resulting steps among the
 //! robots.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use lamma_pddl::Timing;
+use lamma_pddl::multi_agent::is_solo;
+use lamma_pddl::{Name, Timing};
 use lamma_planner::internal::Improving;
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, TemporalOutcome, TemporalPlanner};
 use lamma_planner::{Countdown, GroundAct, Limits};
+use lamma_structure::Overlaps;
+use lamma_structure::actions::needs_no_robot;
 
 use super::time_limit::{self, part_of};
 use crate::mission::result::Origin;
@@ -28,6 +32,9 @@ use crate::team::problem::joint_problem;
 /// Memory that a search may use: what a small host has left beside the team.
 pub(super) const MEMORY: usize = 3 << 30;
 
+/// The most states that are expanded to learn whether overlapping steps would give a plan.
+const ADVICE_EXPANSIONS: u64 = 2_000;
+
 /// Whether the task has durations, timed literals, or numbers other than costs.
 pub(super) fn is_needed(task: &DecomposedTask<'_>) -> bool {
     let (model, goal) = (task.model, task.final_goal().goal);
@@ -36,8 +43,8 @@ pub(super) fn is_needed(task: &DecomposedTask<'_>) -> bool {
         || changes_numbers(&without_costs(&model.team.domain, &goal))
 }
 
-/// Plans for the whole team. A robot does one step at a time, unless no such plan is found. Each search ends after so
-/// many `expansions`.
+/// Plans for the whole team. A robot does one step at a time. If no such plan is found, a second search lets those steps
+/// overlap that may. Each search ends after so many `expansions`.
 pub(super) fn search(
     task: &DecomposedTask<'_>,
     countdown: Countdown,
@@ -47,15 +54,29 @@ pub(super) fn search(
     let timed = TimedTask::of(task).map_err(gave_up)?;
     let actors = |act: &GroundAct| timed.actors(act);
     let one_at_a_time = Constraints::default().actors(&actors).instant(timed.instant());
-    let attempt = |constraints, parts: u32| {
+    let attempt = |constraints, parts: u32, expansions: Option<u64>| {
         time_limit::timed(task, part_of(countdown, parts), |time| {
             steps(task, &timed, constraints, &Limits { time, memory_bytes: Some(MEMORY), expansions }, None)
         })
     };
-    let steps = match attempt(one_at_a_time, if timed.temporal { 2 } else { 1 }) {
-        Err(NoAllocation::GaveUp(_)) if timed.temporal => attempt(Constraints::default(), 1),
-        found => found,
-    };
+    let occupancy = Occupancy::of(&timed, &model.timing);
+    let locks = |act: &GroundAct| occupancy.locks(act);
+    let may_overlap = timed.temporal && !occupancy.is_exclusive();
+    let mut steps = attempt(one_at_a_time, if may_overlap { 2 } else { 1 }, expansions);
+    if may_overlap && matches!(steps, Err(NoAllocation::GaveUp(_))) {
+        steps = attempt(Constraints::default().actors(&locks), 1, expansions);
+    }
+    if let Err(NoAllocation::GaveUp(why)) = &mut steps
+        && !model.timing.literals.is_empty()
+        && !model.timing.overlapping_steps
+        && countdown.left().is_none_or(|left| !left.is_zero())
+        && attempt(Constraints::default(), 1, Some(ADVICE_EXPANSIONS)).is_ok()
+    {
+        why.push_str(
+            "; a robot would have to do several steps at once: if it can, set `overlapping_steps = true` in \
+             world.toml",
+        );
+    }
     let (schedule, end) =
         dispatch(&timed, &steps?, &one_at_a_time, &task.final_goal().goal).map_err(gave_up)?;
     if timed.temporal {
@@ -64,6 +85,36 @@ pub(super) fn search(
     let acts = Vec::from_iter(schedule.timeline.iter().map(|step| ground_act(&step.act)));
     let draft = Draft::of(model, &acts).ok_or_else(|| gave_up("the joint plan is not valid"))?;
     Plan::new(task, draft, Origin::Joint).map_err(|invalid| gave_up(invalid.why))
+}
+
+/// What steps take from their robots, where they overlap as far as they may.
+struct Occupancy<'a> {
+    timed: &'a TimedTask<'a>,
+    /// `None` if the world allows any overlap.
+    overlaps: Option<Overlaps>,
+    /// The actions whose first argument only stands in for a robot.
+    robotless: BTreeSet<&'a Name>,
+}
+
+impl<'a> Occupancy<'a> {
+    fn of(timed: &'a TimedTask<'a>, timing: &Timing) -> Self {
+        let domain = &*timed.team.domain;
+        let robotless = domain.actions.iter().filter(|action| needs_no_robot(action) || is_solo(action));
+        let overlaps = (!timing.overlapping_steps).then(|| Overlaps::of(domain, timing));
+        Occupancy { timed, overlaps, robotless: robotless.map(|action| &action.name).collect() }
+    }
+
+    /// Whether no two steps of a member can overlap.
+    fn is_exclusive(&self) -> bool {
+        self.robotless.is_empty() && self.overlaps.as_ref().is_some_and(Overlaps::is_empty)
+    }
+
+    fn locks(&self, act: &GroundAct) -> Vec<Name> {
+        let Some(overlaps) = &self.overlaps else { return Vec::new() };
+        let args = act.args.iter().skip(usize::from(self.robotless.contains(&act.action)));
+        let robots = args.filter(|arg| self.timed.member(arg).is_some());
+        robots.flat_map(|robot| overlaps.locks(&act.action, robot)).collect()
+    }
 }
 
 pub(super) fn steps(

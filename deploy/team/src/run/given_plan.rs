@@ -13,6 +13,7 @@ use lamma_pddl::{Name, Source};
 use lamma_planner::internal::{Judgement, PlanSteps, Snapshot, Validator, WrittenPlan, spaced_out};
 use lamma_planner::timed::{Constraints, SEPARATION, TimedInterpreter};
 use lamma_planner::{GroundAct, TimedStep, WorldState};
+use lamma_structure::Overlaps;
 use lamma_world::parse_goal;
 
 use super::constraints::PreferredGoal;
@@ -189,35 +190,45 @@ impl GivenTask {
         Ok(last.filter(|(_, judgement)| !is_valid || judgement.verdict.is_ok()))
     }
 
-    /// A step of a valid plan that starts during another of its robot, if that is among those `driven` by an executor.
+    /// A step of a valid plan that starts during another of its robot, and may not. No steps of a robot that is `driven`
+    /// by an executor may overlap.
     fn overlap(
         &self,
         steps: &[TimedStep],
         start: &WorldState,
         driven: &BTreeSet<Name>,
     ) -> Result<Option<(usize, String)>, Failure> {
-        if driven.is_empty() {
-            return Ok(None);
-        }
         let WrittenTask { domain, problem, timing, .. } = &self.written;
         let timed = TimedInterpreter::new(domain, &problem.objects, timing).map_err(Failure::bad_input)?;
         let happenings =
             timed.happenings(start, 0.0, steps, &Constraints::default()).map_err(Failure::bad_input)?;
-        let mut running = BTreeMap::new();
+        let overlaps = Overlaps::of(domain, timing);
+        let robots = BTreeSet::from_iter(self.robots.iter().map(|robot| &robot.name));
+        let mut running: BTreeMap<&Name, BTreeSet<usize>> = BTreeMap::new();
         for (at, moment) in happenings.iter().filter_map(|happening| happening.event.step()) {
             let GroundAct { action, args } = &steps[at].act;
-            let robot = self.actors.get(action).and_then(|position| args.get((*position)?));
-            let Some(robot) = robot.filter(|robot| driven.contains(*robot)) else { continue };
-            if moment == Moment::End {
-                running.remove(robot);
-            } else if let Some(other) = running.get(robot) {
-                let why = format!(
-                    "it starts during step {}, but the executor of {robot} runs only one step at a time",
-                    other + 1
-                );
-                return Ok(Some((at, why)));
-            } else if timing.durative.iter().any(|durative| durative.name == *action) {
-                running.insert(robot, at);
+            for robot in BTreeSet::from_iter(args.iter().filter(|arg| robots.contains(arg))) {
+                let own = running.entry(robot).or_default();
+                if moment == Moment::End {
+                    own.remove(&at);
+                    continue;
+                }
+                for &other in own.iter() {
+                    let why = if driven.contains(robot) {
+                        format!("the executor of {robot} runs only one step at a time")
+                    } else if timing.overlapping_steps || overlaps.allow(action, &steps[other].act.action) {
+                        continue;
+                    } else {
+                        format!(
+                            "{robot} does one step at a time: if it can do both at once, set \
+                             `overlapping_steps = true` in world.toml"
+                        )
+                    };
+                    return Ok(Some((at, format!("it starts during step {}, but {why}", other + 1))));
+                }
+                if timing.durative.iter().any(|durative| durative.name == *action) {
+                    own.insert(at);
+                }
             }
         }
         Ok(None)

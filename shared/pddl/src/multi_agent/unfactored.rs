@@ -4,15 +4,22 @@ use std::collections::BTreeSet;
 
 use super::universe::Universe;
 use super::{TeamAgent, TeamTask, TeamTaskError};
-use crate::ast::{Domain, Problem, TypedName};
+use crate::ast::{Action, Domain, Problem, TypedName};
 use crate::name::Name;
 
 /// Who does what the files give to nobody.
 const SOLO: &str = "solo";
+const SOLO_TYPE: &str = "solo-agent";
 
 /// Whether the domain says who acts.
 pub fn is_multi_agent(domain: &Domain) -> bool {
     domain.actions.iter().any(|action| action.agent.is_some())
+}
+
+/// Whether the files give this action of a team's task to nobody, so that its agent is no robot.
+pub fn is_solo(action: &Action) -> bool {
+    let kind = action.params.first().and_then(|agent| agent.types.first());
+    kind.is_some_and(|kind| kind.as_str().starts_with(SOLO_TYPE))
 }
 
 /// The team's task of an unfactored domain and problem.
@@ -43,7 +50,7 @@ pub fn unfactored(domain: &Domain, problem: &Problem) -> Result<TeamTask, TeamTa
             .map(|declared| declared.name.clone())
             .collect();
         let solo = free_name(SOLO, &taken);
-        let kind = free_name(&format!("{SOLO}-agent"), &taken);
+        let kind = free_name(SOLO_TYPE, &taken);
         domain.types.push(TypedName::new(kind.clone(), "object"));
         objects.push(TypedName::new(solo, kind.clone()));
         for action in domain.actions.iter_mut().filter(|action| agentless.contains(&action.name)) {
