@@ -72,7 +72,7 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     let group = |members: &Vec<usize>| {
         let first = &team.members[members[0]];
         let own = || first.domain.actions.iter().filter(|action| is_open_to(world, action, &first.name));
-        let changed = own().flat_map(|a| effects(&a.effect)).filter_map(|effect| match effect {
+        let changed = own().flat_map(lasting_effects).filter_map(|effect| match effect {
             Effect::Add(atom) => Some(atom.predicate.to_string()),
             Effect::Assign(_, term, _) => Some(term.function.to_string()),
             _ => None,
@@ -133,6 +133,16 @@ fn show_world(world: &World, args: &ShowArgs) -> Result<u8, Failure> {
     table(hidden.iter().map(|row| ("hidden", row.words())));
     table([("instructions such as", texts(examples.iter().map(|example| format!("\"{example}\""))))]);
     Ok(exit::SUCCESS)
+}
+
+/// An action's effects, without the adding of facts that it only borrows.
+fn lasting_effects(action: &Action) -> Vec<&Effect> {
+    let parts = action.effect.conjuncts();
+    let mut all = effects(&action.effect);
+    all.retain(
+        |effect| !matches!(effect, Effect::Add(atom) if parts.contains(&&Effect::Delete(atom.clone()))),
+    );
+    all
 }
 
 fn structure(Inspection { structure, unrecognised, unscheduled }: Inspection) {

@@ -29,6 +29,22 @@ pub(super) struct Action {
     pub effects: Vec<String>,
 }
 
+impl Action {
+    /// Keeps these robots at `?p`, and from doing anything else there. Moves need no such condition, since a robot that moves is
+    /// at no place.
+    pub fn occupying(mut self, robots: &[impl AsRef<str>]) -> Action {
+        let (mut conditions, mut effects) = (Vec::new(), Vec::new());
+        for robot in robots.iter().map(AsRef::as_ref) {
+            let free = format!("(robot-free {robot})");
+            conditions.extend([over_all(format!("(robot-at {robot} ?p)")), at_start(&free)]);
+            effects.extend([at_start(format!("(not {free})")), at_end(&free)]);
+        }
+        self.conditions.splice(..0, conditions);
+        self.effects.splice(..0, effects);
+        self
+    }
+}
+
 pub(super) fn at_start(formula: impl AsRef<str>) -> String {
     format!("(at start {})", formula.as_ref())
 }

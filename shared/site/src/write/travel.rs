@@ -2,22 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use super::pddl::{Action, Pddl, at_end, at_start, over_all};
+use super::pddl::{Action, Pddl, at_end, at_start};
 use super::symbols::robot_type;
 use crate::moves::{Moves, Network, distance};
 use crate::site::Site;
 
-/// The condition of every action that a robot does in one place.
-pub(super) fn stays(robot: &str) -> String {
-    over_all(format!("(robot-at {robot} ?p)"))
-}
-
 pub(super) fn write_travel(pddl: &mut Pddl, site: &Site, network: &Network) {
     pddl.predicate("robot-at", "?r - robot ?p - place");
+    pddl.predicate("robot-free", "?r - robot");
     pddl.function("speed", "?r - robot");
     pddl.function("distance", "?from ?to - place");
     for (robot, kind) in site.team() {
         pddl.fact("robot-at", &[&robot.label.name, site.place_name(robot.at)]);
+        pddl.fact("robot-free", &[&robot.label.name]);
         pddl.value("speed", &[&robot.label.name], kind.speed);
     }
     let draining =
@@ -85,20 +82,21 @@ fn write_batteries(pddl: &mut Pddl, site: &Site, draining: &BTreeSet<bool>) {
         pddl.fact("charger-free", &[site.place_name(place)]);
     }
     let robots = if draining.len() > 1 { "robot" } else { robot_type(draining.contains(&true)) };
-    pddl.action(Action {
+    let recharge = Action {
         comment:
             "The charge is a percentage, and the drain is per metre. A charger serves one robot at a time."
                 .into(),
         name: "recharge".into(),
         parameters: format!("?r - {robots} ?p - place"),
         duration: "(recharge-time ?r)".into(),
-        conditions: vec![stays("?r"), at_start("(charger-free ?p)")],
+        conditions: vec![at_start("(charger-free ?p)")],
         effects: vec![
             at_start("(not (charger-free ?p))"),
             at_end("(charger-free ?p)"),
             at_end("(assign (charge ?r) 100)"),
         ],
-    });
+    };
+    pddl.action(recharge.occupying(&["?r"]));
 }
 
 pub(super) fn write_tools(pddl: &mut Pddl, site: &Site, used: &BTreeSet<usize>) {
@@ -113,12 +111,13 @@ pub(super) fn write_tools(pddl: &mut Pddl, site: &Site, used: &BTreeSet<usize>) 
         pddl.value("change-time", &[&tool.label.name], tool.takes);
         pddl.constants.insert(tool.label.name.clone());
     }
-    pddl.action(Action {
+    let change = Action {
         comment: "Swap the robot's tool for one from a rack. Racks never run out.".into(),
         name: "change-tool".into(),
         parameters: "?r - robot ?old ?new - tool ?p - place".into(),
         duration: "(change-time ?new)".into(),
-        conditions: vec![stays("?r"), at_start("(rack-at ?new ?p)"), at_start("(has-tool ?r ?old)")],
+        conditions: vec![at_start("(rack-at ?new ?p)"), at_start("(has-tool ?r ?old)")],
         effects: vec![at_start("(not (has-tool ?r ?old))"), at_end("(has-tool ?r ?new)")],
-    });
+    };
+    pddl.action(change.occupying(&["?r"]));
 }

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::pddl::{Action, Pddl, at_end, at_start, over_all};
 use super::symbols::Symbols;
-use super::travel::stays;
 use crate::site::{Job, Location, Site, Verb};
 
 pub(super) const ON_LOST: &str = "drop-load";
@@ -66,12 +65,12 @@ impl<'a> WorkWriter<'a> {
         let site = self.site;
         let (verb, done) = (&site.verbs[index], self.symbols.done[index].clone());
         let name = &verb.label.name;
-        let robots = Vec::from_iter(
+        let robots: Vec<String> = Vec::from_iter(
             (1..=verb.crew.len()).map(|n| if n == 1 { "?r".into() } else { format!("?r{n}") }),
         );
         let (mut conditions, mut effects) = (Vec::new(), Vec::new());
         for (position, (robot, skill)) in robots.iter().zip(&verb.crew).enumerate() {
-            conditions.extend([stays(robot), at_start(format!("({} {robot})", self.skill(skill)))]);
+            conditions.push(at_start(format!("({} {robot})", self.skill(skill))));
             for other in &robots[..position] {
                 self.pddl.require(&[":negative-preconditions", ":equality"]);
                 conditions.push(at_start(format!("(not (= {other} {robot}))")));
@@ -115,7 +114,8 @@ impl<'a> WorkWriter<'a> {
         effects.push(at_end(format!("({done} ?x)")));
         let parameters = format!("{} - robot ?x - target ?p - place", robots.join(" "));
         let duration = self.duration(name, "target", &offers);
-        self.pddl.action(Action { comment, name: name.clone(), parameters, duration, conditions, effects });
+        let work = Action { comment, name: name.clone(), parameters, duration, conditions, effects };
+        self.pddl.action(work.occupying(&robots));
     }
 
     fn carry(&mut self, verb: &Verb, jobs: &[&'a Job]) {
@@ -137,8 +137,8 @@ impl<'a> WorkWriter<'a> {
         }
         let offers = self.offers(verb, jobs);
         let fits = "(<= (+ (carried-weight ?r) (weight ?x)) (payload ?r))";
-        let mut to_load = vec![stays("?r"), at_start("(item-at ?x ?p)"), at_start(fits)];
-        let mut to_unload = vec![stays("?r"), at_start("(carries ?r ?x)")];
+        let mut to_load = vec![at_start("(item-at ?x ?p)"), at_start(fits)];
+        let mut to_unload = vec![at_start("(carries ?r ?x)")];
         to_load.extend(self.order(jobs));
         if offers.iter().any(|offer| offer.earliest.is_some()) {
             self.pddl.predicate("may-pick-up", "?x - item");
@@ -156,7 +156,7 @@ impl<'a> WorkWriter<'a> {
         }
         let parameters = String::from("?r - robot ?x - item ?p - place");
         let duration = self.duration("handling", "item", &offers);
-        self.pddl.action(Action {
+        let pick_up = Action {
             comment: "A robot can carry several items, up to its payload.".into(),
             name: "pick-up".into(),
             parameters: parameters.clone(),
@@ -167,8 +167,8 @@ impl<'a> WorkWriter<'a> {
                 at_start("(increase (carried-weight ?r) (weight ?x))"),
                 at_end("(carries ?r ?x)"),
             ],
-        });
-        self.pddl.action(Action {
+        };
+        let put_down = Action {
             comment: "Unload one item.".into(),
             name: "put-down".into(),
             parameters,
@@ -179,7 +179,9 @@ impl<'a> WorkWriter<'a> {
                 at_end("(decrease (carried-weight ?r) (weight ?x))"),
                 at_end("(item-at ?x ?p)"),
             ],
-        });
+        };
+        self.pddl.action(pick_up.occupying(&["?r"]));
+        self.pddl.action(put_down.occupying(&["?r"]));
         self.pddl.require(&[":conditional-effects"]);
         self.pddl.verbatim_action(DROP_LOAD);
     }
