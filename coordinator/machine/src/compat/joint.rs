@@ -57,7 +57,7 @@ pub fn plan_jointly(input: &JointInput, cancel: &AtomicBool) -> Result<JointPlan
 
 /// Plans any task for the whole team at the time `now`. The current numbers are those of `input.team`.
 ///
-/// A robot does one step at a time, unless no such plan is found. "Infeasible" is proved of the task as written.
+/// A robot does one step at a time, unless one step needs another. "Infeasible" is proved of the task as written.
 pub fn plan_timed(
     input: &JointInput,
     timing: &Timing,
