@@ -62,12 +62,13 @@ one=$(field "$work/one/result.json" outcome) makespan=$(field "$work/one/result.
 printf '%-34s %-16s makespan %-5s %6d ms\n' "one host" "$one" "$makespan" $(($(now) - start))
 
 # ---- on three
-in_ns "$hub" "$work/router.log" router --listen tcp/10.77.0.1:7447
+"$lamma" new --secure "$work/identity" --agents 3 --host 10.77.0.1 >/dev/null
+in_ns "$hub" "$work/router.log" router --listen tls/10.77.0.1:7447 --identity "$work/identity"
 run_hosts() { # name, seconds of the cut
     local name=$1 cut=$2 run=$work/$1 own=()
     "$lamma" prepare "$task" --scene FloorPlan6 --team $team --run-dir "$run" --step-ms 300 --stall-limit 20 \
         >"$work/$name.log"
-    local join=(--bus zenoh --connect tcp/10.77.0.1:7447 --run-dir "$run")
+    local join=(--bus zenoh --connect tls/10.77.0.1:7447 --identity "$work/identity" --run-dir "$run")
     local start
     start=$(now)
     in_ns "$west" "$run/simulator.log" simulator "${join[@]}"

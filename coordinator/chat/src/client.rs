@@ -11,11 +11,14 @@ use serde_json::{Value, json};
 
 use crate::error::LmError;
 use crate::exchange::{Exchange, Verdict};
+use crate::extra::Extra;
 use crate::json::{has_begun, json_part, without_thoughts};
 use crate::probability::Probabilities;
 use crate::repair::repair;
 use crate::schema::strict;
-use crate::server_errors::{is_overloaded, is_too_long, names_bounds, names_reasoning, names_the_form};
+use crate::server_errors::{
+    is_overloaded, is_too_long, names_bounds, names_greedy_sampling, names_reasoning, names_the_form,
+};
 use crate::transport::{Reply, Transport, TransportError};
 use crate::usage::{Ledger, PromptSize, Spent, Usage};
 use crate::{order, refusal, truncation};
@@ -90,8 +93,12 @@ pub struct Client<T> {
     /// How many answers to one question are sent back.
     pub repairs: u32,
     seed: u64,
-    /// The sampling temperature.
-    pub temperature: f64,
+    /// The sampling temperature, if the user has chosen one. Otherwise 0 is requested.
+    pub temperature: Option<f64>,
+    /// The server samples greedily only if `top_p` is 1.
+    needs_top_p: bool,
+    /// The user's own fields of each request.
+    pub extra: Extra,
     /// Tokens of an answer, thoughts included.
     pub longest: u32,
     /// Whether `longest` may still be raised for a model whose thoughts use it up.
@@ -167,7 +174,9 @@ impl<T: Transport> Client<T> {
             refused: Vec::new(),
             repairs,
             seed,
-            temperature: 0.0,
+            temperature: None,
+            needs_top_p: false,
+            extra: Extra::default(),
             longest: LONGEST,
             may_lengthen: false,
             budget: None,
@@ -246,7 +255,25 @@ impl<T: Transport> Client<T> {
     pub fn take_notes(&mut self) -> Vec<String> {
         let dropped = std::mem::take(&mut self.is_schema_dropped).then(|| SCHEMA_DROPPED.to_owned());
         let changed = std::mem::take(&mut self.is_prompt_changed).then(|| PROMPT_CHANGED.to_owned());
-        self.cut.take().into_iter().chain(dropped).chain(changed).collect()
+        let mut notes = Vec::from_iter(self.cut.take().into_iter().chain(dropped).chain(changed));
+        for name in self.omitted() {
+            notes.push(format!("the server refused `{name}`, so the model answered with its default"));
+        }
+        notes
+    }
+
+    /// The parameters that the user has set and the server has refused.
+    fn omitted(&self) -> Vec<&'static str> {
+        let chosen = [
+            ("temperature", self.temperature.is_some()),
+            ("reasoning_effort", self.reasoning_effort.is_some()),
+        ];
+        self.refused.iter().copied().filter(|name| chosen.contains(&(*name, true))).collect()
+    }
+
+    /// Whether the next request asks for a temperature of 0.
+    fn is_greedy(&self) -> bool {
+        self.temperature.unwrap_or(0.0) == 0.0 && !self.refused.contains(&"temperature")
     }
 
     /// Without a schema, the model still has to be told what only the schema describes.
@@ -269,7 +296,7 @@ impl<T: Transport> Client<T> {
         // Reasoning models know the limit by another name.
         let renamed = self.refused.contains(&"max_tokens");
         // The keys of cassettes have the default as a whole number.
-        let temperature = if self.temperature == 0.0 { json!(0) } else { json!(self.temperature) };
+        let temperature = if self.is_greedy() { json!(0) } else { json!(self.temperature) };
         let mut body = json!({"model": self.model, "messages": self.sent_messages(messages, schema)});
         for (name, value) in [
             ("temperature", temperature),
@@ -279,6 +306,9 @@ impl<T: Transport> Client<T> {
             if !self.refused.contains(&name) {
                 body[name] = value;
             }
+        }
+        if self.needs_top_p && self.is_greedy() {
+            body["top_p"] = json!(1);
         }
         if let Some(effort) = &self.reasoning_effort
             && !self.refused.contains(&"reasoning_effort")
@@ -301,6 +331,7 @@ impl<T: Transport> Client<T> {
             Form::JsonObject => body["response_format"] = json!({"type": "json_object"}),
             Form::Plain => {}
         }
+        self.extra.add_to(&mut body);
         body
     }
 
@@ -317,11 +348,18 @@ impl<T: Transport> Client<T> {
         if !is_about_request || is_too_long(body) {
             return false;
         }
+        let objects_to_greed = self.is_greedy() && names_greedy_sampling(body);
+        // This keeps the temperature, and with it repeatable answers.
+        if objects_to_greed && body.contains("top_p") && !self.needs_top_p {
+            self.needs_top_p = true;
+            return true;
+        }
         let named = ["temperature", "seed", "max_tokens", "max_completion_tokens"]
             .into_iter()
             .chain(self.reasoning_effort.is_some().then_some("reasoning_effort"))
             .find(|name| body.contains(name) && !self.refused.contains(name));
         let described = [
+            ("temperature", objects_to_greed || body.contains("Temperature")),
             (BOUNDS, self.form == Form::Schema && names_bounds(body)),
             ("reasoning_effort", self.reasoning_effort.is_some() && names_reasoning(body)),
         ];
@@ -535,6 +573,7 @@ impl<T: Transport> Client<T> {
             verdict,
             warning: warning.or(is_prompt_changed.then_some(PROMPT_CHANGED)),
             is_prompt_changed,
+            omitted: self.omitted(),
         };
         self.observers.iter().for_each(|observer| observer(&exchange));
     }

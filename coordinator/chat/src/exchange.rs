@@ -21,6 +21,8 @@ pub struct Exchange<'a> {
     pub warning: Option<&'a str>,
     /// The answer is from a cassette, which has another prompt for this question.
     pub is_prompt_changed: bool,
+    /// The parameters that the user has set, and that were omitted because the server refuses them.
+    pub omitted: Vec<&'static str>,
 }
 
 /// What became of an answer.

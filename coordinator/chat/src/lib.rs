@@ -10,6 +10,8 @@ pub mod client;
 mod endpoint;
 pub mod error;
 pub mod exchange;
+pub mod exposure;
+pub mod extra;
 pub mod http;
 mod http_proxy;
 pub mod json;

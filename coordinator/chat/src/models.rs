@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde_json::Value;
 
-use crate::endpoint;
+use crate::{endpoint, exposure};
 
 /// The request's timeout. An endpoint that takes longer to list its models will hardly answer a prompt in
 /// time.
@@ -15,10 +15,13 @@ const PATIENCE: Duration = Duration::from_secs(3);
 const LONGEST: u64 = 1024 * 1024;
 
 /// The names of the models at the endpoint of this base URL (`https://host/v1`), with the key that a run would send.
-/// The error says what to do.
-pub fn models(base_url: &str, key_variable: &str) -> Result<Vec<String>, String> {
+/// With `insecure`, the key may travel to another host unencrypted. The error says what to do.
+pub fn models(base_url: &str, key_variable: &str, insecure: bool) -> Result<Vec<String>, String> {
     if !base_url.starts_with("http://") && !base_url.starts_with("https://") {
         return Err("invalid URL: expected a URL such as http://127.0.0.1:8080/v1".into());
+    }
+    if !insecure {
+        exposure::check(base_url, key_variable)?;
     }
     let config = endpoint::config(base_url);
     let agent: ureq::Agent = config.timeout_global(Some(PATIENCE)).build().into();

@@ -22,6 +22,11 @@ pub fn names_reasoning(body: &str) -> bool {
     mentions(body, &["think", "reasoning"])
 }
 
+/// It objects to greedy sampling, which is what a temperature of 0 asks for.
+pub fn names_greedy_sampling(body: &str) -> bool {
+    mentions(body, &["greedy"])
+}
+
 /// The context is full: no other form of answer helps.
 pub fn is_too_long(body: &str) -> bool {
     mentions(

@@ -355,7 +355,7 @@ impl<T: Transport> LanguageModel for ChatModel<T> {
             Setting::WithoutDomains => self.knows_domains = false,
             Setting::LongerAnswers => self.client.may_lengthen = true,
             Setting::WithoutSecondReader => (self.built_in, self.is_alone) = (None, true),
-            Setting::Temperature(temperature) => self.client.temperature = temperature,
+            Setting::Temperature(temperature) => self.client.temperature = Some(temperature),
             Setting::SmartLlm => self.writes_in_stages = true,
         }
     }

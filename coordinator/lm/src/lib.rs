@@ -50,6 +50,7 @@ pub use household::built_in::Offline;
 pub use household::chat::Prompts;
 pub use household::script::{Allotted, Script, ScriptRequest, ScriptStep};
 pub use household::single_prompt::Wording;
+pub use lamma_chat::extra::Extra;
 pub use lamma_chat::models::models;
 pub use lamma_chat::usage::{Ledger, Spent, Usage};
 pub use models::fallback::Fallback;

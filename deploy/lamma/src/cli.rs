@@ -14,6 +14,7 @@ mod look;
 mod mcp;
 mod member;
 mod own_methods;
+mod permissions;
 mod plan;
 mod report;
 mod run;
@@ -50,6 +51,10 @@ pub struct Cli {
     /// Print more detail. -v adds each step of a run and informational logs, -vv debug logs, and -vvv trace logs.
     #[arg(short, long, global = true, action = clap::ArgAction::Count)]
     pub verbose: u8,
+
+    /// What may be done with this host's secrets.
+    #[command(flatten)]
+    pub permissions: permissions::PermissionArgs,
 }
 
 /// The commands. Only the flags of the one asked for are built: a short `lamma plan` is mostly its start.

@@ -62,6 +62,7 @@ pub fn main() -> ExitCode {
             return ExitCode::from(code);
         }
     };
+    cli.permissions.permissions().install();
     if cli.command.logs() {
         log_to_stderr(cli.verbose);
     }

@@ -76,6 +76,31 @@ class Temperature(WithService):
         for wrong in "-1", "2.5", "nan", "warm":
             self.assertIn("from 0 to 2", lamma("solve", SAID, *KITCHEN, f"--lm-temperature={wrong}").stderr)
 
+    def test_a_server_that_refuses_greedy_sampling_still_answers(self):
+        def error(message):
+            return 400, {"object": "error", "message": message, "type": "invalid_request_greedy_sampling"}
+
+        def wants_top_p(body, _):
+            return None if body.get("top_p") == 1 else error("top_p must be 1 when using greedy sampling.")
+
+        def never_greedy(body, _):
+            return error("This model must sample.") if body.get("temperature") == 0 else None
+
+        for respond, temperature in (wants_top_p, 0), (never_greedy, None):
+            service = self.service(respond)
+            for model in "record", "replay":
+                code, result = solve(*service.flags, f"--lm={model}:{respond.__name__}.jsonl")
+                self.assertEqual((code, codes(result)), (0, []), result)
+            self.assertEqual([body.get("temperature") for body in service.requests], [0, temperature, temperature])
+
+    def test_a_chosen_one_that_is_refused_is_a_deviation(self):
+        service = self.service(lambda body, _: (400, {"error": "Unsupported: temperature"}) if "temperature" in body else None)
+        self.assertEqual(codes(solve(*service.flags)[1]), [])
+        for options in [*service.flags, "--lm-temperature=0.2", "--lm=record:c.jsonl"], ["--lm=replay:c.jsonl"]:
+            code, result = solve(*options)
+            self.assertEqual((code, codes(result)), (0, ["parameter-refused"]))
+            self.assertIn("refused `temperature`", str(result["understood"]["assumptions"]))
+
     def test_a_standing_team_sends_it(self):
         service = self.service()
         self.succeed("new", "--world=site", "--robots=2", "--goals=2")
@@ -92,6 +117,44 @@ class Temperature(WithService):
         Path("study.toml").write_text("\n".join(["version = 1", "seeds = 1", "[task]", 'tasks = "tasks.jsonl"', "[methods]", *methods]))
         self.succeed("study", "study.toml", "--out=out")
         self.assertEqual({body["temperature"] for body in service.requests}, {0, 1.5})
+
+
+class ExtraFields(WithService):
+    EXTRA = '--lm-extra={"enable_thinking": false}'
+
+    def picky(self):
+        refusal = 400, {"error": {"message": "parameter.enable_thinking must be set to false for non-streaming calls"}}
+        return self.service(lambda body, _: None if body.get("enable_thinking") is False else refusal)
+
+    def test_they_are_sent_and_replayed(self):
+        service = self.picky()
+        self.assertEqual(codes(solve(*service.flags)[1]), ["model-replaced"])
+        replay = "--lm=replay:c.jsonl"
+        for options in [*service.flags, self.EXTRA, "--lm=record:c.jsonl"], [replay], [replay, self.EXTRA]:
+            code, result = solve(*options)
+            self.assertEqual((code, codes(result)), (0, []), options)
+        self.assertIn("record it again", str(solve(replay, '--lm-extra={"enable_thinking": true}')))
+
+    def test_a_standing_team_a_study_and_the_doctor_send_them(self):
+        service = self.service()
+        self.succeed("new", "--world=site", "--robots=2", "--goals=2")
+        team = self.up("site", *service.flags, self.EXTRA)
+        method = f"mine = {json.dumps([*service.flags, self.EXTRA])}"
+        task = 'task = { world = "site", instruction = "Bring tote1 to bay3" }'
+        Path("study.toml").write_text(f"version = 1\nseeds = 1\n{task}\n[methods]\n{method}")
+        for words in [
+            ["submit", "Bring tote1 to bay3", f"--run={team.run_dir}", "--wait"],
+            ["study", "study.toml", "--out=out"],
+            ["doctor", *service.flags, self.EXTRA],
+        ]:
+            service.requests.clear()
+            done = lamma(*words)
+            self.assertEqual({body.get("enable_thinking") for body in service.requests}, {False}, done.stderr)
+
+    def test_mistakes_are_refused(self):
+        for wrong, cure in ("[1]", "a JSON object"), ('{"temperature": 1}', "--lm-temperature"), ('{"stream": true}', "remove"):
+            done = lamma("solve", SAID, *KITCHEN, f"--lm-extra={wrong}")
+            self.assertEqual((done.returncode, cure in done.stderr), (20, True), done.stderr)
 
 
 class ChangedPrompts(WithService):

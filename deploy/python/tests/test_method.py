@@ -71,7 +71,7 @@ class Service(ThreadingHTTPServer):
 
     request_queue_size = 64
 
-    def __init__(self, respond=lambda body, number: None):
+    def __init__(self, respond=lambda body, number: None, host="127.0.0.1"):
         requests = self.requests = []
         keys = self.keys = []
 
@@ -96,8 +96,8 @@ class Service(ThreadingHTTPServer):
                     self.end_headers()
                     self.wfile.write(data)
 
-        super().__init__(("127.0.0.1", 0), Handler)
-        self.flags = ["--lm-url", f"http://127.0.0.1:{self.server_port}/v1", "--lm-model", "mock"]
+        super().__init__((host, 0), Handler)
+        self.flags = ["--lm-url", f"http://{host}:{self.server_port}/v1", "--lm-model", "mock"]
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
 

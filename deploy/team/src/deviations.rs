@@ -1,4 +1,4 @@
-//! Completes a run's deviations with what only the launcher knows: restarts, the disk, changed prompts and the injected faults.
+//! Completes a run's deviations with what only the launcher knows: restarts, the disk, the chat model's account and the injected faults.
 
 use std::path::Path;
 
@@ -38,7 +38,7 @@ pub fn complete(
         );
         Deviation::new(DeviationCode::WallClockFault, text)
     }));
-    noted.extend(account::deviation(folder));
+    noted.extend(account::deviations(folder));
     // A full disk is the likely cause of the others.
     storage::deviation(folder).into_iter().chain(noted).collect()
 }

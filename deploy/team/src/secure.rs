@@ -4,6 +4,8 @@
 //! lets it publish the node's own topics, subscribe to what the node reads, and nothing else.
 
 #[doc(hidden)]
+pub mod exposure;
+#[doc(hidden)]
 pub mod hosts;
 
 use std::fs::{DirBuilder, OpenOptions};

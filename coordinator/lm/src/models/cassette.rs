@@ -10,6 +10,7 @@ use std::time::Instant;
 
 pub use lamma_chat::cassette::Record;
 use lamma_chat::cassette::{Asked, Line, key, unpacked};
+use lamma_chat::extra::Extra;
 use lamma_chat::probability::Probabilities;
 use lamma_chat::question::{Question, Subject};
 use lamma_chat::transport::{Reply, Transport, TransportError};
@@ -36,6 +37,7 @@ struct Parts {
     schema: Option<(String, String)>,
     /// The model, the seed and the temperature, each unless the server refused it.
     sampling: [Value; 3],
+    extra: Extra,
     token_limit: Option<u64>,
     size: PromptSize,
 }
@@ -48,12 +50,14 @@ impl Parts {
             size: PromptSize::of(request["messages"].as_array().map_or(&[], Vec::as_slice)),
             schema: schema["name"].as_str().map(|name| (name.to_owned(), key(&schema["schema"]))),
             sampling: ["model", "seed", "temperature"].map(|name| request[name].clone()),
+            extra: Extra::of_request(request),
             token_limit: request["max_tokens"].as_u64().or(request["max_completion_tokens"].as_u64()),
         }
     }
 
     fn is_sampled_as(&self, other: &Parts) -> bool {
-        self.sampling.iter().zip(&other.sampling).all(|(a, b)| a == b || a.is_null() || b.is_null())
+        self.extra == other.extra
+            && self.sampling.iter().zip(&other.sampling).all(|(a, b)| a == b || a.is_null() || b.is_null())
     }
 
     fn has_prompt_of(&self, other: &Parts) -> bool {
@@ -155,6 +159,8 @@ pub struct Replay {
     pub(crate) reasoning_effort: Option<String>,
     /// The temperature of its last request.
     pub(crate) temperature: f64,
+    /// The user's own fields of its last request.
+    pub(crate) extra: Extra,
     prompts: Option<String>,
     /// What came of the last request.
     last: Option<Recorded>,
@@ -182,6 +188,7 @@ impl Replay {
             profile: None,
             reasoning_effort: None,
             temperature: 0.0,
+            extra: Extra::default(),
             prompts: None,
             last: None,
             other_prompt: None,
@@ -205,6 +212,7 @@ impl Replay {
         self.model = setting("model").or(self.model.take());
         self.reasoning_effort = setting("reasoning_effort").or(self.reasoning_effort.take());
         self.temperature = line.request["temperature"].as_f64().unwrap_or(self.temperature);
+        self.extra = Extra::of_request(&line.request);
         self.prompts = line.prompts.or(self.prompts.take());
         self.profile = line.profile;
 
@@ -262,7 +270,7 @@ impl Transport for Replay {
             Some(answer) => answer.result.clone(),
             None => Err(TransportError::Cassette(format!(
                 "{}: none of its {} answers matches this prompt ({key}): the instruction, the world, the team, the \
-                 model, the seed or the temperature has changed; record it again with --lm record:FILE",
+                 model, the seed, the temperature or --lm-extra has changed; record it again with --lm record:FILE",
                 self.path.display(),
                 self.entries.len(),
             ))),

@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use lamma_chat::exposure;
+use lamma_chat::extra::Extra;
 use lamma_chat::secret::without_secrets;
 use lamma_domains::records::decode;
 
@@ -41,6 +43,10 @@ pub struct Options {
     pub longest: u32,
     /// Tokens of all questions and answers together; no limit if nothing is said.
     pub budget: Option<u64>,
+    /// Fields that are added to each request. By default, a replay takes those of its cassette.
+    pub extra: Option<Extra>,
+    /// Whether a key or a password may be sent to another host unencrypted.
+    pub insecure: bool,
 }
 
 impl Default for Options {
@@ -58,6 +64,8 @@ impl Default for Options {
             fallback: true,
             longest: LONGEST,
             budget: None,
+            extra: None,
+            insecure: false,
         }
     }
 }
@@ -66,6 +74,14 @@ impl Options {
     /// The base URL that is asked.
     pub fn endpoint(&self) -> String {
         self.base_url.clone().or_else(|| variable("OPENAI_BASE_URL")).unwrap_or_else(|| OPENAI.to_owned())
+    }
+
+    /// Refuses to send a key or a password to another host unencrypted, unless that is allowed.
+    pub fn check_exposure(&self) -> Result<(), LmError> {
+        if self.insecure {
+            return Ok(());
+        }
+        exposure::check(&self.endpoint(), &self.key_variable).map_err(LmError::Configuration)
     }
 
     /// The model that is asked there.
@@ -96,7 +112,8 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
             let replay = Replay::read(Path::new(file))
                 .map_err(|error| LmError::Configuration(format!("--lm replay: {error}")))?;
             let recorded = replay.model().map(str::to_owned);
-            let options = Options { model: options.model.clone().or(recorded), ..options.clone() };
+            let extra = options.extra.clone().or_else(|| Some(replay.extra.clone()));
+            let options = Options { model: options.model.clone().or(recorded), extra, ..options.clone() };
             let profile = Profile::named(replay.profile.as_deref()).map_err(|_| {
                 LmError::Configuration(format!(
                     "--lm replay: {file} names an unknown profile; record it again with --lm record:FILE"
@@ -106,7 +123,7 @@ pub fn from_spec(spec: &str, options: &Options) -> Result<Box<dyn LanguageModel>
             let (reasoning_effort, temperature) = (replay.reasoning_effort.clone(), replay.temperature);
             let mut model = chat(replay, &options)?;
             model.client.reasoning_effort = reasoning_effort;
-            model.client.temperature = temperature;
+            model.client.temperature = (temperature != 0.0).then_some(temperature);
             if by_modules {
                 model = model.with_prompts(prompts_of_style(&options, style)?);
             }
@@ -195,6 +212,7 @@ pub(crate) fn http(options: &Options) -> Result<Http, LmError> {
             options.key_variable
         )));
     }
+    options.check_exposure()?;
     Ok(Http::new(&base, key, options.retries, options.seed))
 }
 
@@ -210,6 +228,7 @@ pub(crate) fn chat<T: crate::chat::Transport>(
         .with_longest(options.longest)
         .with_budget(options.budget);
     model.client.reasoning_effort = variable("LAMMA_LM_REASONING_EFFORT");
+    model.client.extra = options.extra.clone().unwrap_or_default();
     if options.fallback {
         model.built_in = Some(Arc::new(offline(options)?));
     } else {

@@ -24,6 +24,9 @@ pub struct DoctorArgs {
     /// Model that receives a short test prompt [default: LAMMA_LM_MODEL, or the server's only model].
     #[arg(long, requires = "lm")]
     pub lm_model: Option<String>,
+    /// JSON object whose fields are added to each chat request, such as '{"enable_thinking": false}'.
+    #[arg(long, value_name = "JSON", requires = "lm")]
+    pub lm_extra: Option<lamma_lm::Extra>,
     /// Timeout for the test prompt.
     #[arg(long, value_name = "SECONDS", default_value_t = 60.0, value_parser = seconds)]
     pub lm_timeout: f64,

@@ -58,7 +58,7 @@ impl ChildArgs {
 // Where to join a run over a network.
 #[derive(Clone, Debug, Args)]
 pub struct NetworkArgs {
-    /// Zenoh endpoint of the router: tcp/HOST:PORT, tls/HOST:PORT, unixsock-stream/PATH.
+    /// Zenoh endpoint of the router: tls/HOST:PORT, tcp/127.0.0.1:PORT, unixsock-stream/PATH.
     #[arg(long, value_name = "ENDPOINT", required_if_eq("bus", "zenoh"))]
     pub connect: Option<String>,
     /// The name of the run on the network [default: the id in the run's folder].
@@ -108,10 +108,10 @@ pub struct HostArgs {
     /// Run folder.
     #[arg(long)]
     pub run_dir: PathBuf,
-    /// On the hub: the endpoint to listen on, such as tcp/0.0.0.0:7447.
+    /// On the hub: the endpoint to listen on, such as tls/0.0.0.0:7447.
     #[arg(long, value_name = "ENDPOINT")]
     pub listen: Option<String>,
-    /// On other hosts: the hub's endpoint, such as tcp/HUB:7447.
+    /// On other hosts: the hub's endpoint, such as tls/HUB:7447.
     #[arg(long, value_name = "ENDPOINT", conflicts_with = "listen")]
     pub connect: Option<String>,
     /// Folder of TLS certificates and keys from `lamma new --secure`, for a tls/ endpoint.
@@ -198,6 +198,9 @@ pub struct NewArgs {
     /// With --phrases: name of the chat model [env: LAMMA_LM_MODEL].
     #[arg(long, requires = "phrases")]
     pub lm_model: Option<String>,
+    /// With --phrases: JSON object whose fields are added to each chat request, such as '{"enable_thinking": false}'.
+    #[arg(long, value_name = "JSON", requires = "phrases")]
+    pub lm_extra: Option<lamma_lm::Extra>,
     /// Number of robots in the world [default: 4; for a site layout, the number of its vehicles, or else up to 4].
     #[arg(long, value_name = "N", requires = "world")]
     pub robots: Option<usize>,
@@ -253,7 +256,7 @@ fn robot_size(text: &str) -> Result<f64, &'static str> {
 // The arguments of `lamma router`.
 #[derive(Debug, Args)]
 pub struct RouterArgs {
-    /// Endpoints to listen on, separated by commas: tcp/0.0.0.0:7447, tls/0.0.0.0:7447, unixsock-stream/PATH.
+    /// Endpoints to listen on, separated by commas: tls/0.0.0.0:7447, tcp/127.0.0.1:7447, unixsock-stream/PATH.
     #[arg(long, value_name = "ENDPOINT", value_delimiter = ',', required = true)]
     pub listen: Vec<String>,
     /// Endpoints of other routers to connect to.

@@ -16,7 +16,8 @@ use crate::out::say;
 pub fn doctor(args: &DoctorArgs) -> Result<u8, Failure> {
     let mut checks = host::examine();
     if let Some(url) = &args.lm {
-        checks.extend(model::examine(url, args.lm_model.clone(), Duration::from_secs_f64(args.lm_timeout)));
+        let patience = Duration::from_secs_f64(args.lm_timeout);
+        checks.extend(model::examine(url, args.lm_model.clone(), args.lm_extra.clone(), patience));
     }
     let well = checks.iter().all(|check| check.status != Status::Problem);
     match args.format {

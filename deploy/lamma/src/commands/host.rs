@@ -8,10 +8,11 @@ use std::sync::Arc;
 use lamma_protocol::internal::shell_word;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
+use lamma_team::permissions::Permissions;
 use lamma_team::run::spec::{HUB, RunSpec};
 use lamma_team::secure::hosts;
 use lamma_team::standing::TeamDir;
-use lamma_team::standing::internal::{Hub, hub, keep_hosts, transport};
+use lamma_team::standing::internal::{Hub, hub, keep_hosts, recall_permissions, transport};
 use lamma_team::team::host::Host;
 use lamma_team::team::processes::ProcessHost;
 
@@ -62,6 +63,7 @@ pub fn open_hub(team: &TeamDir, args: &UpArgs) -> Result<(), Failure> {
             return Err(Failure::bad_input("this team has robots on other hosts: pass --listen ENDPOINT"));
         }
     };
+    recall_permissions(team)?;
     // The bridge could say this only in its log.
     drop(hosts::router(&spec, team.path(), &hub.listen, hub.identity.as_deref())?);
     keep_hosts(team, hub.clone(), spec.away.clone())?;
@@ -71,12 +73,17 @@ pub fn open_hub(team: &TeamDir, args: &UpArgs) -> Result<(), Failure> {
         on each host:",
         team.path().display()
     );
+    let permitted =
+        String::from_iter(Permissions::current().arguments().iter().map(|word| format!(" {word}")));
     for host in spec.away.keys() {
         let name = hosts::names(&spec, host).into_iter().next().filter(|_| hub.identity.is_some());
         let identity =
             name.map(|name| format!(" --identity DIR    # with ca.pem, {name}.pem and {name}-key.pem"));
         let host = shell_word(host);
-        eprintln!("  lamma host {host} --connect {connect} --run-dir COPY{}", identity.unwrap_or_default());
+        eprintln!(
+            "  lamma host {host} --connect {connect} --run-dir COPY{permitted}{}",
+            identity.unwrap_or_default()
+        );
     }
     Ok(())
 }

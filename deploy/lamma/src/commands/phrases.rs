@@ -23,6 +23,7 @@ pub fn draft(args: &NewArgs, folder: &Path) -> Result<u8, Failure> {
         spec: args.lm.clone(),
         url: args.lm_url.clone(),
         model: args.lm_model.clone(),
+        extra: args.lm_extra.clone(),
         ..LmSpec::default()
     };
     match language_model(&lm, args.seed)?.glossary(&vocabulary, TIME, &AtomicBool::new(false)) {

@@ -1,10 +1,12 @@
 //! `lamma prepare`: the folder of a run that is started by hand, on several hosts.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use lamma_protocol::internal::{is_channel, shell_word};
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::permissions::Permissions;
 use lamma_team::run::spec::{HUB, RunSpec};
 use lamma_team::run::world::World;
 
@@ -33,27 +35,38 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
     let folder = new_folder(&args.run.common)?;
     spec.id = folder.id().to_string();
     spec.write(folder.path(), &world)?;
-    if !spec.away.is_empty() {
-        let at = shell_word(folder.path().display());
-        say(format_args!(
-            "run {} is in {at}: copy that folder to every host, then run these commands:",
-            spec.id
-        ));
-        say(format_args!(
-            "  lamma host {HUB} --listen tcp/0.0.0.0:7447 --run-dir {at}    # prints the outcome"
-        ));
-        for name in spec.away.keys().map(shell_word) {
-            say(format_args!("  lamma host {name} --connect tcp/HUB:7447 --run-dir {at}"));
-        }
-        return Ok(exit::SUCCESS);
+    advise(&spec, folder.path());
+    Ok(exit::SUCCESS)
+}
+
+/// Prints the commands that start the run. They use TLS unless the user has waived it.
+fn advise(spec: &RunSpec, folder: &Path) {
+    let (at, permissions) = (shell_word(folder.display()), Permissions::current());
+    say(format_args!("run {} is in {at}: copy that folder to every host", spec.id));
+    let (protocol, protection) =
+        if permissions.insecure { ("tcp", "--insecure") } else { ("tls", "--identity identity") };
+    if !permissions.insecure {
+        say("create the certificates once, where HUB is the hub's name or address:");
+        say(format_args!("  lamma new --secure identity --agents {} --host HUB", spec.team_size()));
+        say("give each host ca.pem and the files of its own processes, and keep ca-key.pem offline");
     }
-    let run = format!("--bus zenoh --connect tcp/HUB:7447 --run-dir {}", shell_word(folder.path().display()));
-    say(format_args!(
-        "run {} is in {}: copy that folder to every host, then run these commands:",
-        spec.id,
-        folder.path().display()
-    ));
-    say("  lamma router --listen tcp/0.0.0.0:7447          on the host HUB");
+    say("then run these commands:");
+    let listen = format!("--listen {protocol}/0.0.0.0:7447 {protection}");
+    let connect = format!("--connect {protocol}/HUB:7447 {protection}");
+    let mut run = format!("--run-dir {at}");
+    for name in &permissions.pass_env {
+        run += " --pass-env ";
+        run += name;
+    }
+    if !spec.away.is_empty() {
+        say(format_args!("  lamma host {HUB} {listen} {run}    # prints the outcome"));
+        for name in spec.away.keys().map(shell_word) {
+            say(format_args!("  lamma host {name} {connect} {run}"));
+        }
+        return;
+    }
+    let run = format!("--bus zenoh {connect} {run}");
+    say(format_args!("  lamma router {listen}    # on the host HUB"));
     say(format_args!("  lamma simulator {run}"));
     for (agent, name) in spec.source.robot_names().into_iter().enumerate() {
         say(format_args!("  lamma robot {run} --agent {agent}    # {name}"));
@@ -62,7 +75,6 @@ pub fn prepare(args: &PrepareArgs) -> Result<u8, Failure> {
         say(format_args!("  lamma robot {run} --name {first}    # the equipment"));
     }
     say(format_args!("  lamma coordinator {run}    # prints the outcome and stops the other processes"));
-    Ok(exit::SUCCESS)
 }
 
 /// Who lives where: `west=robot17+robot24`.

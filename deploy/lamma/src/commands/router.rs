@@ -8,8 +8,12 @@ use crate::cli::RouterArgs;
 pub fn router(args: &RouterArgs) -> Result<u8, Failure> {
     use crate::out::say;
     use lamma_bus::zenoh::{Identity, Router};
+    use lamma_team::secure::exposure;
     use lamma_team::team::supervise::{Grace, Supervisor};
 
+    for endpoint in args.listen.iter().chain(&args.connect) {
+        exposure::check(endpoint, args.identity.is_some())?;
+    }
     lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;
     let identity = args.identity.clone().map(|folder| Identity { folder, name: "router".into() });
     let rules = match (&args.rules, &args.identity) {

@@ -2,14 +2,15 @@
 
 use std::time::Duration;
 
-use lamma_lm::{Abilities, Options, Schemas};
+use lamma_lm::{Abilities, Extra, Options, Schemas};
+use lamma_team::permissions::Permissions;
 use lamma_team::text::plain;
 
 use super::check::{Check, Status};
 
 /// Looks at the endpoint, and asks a question of the model that is named, or of its only one.
-pub fn examine(url: &str, model: Option<String>, patience: Duration) -> Vec<Check> {
-    let mut options = Options { base_url: Some(url.to_owned()), model, ..Options::default() };
+pub fn examine(url: &str, model: Option<String>, extra: Option<Extra>, patience: Duration) -> Vec<Check> {
+    let mut options = Options { extra, ..options_for(Some(url.to_owned()), model) };
     let (mut listed, mut models) = listed(&options);
     options.model = options.model_name().or_else(|| models.pop().filter(|_| models.is_empty()));
     let Some(name) = &options.model else {
@@ -33,11 +34,13 @@ pub fn examine(url: &str, model: Option<String>, patience: Duration) -> Vec<Chec
 /// Before a suite: says what is wrong with the endpoint, at no cost of tokens. The suite goes on, since a server may still be
 /// loading, or answer without having a list.
 pub fn warn(base_url: Option<String>, model: Option<String>) {
-    if let (Check { found, cure: Some(cure), .. }, _) =
-        listed(&Options { base_url, model, ..Options::default() })
-    {
+    if let (Check { found, cure: Some(cure), .. }, _) = listed(&options_for(base_url, model)) {
         eprintln!("warning: {found}; {cure} (run `lamma doctor --lm URL` for details)");
     }
+}
+
+fn options_for(base_url: Option<String>, model: Option<String>) -> Options {
+    Options { base_url, model, insecure: Permissions::current().insecure, ..Options::default() }
 }
 
 fn described(name: &str, can: &Abilities) -> String {
@@ -65,7 +68,7 @@ fn listed(options: &Options) -> (Check, Vec<String>) {
     const NAME: &str = "language model";
     let url = options.endpoint();
     let shown = lamma_lm::internal::without_secrets(&url);
-    let models = match lamma_lm::models(&url, &options.key_variable) {
+    let models = match lamma_lm::models(&url, &options.key_variable, options.insecure) {
         Ok(models) => models,
         Err(why) => {
             return (

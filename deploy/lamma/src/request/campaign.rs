@@ -247,18 +247,25 @@ pub fn run_of(line: &[String]) -> Result<(RunSpec, Transport), Failure> {
 /// Parses the words as the arguments of `lamma`.
 fn parse(line: &[String]) -> Result<Command, Failure> {
     let words = std::iter::once("lamma").chain(line.iter().map(String::as_str));
-    Cli::try_parse_from(words).map(|cli| cli.command).map_err(|error| {
+    let cli = Cli::try_parse_from(words).map_err(|error| {
         let text = error.to_string();
         Failure::bad_input(text.trim_start_matches("error: ").trim_end())
-    })
+    })?;
+    if !cli.permissions.permissions().is_empty() {
+        return Err(Failure::bad_input(
+            "--insecure and --pass-env cannot be set in a file: pass them to the command that runs it",
+        ));
+    }
+    Ok(cli.command)
 }
 
-/// The options of `lamma run` that this process's `lamma fault` was given, except those that a campaign has keys for.
+/// The options of `lamma run` that this process's `lamma fault` was given, except those that a campaign has keys for,
+/// and those that belong to the process.
 /// They are taken from the parser, so that no option of a run can be accepted here and then ignored.
 fn options() -> Vec<String> {
-    const OWN: [&str; 12] = [
+    const OWN: [&str; 14] = [
         "scene", "team", "robot", "pddl", "codmap", "world", "goal", "fault", "seed", "format", "run-dir",
-        "verbose",
+        "verbose", "insecure", "pass-env",
     ];
     let mut command = Cli::command();
     let matches = command.clone().get_matches();

@@ -11,6 +11,8 @@ use std::process::{Child, Command, Stdio};
 use lamma_bus::process::{tie_own_program, tie_to_parent};
 use rustix::process::{Pid, Signal, kill_process_group};
 
+use crate::permissions::Permissions;
+
 const WATCHDOG: &str = "trap '' HUP INT TERM; read -r line; kill -s KILL 0";
 
 /// A process group. Dropping it kills all its processes.
@@ -26,8 +28,9 @@ impl Group {
         Ok(Group { watchdog: tie_own_program(&mut command).spawn()? })
     }
 
-    /// Starts a command in the group.
+    /// Starts a command in the group, without lamma's secrets unless the user has passed them on.
     pub fn spawn(&self, command: &mut Command) -> io::Result<Child> {
+        Permissions::current().withhold_secrets(command);
         tie_to_parent(command).process_group(self.watchdog.id().cast_signed()).spawn()
     }
 }

@@ -40,20 +40,37 @@ pub struct Account {
 struct Stored {
     #[serde(flatten)]
     account: Account,
+    #[serde(flatten)]
+    departures: Departures,
+}
+
+/// How the model was not asked as the user meant.
+#[derive(Clone, Default, Serialize, Deserialize)]
+struct Departures {
     /// The kinds of prompt that differ from those of the cassette that is replayed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     changed_prompts: BTreeSet<String>,
+    /// The user's parameters that the server has refused.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    refused_parameters: BTreeSet<String>,
 }
 
-/// The deviation of a run whose cassette was recorded with other prompts.
-pub(crate) fn deviation(folder: &Path) -> Option<Deviation> {
-    let stored: Stored = serde_json::from_slice(&std::fs::read(folder.join(FILE)).ok()?).ok()?;
-    if stored.changed_prompts.is_empty() {
-        return None;
+/// The deviations that a run's account shows.
+pub(crate) fn deviations(folder: &Path) -> Vec<Deviation> {
+    let bytes = std::fs::read(folder.join(FILE)).unwrap_or_default();
+    let Departures { changed_prompts, refused_parameters } =
+        serde_json::from_slice(&bytes).unwrap_or_default();
+    let mut deviations = Vec::new();
+    if !changed_prompts.is_empty() {
+        let prompts = Vec::from_iter(changed_prompts).join(", ");
+        let text = format!("these prompts differ from those that the cassette was recorded with: {prompts}");
+        deviations.push(Deviation::new(DeviationCode::PromptChanged, text));
     }
-    let prompts = Vec::from_iter(stored.changed_prompts).join(", ");
-    let text = format!("these prompts differ from those that the cassette was recorded with: {prompts}");
-    Some(Deviation::new(DeviationCode::PromptChanged, text))
+    for name in refused_parameters {
+        let text = format!("the server refused `{name}`, so the model answered with its default");
+        deviations.push(Deviation::new(DeviationCode::ParameterRefused, text));
+    }
+    deviations
 }
 
 /// The price of a million input tokens, and of a million output tokens.
@@ -162,28 +179,24 @@ pub(crate) struct JointAccount {
     price: Option<Price>,
     /// One for each model.
     parts: Arc<Mutex<Vec<Account>>>,
-    changed_prompts: Arc<Mutex<BTreeSet<String>>>,
+    departures: Arc<Mutex<Departures>>,
 }
 
 impl JointAccount {
     pub fn new(file: &Path, price: Option<Price>) -> JointAccount {
-        JointAccount {
-            file: file.to_path_buf(),
-            price,
-            parts: Arc::default(),
-            changed_prompts: Arc::default(),
-        }
+        JointAccount { file: file.to_path_buf(), price, parts: Arc::default(), departures: Arc::default() }
     }
 
     /// Wraps a model. After each of its calls, the sum over all wrapped models is written to the file.
     pub fn of(&self, mut model: Box<dyn LanguageModel>) -> Box<dyn LanguageModel> {
-        let (noted, changed_prompts) = (self.changed_prompts.clone(), self.changed_prompts.clone());
+        let (noted, departures) = (self.departures.clone(), self.departures.clone());
         model.adjust(Setting::Observer(Arc::new(move |event: &Event<'_>| {
-            if let Event::Exchange(exchange) = event
-                && exchange.is_prompt_changed
-            {
-                noted.lock().unwrap_or_else(PoisonError::into_inner).insert(exchange.prompt.to_owned());
+            let Event::Exchange(exchange) = event else { return };
+            let mut noted = noted.lock().unwrap_or_else(PoisonError::into_inner);
+            if exchange.is_prompt_changed {
+                noted.changed_prompts.insert(exchange.prompt.to_owned());
             }
+            noted.refused_parameters.extend(exchange.omitted.iter().map(|name| (*name).to_owned()));
         })));
         let (file, price, parts) = (self.file.clone(), self.price, self.parts.clone());
         let mut own = None;
@@ -200,8 +213,8 @@ impl JointAccount {
             let name = model.name().trim_start_matches("openai ").to_string();
             let mut sum = Account { name, price, ..Account::default() };
             parts.iter().for_each(|part| sum.add(part));
-            let changed_prompts = changed_prompts.lock().unwrap_or_else(PoisonError::into_inner).clone();
-            let stored = Stored { account: sum, changed_prompts };
+            let departures = departures.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            let stored = Stored { account: sum, departures };
             if let Err(error) = std::fs::write(&file, serde_json::to_string(&stored).unwrap_or_default()) {
                 file.parent().into_iter().for_each(note_failed_write);
                 tracing::warn!("cannot write {}: {error}", file.display());

@@ -12,7 +12,7 @@ use lamma_bus::faulty::Plan;
 use lamma_coordinator::decompose::Instruction;
 use lamma_coordinator::internal::Tidy;
 use lamma_coordinator::{Method, Options, Patience};
-use lamma_lm::Wording;
+use lamma_lm::{Extra, Wording};
 use lamma_pddl::internal::Hidden;
 use lamma_protocol::AgentId;
 use lamma_protocol::internal::is_channel;
@@ -135,6 +135,9 @@ pub struct LmSpec {
     /// Tokens of all questions and answers together.
     #[serde(default)]
     pub budget: Option<u64>,
+    /// Fields that are added to each request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub extra: Option<Extra>,
     /// What its tokens cost.
     #[serde(default)]
     pub price: Option<Price>,

@@ -8,6 +8,7 @@ use lamma_vda5050::{Broker, Login, Trouble, survey};
 use super::spec::RunSpec;
 use crate::error::Failure;
 use crate::executor::Endpoint;
+use crate::permissions::Permissions;
 
 /// So many vehicles with a mistake are named.
 const NAMED: usize = 5;
@@ -35,7 +36,8 @@ pub fn check_vehicles(spec: &RunSpec) -> Result<Vec<String>, Failure> {
     let mut mistakes = Vec::new();
     for ((url, directory), robots) in fleets {
         let broker: Broker = url.parse().map_err(Failure::bad_input)?;
-        let login = Login::from_environment(&broker, directory).map_err(Failure::bad_input)?;
+        let login = Login::from_environment(&broker, directory, Permissions::current().insecure)
+            .map_err(Failure::bad_input)?;
         let vehicles = Vec::from_iter(robots.iter().map(|robot| site.vehicle(robot)));
         for (robot, place) in robots.into_iter().zip(runtime.block_on(survey(login, &vehicles))) {
             match place {

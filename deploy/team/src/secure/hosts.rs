@@ -9,7 +9,7 @@ use lamma_bus::zenoh::{Identity, Router, RunId};
 use lamma_protocol::{AgentId, Node};
 use serde_json::{Value, json};
 
-use super::ROUTER;
+use super::{ROUTER, exposure};
 use crate::error::Failure;
 use crate::run::spec::{HUB, RunSpec};
 
@@ -27,7 +27,8 @@ pub fn names(spec: &RunSpec, host: &str) -> Vec<String> {
     }
 }
 
-/// The identity of a host in the folder of `--identity`, which goes with a TLS endpoint and no other.
+/// The identity of a host in the folder of `--identity`, which goes with a TLS endpoint and no other. An endpoint
+/// that is open to the network is refused.
 pub fn identity(
     spec: &RunSpec,
     host: &str,
@@ -36,7 +37,7 @@ pub fn identity(
 ) -> Result<Option<Identity>, Failure> {
     let folder = match (endpoint.starts_with("tls/"), folder) {
         (true, Some(folder)) => folder,
-        (false, None) => return Ok(None),
+        (false, None) => return exposure::check(endpoint, false).map(|()| None),
         (true, None) => {
             return Err(Failure::bad_input(format!(
                 "{endpoint} needs --identity DIR: create one with `lamma new --secure DIR`"
@@ -48,6 +49,7 @@ pub fn identity(
             )));
         }
     };
+    exposure::check(endpoint, true)?;
     let names = names(spec, host);
     let is_there = |name: &&String| {
         ["ca.pem".into(), format!("{name}.pem"), format!("{name}-key.pem")]

@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Transport;
 use crate::error::Failure;
+use crate::permissions::Permissions;
 use crate::run::account::Account;
 use crate::run::folder::{RUNS, RunDir};
 use crate::run::spec::RunSpec;
@@ -41,6 +42,8 @@ pub(super) struct Manifest {
     pub hub: Option<Hub>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub http: Option<HttpSettings>,
+    #[serde(default, skip_serializing_if = "Permissions::is_empty")]
+    pub permissions: Permissions,
 }
 
 /// Where a team serves HTTP.
@@ -74,7 +77,14 @@ impl Manifest {
     /// Of a team that is started from the current folder.
     pub fn new(bus: Transport) -> Result<Manifest, Failure> {
         let directory = std::env::current_dir().map_err(|e| Failure::io("find", Path::new("."), &e))?;
-        Ok(Manifest { version: 1, bus: bus.name().into(), directory, hub: None, http: None })
+        Ok(Manifest {
+            version: 1,
+            bus: bus.name().into(),
+            directory,
+            hub: None,
+            http: None,
+            permissions: Permissions::current(),
+        })
     }
 
     pub fn transport(&self) -> Transport {
@@ -91,6 +101,7 @@ impl TeamDir {
             ));
         }
         let folder = run.path();
+        close_to_others(folder)?;
         spec.id = run.id().into();
         spec.lm.account = Some(Account::begin(folder));
         spec.back_ms.get_or_insert(RESTART_MS);
@@ -172,6 +183,14 @@ impl TeamDir {
     /// The folder.
     pub fn path(&self) -> &Path {
         &self.0
+    }
+
+    /// Closes the folder to other users, which a copy or a team of an earlier release may not be. A team that has work
+    /// to do starts even if this fails.
+    pub fn make_private(&self) {
+        if let Err(failure) = close_to_others(&self.0) {
+            tracing::warn!("{failure}");
+        }
     }
 
     /// The control socket.
@@ -269,6 +288,20 @@ impl TeamDir {
     pub(super) fn connect(&self) -> io::Result<UnixStream> {
         by_short_path(&self.0, UnixStream::connect)
     }
+}
+
+/// The folder shows the missions and the state of the site, for which the control socket and HTTP demand more.
+fn close_to_others(folder: &Path) -> Result<(), Failure> {
+    let close = || match fs::metadata(folder)?.permissions().mode() {
+        mode if mode & 0o077 == 0 => Ok(()),
+        mode => fs::set_permissions(folder, fs::Permissions::from_mode(mode & !0o077)),
+    };
+    close().map_err(|error| {
+        Failure::bad_input(format!(
+            "cannot close {} to other users ({error}): pass a --run-dir that you own, such as a new folder inside it",
+            folder.display()
+        ))
+    })
 }
 
 /// Whether an absolute link has come here with a copy of the folder from which its team was started.

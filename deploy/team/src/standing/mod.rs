@@ -20,6 +20,7 @@ mod http;
 mod hub;
 mod models;
 mod moved;
+mod permissions;
 mod port;
 mod present;
 mod resume;
@@ -50,6 +51,7 @@ pub mod internal {
     pub use super::folder::{HttpSettings, Hub, TlsFiles, replace_file_with_mode};
     pub use super::http::{http_settings, keep_http_settings};
     pub use super::hub::{hub, keep_hosts, transport};
+    pub use super::permissions::recall_permissions;
     pub use super::present::{PresentWorld, write_present_world};
     pub use super::resume::{Likeness, Resumption, likeness, missions_left, prepare};
     #[cfg(feature = "zenoh")]

@@ -12,10 +12,12 @@ use lamma_coordinator::standing::{Answer, Request, RobotState};
 
 use super::client::{Client, ClientError, RETRY};
 use super::folder::TeamDir;
+use super::permissions;
 use super::resume::{Resumption, prepare_locked};
 use super::rotation::rotate;
 use crate::error::Failure;
 use crate::launch;
+use crate::permissions::Permissions;
 use crate::record::Chronicle;
 use crate::run::folder::log_file;
 use crate::run::spec::RunSpec;
@@ -47,6 +49,8 @@ pub fn supervise_beside<S>(
     for note in prepare_locked(team, Resumption::default())? {
         tracing::info!("{note}");
     }
+    team.make_private();
+    permissions::settle(team)?;
     let _service = service()?;
     start_and_watch(team)
 }
@@ -75,6 +79,8 @@ fn start_and_watch(team: &TeamDir) -> Result<(), Failure> {
 #[cfg(feature = "zenoh")]
 pub fn coordinate_by_hand(team: &TeamDir, member: &Member, lost_after: Duration) -> Result<(), Failure> {
     let _lock = team.lock()?;
+    team.make_private();
+    permissions::recall_permissions(team)?;
     let spec = RunSpec::read(team.path())?;
     let kept = Kept::open(&spec, team.path(), "coordinator")?;
     let chronicle = Chronicle::begin(&spec, &spec.world()?, member.bus.name(), team.path());
@@ -128,6 +134,11 @@ fn watch(team: &TeamDir, host: Box<dyn Host>, chronicle: &Chronicle) -> Result<(
 /// Starts the team's supervisor in the background unless it is up, and returns its status once the robots have joined or
 /// their time to join has passed. `lamma` is the executable.
 pub fn start(team: &TeamDir, lamma: &Path) -> Result<Answer, Failure> {
+    if team.is_up() {
+        permissions::check_unchanged(team)?;
+    } else {
+        permissions::check_secrets(team)?;
+    }
     let join = Duration::from_millis(RunSpec::read(team.path())?.patience.join_ms);
     let (mut client, began) = (Client::new(team.clone()), Instant::now());
     let mut supervisor = None;
@@ -145,6 +156,7 @@ pub fn start(team: &TeamDir, lamma: &Path) -> Result<Answer, Failure> {
                 let file = OpenOptions::new().create(true).append(true).open(&log);
                 let mut command = Command::new(lamma);
                 command.args(["up", "--foreground", "--run-dir"]).arg(team.path()).args(verbosity());
+                command.args(Permissions::current().arguments());
                 command.stdin(Stdio::null()).stdout(Stdio::null()).process_group(0);
                 command.stderr(file.map_err(|e| Failure::io("write", &log, &e))?);
                 supervisor = Some(command.spawn().map_err(|e| Failure::io("start", lamma, &e))?);

@@ -114,10 +114,12 @@ pub mod network {
 
     use super::{Network, Place};
     use crate::error::Failure;
+    use crate::secure::exposure;
 
     /// The endpoint of `node`.
     pub fn open(args: &Network, place: Place<'_>, node: Node) -> Result<Endpoint, Failure> {
         let connect = args.connect.clone().ok_or_else(|| Failure::bad_input("--connect is missing"))?;
+        exposure::check(&connect, args.identity.is_some())?;
         let run = match &args.run_id {
             Some(id) => id.parse().map_err(Failure::bad_input)?,
             None => RunId::lossy(place.run),

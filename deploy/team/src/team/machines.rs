@@ -42,6 +42,7 @@ use crate::inject::clock::has_timed_events;
 use crate::inject::model::broken_model;
 use crate::inject::sequencer::{self, Sequencer};
 use crate::own_methods::{allocator, with_own_planners};
+use crate::permissions::Permissions;
 use crate::record::completion::LoggedTail;
 use crate::record::{PlanningLog, recorded};
 use crate::run::account::accounted;
@@ -571,6 +572,8 @@ pub fn language_model(lm: &LmSpec, seed: u64) -> Result<Box<dyn LanguageModel>, 
         repairs: if lm.unchecked { 0 } else { defaults.repairs },
         longest: lm.longest.unwrap_or(defaults.longest),
         budget: lm.budget,
+        extra: lm.extra.clone(),
+        insecure: Permissions::current().insecure,
         ..defaults
     };
     let mut model = lamma_lm::from_spec(&lm.spec, &options).map_err(Failure::bad_input)?;

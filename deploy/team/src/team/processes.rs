@@ -19,6 +19,7 @@ use tracing::level_filters::LevelFilter;
 
 use crate::Transport;
 use crate::error::Failure;
+use crate::permissions::Permissions;
 use crate::record::{Chronicle, ProcessRecord};
 use crate::run::folder::log_file;
 use crate::run::spec::RunSpec;
@@ -302,6 +303,7 @@ pub fn member(role: &str, name: &str, folder: &Path, join: Vec<OsString>, agent:
     args.extend(join);
     args.push("--launched".into());
     args.extend(verbosity());
+    args.extend(Permissions::current().arguments().into_iter().map(OsString::from));
     if let Some(agent) = agent {
         args.extend(["--agent".into(), agent.0.to_string().into()]);
     }

@@ -47,6 +47,15 @@ impl Broker {
     pub fn ahead(&self) -> u8 {
         self.ahead
     }
+
+    /// Whether the network can read what is sent to it.
+    pub(super) fn is_exposed(&self) -> bool {
+        let is_this_host = match self.host.trim_matches(['[', ']']).parse::<std::net::IpAddr>() {
+            Ok(address) => address.is_loopback(),
+            Err(_) => self.host.eq_ignore_ascii_case("localhost"),
+        };
+        !self.is_tls && !is_this_host
+    }
 }
 
 impl FromStr for Broker {
@@ -109,6 +118,13 @@ mod tests {
         assert_eq!(read("mqtt://localhost"), ("mqtt://localhost:1883".into(), None, 2));
         assert_eq!(read("MQTTS://[::1]/"), ("mqtts://[::1]:8883".into(), None, 2));
         assert_eq!(read("mqtt://[::1]:7/a/b?ahead=4"), ("mqtt://[::1]:7".into(), Some("a/b".into()), 4));
+    }
+
+    #[test]
+    fn only_tls_and_this_host_hide_a_password() {
+        let is_exposed = |url: &str| url.parse::<Broker>().unwrap().is_exposed();
+        assert!(["mqtt://192.0.2.7", "mqtt://localhost.invalid"].into_iter().all(is_exposed));
+        assert!(!["mqtts://192.0.2.7", "mqtt://LocalHost", "mqtt://[::1]:7"].into_iter().any(is_exposed));
     }
 
     #[test]

@@ -25,6 +25,10 @@ pub enum EnvironmentError {
     Incomplete(&'static str, &'static str),
     #[error("{0} is set, but the broker's URL does not use TLS: write mqtts://")]
     WithoutTls(&'static str),
+    #[error(
+        "{PASSWORD} would be sent to {0} unencrypted: write mqtts://, or pass --insecure if you trust the network"
+    )]
+    Exposed(Broker),
     #[error("{}: cannot read {}: {}", .0, .1.display(), .2)]
     Unreadable(&'static str, PathBuf, std::io::Error),
     #[error(
@@ -43,14 +47,21 @@ pub struct Login {
 }
 
 impl Login {
-    /// Files are relative to `directory`.
-    pub fn from_environment(broker: &Broker, directory: &Path) -> Result<Login, EnvironmentError> {
+    /// Files are relative to `directory`. With `insecure`, the password may travel to another host unencrypted.
+    pub fn from_environment(
+        broker: &Broker,
+        directory: &Path,
+        insecure: bool,
+    ) -> Result<Login, EnvironmentError> {
         let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
         for (name, needed) in [(PASSWORD, USERNAME), (CERTIFICATE, KEY), (KEY, CERTIFICATE), (KEY, AUTHORITY)]
         {
             if variable(name).is_some() && variable(needed).is_none() {
                 return Err(EnvironmentError::Incomplete(name, needed));
             }
+        }
+        if variable(PASSWORD).is_some() && broker.is_exposed() && !insecure {
+            return Err(EnvironmentError::Exposed(broker.clone()));
         }
         let file = |name| {
             let Some(path) = variable(name).map(|path| directory.join(path)) else { return Ok(None) };

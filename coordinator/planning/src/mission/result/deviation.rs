@@ -25,6 +25,8 @@ pub enum DeviationCode {
     PromptChanged,
     /// A fault followed the wall clock, so the run's logical times do not show its cost.
     WallClockFault,
+    /// A chat model's server refused a parameter that the user had set, so it was omitted.
+    ParameterRefused,
 }
 
 impl DeviationCode {
@@ -40,6 +42,7 @@ impl DeviationCode {
             }
             Self::PromptChanged => "an answer from a cassette was recorded for a different prompt",
             Self::WallClockFault => "a fault followed the wall clock, and has no cost in logical time",
+            Self::ParameterRefused => "a chat model's server refused a parameter, which was omitted",
             Self::Host => "the host ran out of disk space, memory or another resource",
             Self::TeamWaited => {
                 "the whole team waited after an arrival or a fault, or a step failed instantly"

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use lamma_coordinator::result::{Deviation, DeviationCode};
 use lamma_team::error::Failure;
+use lamma_team::permissions::Permissions;
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
@@ -48,6 +49,7 @@ fn run(order: &Order, folder: &Path, interrupted: &AtomicBool) -> io::Result<(Ex
     let (mut answer, messages) = (tempfile::tempfile()?, tempfile::tempfile()?);
     let mut child = lamma_bus::process::own_program()
         .arg(COMMAND)
+        .args(Permissions::current().arguments())
         .current_dir(folder)
         // Python's caches would put this host's paths into the folder.
         .env("PYTHONDONTWRITEBYTECODE", "1")

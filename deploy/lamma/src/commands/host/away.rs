@@ -34,6 +34,9 @@ enum End {
 pub fn serve(args: &HostArgs, spec: &RunSpec) -> Result<u8, Failure> {
     let connect = args.connect.as_ref().ok_or_else(|| Failure::bad_input("--connect ENDPOINT is missing"))?;
     hosts::identity(spec, &args.name, connect, args.identity.as_deref())?;
+    if let Some(team) = TeamDir::at(&args.run_dir) {
+        team.make_private();
+    }
     let logs = args.run_dir.join("logs");
     std::fs::create_dir_all(&logs).map_err(|e| Failure::io("create", &logs, &e))?;
     lamma_bus::process::raise_open_files_limit().map_err(Failure::fault)?;

@@ -12,6 +12,7 @@ use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, LinkEvent, To
 use lamma_vda5050::{Broker, Command, Driver, Failure, Login, Report, Step};
 
 use super::site::Site;
+use crate::permissions::Permissions;
 
 const UNKNOWN_ACTION: &str = "this action means different things for different declared robots, so this robot \
     must be declared as well";
@@ -35,7 +36,8 @@ impl VehicleLink {
         pause_marker: PathBuf,
     ) -> Result<VehicleLink, String> {
         let broker = url.parse::<Broker>().map_err(|error| error.to_string())?;
-        let login = Login::from_environment(&broker, directory).map_err(|error| error.to_string())?;
+        let login = Login::from_environment(&broker, directory, Permissions::current().insecure)
+            .map_err(|error| error.to_string())?;
         let driver = Driver::new(login, &site.vehicle(robot)).with_pause_marker(pause_marker);
         Ok(VehicleLink {
             robot: robot.into(),
