@@ -80,13 +80,12 @@ impl AccessFile {
     /// What the bearer token of a request allows, if anything.
     pub(crate) fn access(&self, headers: &HeaderMap) -> Option<Access> {
         let (scheme, given) = headers.get(header::AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
-        let given = given.trim().as_bytes();
+        let given = given.trim();
         if !scheme.eq_ignore_ascii_case("bearer") || given.len() < MIN_TOKEN_BYTES {
             return None;
         }
         let contents = self.read()?;
-        let [reads, writes] =
-            [contents.read_token, contents.token].map(|own| own.as_bytes().ct_eq(given).into());
+        let [reads, writes] = [contents.read_token, contents.token].map(|own| is_token(&own, given));
         match (reads, writes) {
             (true, _) => Some(Access::Read),
             (false, true) => Some(Access::Full),
@@ -96,9 +95,16 @@ impl AccessFile {
 }
 
 fn kept_or_new(token: String) -> Result<String, Failure> {
-    if token.len() >= MIN_TOKEN_BYTES {
-        return Ok(token);
-    }
+    if token.len() >= MIN_TOKEN_BYTES { Ok(token) } else { new_token() }
+}
+
+/// Compares in a time that does not show how much of a guess is right.
+pub fn is_token(own: &str, given: &str) -> bool {
+    own.as_bytes().ct_eq(given.as_bytes()).into()
+}
+
+/// A random token, which may be part of a URL.
+pub fn new_token() -> Result<String, Failure> {
     let mut random = [0; RANDOM_BYTES];
     getrandom::fill(&mut random)
         .map_err(|error| Failure::fault(format!("cannot generate a token: {error}")))?;

@@ -41,10 +41,11 @@ impl Controlled {
     }
 
     fn address(&self) -> &str {
-        self.url.trim_start_matches("http://").trim_end_matches('/')
+        self.url.split('/').nth(2).unwrap()
     }
 
     fn ask(&self, request: &str, headers: &str) -> String {
+        let request = request.replacen('/', &format!("/{}/", self.url.split('/').nth(3).unwrap()), 1);
         let mut stream = TcpStream::connect(self.address()).unwrap();
         stream.write_all(format!("{request} HTTP/1.1\r\n{headers}\r\n\r\n").as_bytes()).unwrap();
         let mut answer = String::new();

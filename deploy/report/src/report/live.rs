@@ -1,21 +1,23 @@
-//! The page of a run, served on loopback while its event log grows. The page only reads the run's folder. Its
-//! controls are routes of the team's HTTP interface, and need a token.
+//! The page of a run, served on loopback while its event log grows. Every user of the host can reach that port, so
+//! all paths begin with a random token. The page only reads the run's folder. Its controls are routes of the team's HTTP
+//! interface, and need that interface's token too.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use axum::Router;
 use axum::body::Bytes;
 use axum::extract::{Path as UrlPath, Request, State};
 use axum::http::uri::Authority;
-use axum::http::{HeaderValue, StatusCode, header};
+use axum::http::{HeaderValue, StatusCode, Uri, header};
 use axum::middleware::{self, Next};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::get;
-use lamma_http::internal::{Clients, page_controls, serve_plain};
+use lamma_http::internal::{Clients, is_token, new_token, page_controls, serve_plain};
 use lamma_team::error::Failure;
 use lamma_team::standing::TeamDir;
+use lamma_team::standing::internal::replace_file_with_mode;
 use tokio::sync::watch;
 
 use super::data::Data;
@@ -23,6 +25,7 @@ use super::html::Page;
 use crate::replay::Replay;
 
 const CLIENTS: Clients = Clients { most: 32, lifetime: Some(Duration::from_secs(10)) };
+const LINK: &str = "lamma-live.html";
 const LOG_POLL: Duration = Duration::from_millis(100);
 
 /// The page's data at one moment.
@@ -39,6 +42,7 @@ pub struct LiveReport {
     replay: Replay,
     listener: TcpListener,
     address: SocketAddr,
+    token: String,
 }
 
 impl LiveReport {
@@ -52,17 +56,24 @@ impl LiveReport {
         })?;
         listener.set_nonblocking(true).map_err(Failure::fault)?;
         let address = listener.local_addr().map_err(Failure::fault)?;
-        Ok(LiveReport { replay, listener, address })
+        Ok(LiveReport { replay, listener, address, token: new_token()? })
     }
 
     /// Where a browser finds the page.
     pub fn url(&self) -> String {
-        format!("http://{}/", self.address)
+        format!("http://{}/{}/", self.address, self.token)
+    }
+
+    /// Writes a private file that leads a browser to the page. Other users could read the URL in a browser's arguments.
+    pub fn write_link(&self) -> Result<PathBuf, Failure> {
+        let file = self.replay.folder.join(LINK);
+        let page = format!(r#"<!doctype html><meta http-equiv="refresh" content="0; url={}">"#, self.url());
+        replace_file_with_mode(&file, page.as_bytes(), 0o600).map(|()| file)
     }
 
     /// Serves until the process ends, or the log cannot be read any more.
     pub fn serve(self) -> Result<(), Failure> {
-        let LiveReport { replay, listener, .. } = self;
+        let LiveReport { replay, listener, token, .. } = self;
         // A page that outlives its server must not take the next server's data for what it has.
         let version =
             SystemTime::now().duration_since(UNIX_EPOCH).map_or(1, |since| since.as_millis() as u64);
@@ -72,7 +83,7 @@ impl LiveReport {
         runtime.block_on(async {
             let listener = tokio::net::TcpListener::from_std(listener).map_err(Failure::fault)?;
             let controls = TeamDir::at(&replay.folder).and_then(|team| page_controls(&team));
-            tokio::spawn(serve_plain(listener, router(latest, controls), CLIENTS));
+            tokio::spawn(serve_plain(listener, router(latest, controls, token), CLIENTS));
             tokio::task::spawn_blocking(move || follow(replay, &sender)).await.map_err(Failure::fault)?
         })
     }
@@ -99,14 +110,33 @@ fn follow(mut replay: Replay, sender: &watch::Sender<Snapshot>) -> Result<(), Fa
     }
 }
 
-fn router(latest: Latest, controls: Option<Router>) -> Router {
+fn router(latest: Latest, controls: Option<Router>, token: String) -> Router {
     let kind = if controls.is_some() { Page::ControlledRun } else { Page::LiveRun };
     let page = async move |State(latest): State<Latest>| {
         let json = latest.borrow().json.clone();
         Html(kind.of_json(&String::from_utf8_lossy(&json)))
     };
     let routes = Router::new().route("/", get(page)).route("/data/{known}", get(data)).with_state(latest);
-    routes.merge(controls.unwrap_or_default()).layer(middleware::from_fn(guard))
+    // The outer router has no routes, so that `admit` can shorten the path before one is chosen.
+    Router::new()
+        .fallback_service(routes.merge(controls.unwrap_or_default()))
+        .layer(middleware::from_fn_with_state(token, admit))
+        .layer(middleware::from_fn(guard))
+}
+
+/// Passes on a request whose path begins with the token, without that part.
+async fn admit(State(token): State<String>, mut request: Request, next: Next) -> Response {
+    let Some(rest) = behind_token(request.uri(), &token) else {
+        return (StatusCode::FORBIDDEN, "open the whole URL that `lamma report --live` printed\n")
+            .into_response();
+    };
+    *request.uri_mut() = rest;
+    next.run(request).await
+}
+
+fn behind_token(uri: &Uri, token: &str) -> Option<Uri> {
+    let (given, rest) = uri.path_and_query()?.as_str().strip_prefix('/')?.split_once('/')?;
+    if is_token(token, given) { format!("/{rest}").parse().ok() } else { None }
 }
 
 async fn data(State(latest): State<Latest>, UrlPath(known): UrlPath<u64>) -> Response {
@@ -133,6 +163,7 @@ async fn guard(request: Request, next: Next) -> Response {
     let headers = response.headers_mut();
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    headers.insert(header::REFERRER_POLICY, HeaderValue::from_static("same-origin"));
     headers.insert(header::X_FRAME_OPTIONS, HeaderValue::from_static("DENY"));
     response
 }

@@ -2,6 +2,7 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
+use std::os::unix::fs::PermissionsExt;
 use std::process::Child;
 use std::time::{Duration, Instant};
 
@@ -38,13 +39,19 @@ impl Watched {
     }
 
     fn connect(&self) -> TcpStream {
-        let port = self.url.strip_prefix("http://127.0.0.1:").unwrap().trim_end_matches('/');
+        let port = self.url.strip_prefix("http://127.0.0.1:").unwrap().split('/').next().unwrap();
         let stream = TcpStream::connect(("127.0.0.1", port.parse().unwrap())).unwrap();
         stream.set_read_timeout(Some(PATIENCE)).unwrap();
         stream
     }
 
+    /// The request's path is relative to the page.
     fn status(&self, request: &str, host: &str) -> String {
+        let token = self.url.split('/').nth(3).unwrap();
+        self.status_from_root(&request.replacen('/', &format!("/{token}/"), 1), host)
+    }
+
+    fn status_from_root(&self, request: &str, host: &str) -> String {
         let mut stream = self.connect();
         stream.write_all(format!("{request} HTTP/1.1\r\nHost: {host}\r\n\r\n").as_bytes()).unwrap();
         let mut answer = String::new();
@@ -92,6 +99,25 @@ fn the_live_page_shows_missions_changes_of_the_team_and_a_kill() {
     eventually(PATIENCE, "the kill is shown", || browser.text("#trouble").contains("r2").then_some(()));
     println!("the kill is on the page after {} ms", killed.elapsed().as_millis());
     assert!(!browser.text("#trouble").contains("r1"), "a removal is no fault");
+}
+
+#[test]
+fn other_users_can_read_neither_the_folder_nor_the_page() {
+    let team = Watched::start("live-private");
+    let folder = team.folder.0.join("run");
+    let mode = || folder.metadata().unwrap().permissions().mode() & 0o777;
+    assert_eq!(mode(), 0o700);
+    let guess = format!("GET /lamma_{}/", "A".repeat(43));
+    for request in ["GET /", "GET /data/0", "GET //", "GET //data/0", &guess] {
+        assert_eq!(team.status_from_root(request, "127.0.0.1"), "403", "{request}");
+    }
+    assert_eq!(team.status("GET /data/0", "127.0.0.1"), "200");
+
+    // As earlier releases left it.
+    succeed(&team.folder, &["down", "--run", "run"]);
+    std::fs::set_permissions(&folder, std::fs::Permissions::from_mode(0o755)).unwrap();
+    succeed(&team.folder, &["up", "--run-dir", "run"]);
+    assert_eq!(mode(), 0o700);
 }
 
 #[test]
