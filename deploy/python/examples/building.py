@@ -17,7 +17,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from lamma import Executor, Step
+from lamma import Executor, Failed, Step
 
 DOOR_SECONDS = 3
 TRIP_SECONDS = 12
@@ -76,12 +76,13 @@ def main() -> None:
     def perform(step: Step, *objects: str) -> None:
         try:
             actions[step.action](*objects)
-        except Exception:
+        except Exception as error:
             if step.action == "call-lift":
                 # A failure undoes the step's start, and so would restore an opening on the level that the cabin has left.
                 lift, origin, level = objects
                 step.observe(f"(not (lift-open {lift} {origin}))", f"(not (lift-open {lift} {level}))")
-            raise
+            # The controllers can safely be asked again, so the step need not be left in doubt.
+            raise Failed(repr(error)) from error
 
     for name in actions:
         equipment.action(name)(perform)

@@ -134,6 +134,18 @@ def _boolean(value: object) -> bool | None:
     return bool(value) if kind is bool or is_numpy else None
 
 
+def _check_arguments(function: Callable[..., object], step: Step) -> None:
+    """A function that does not take the step's arguments cannot begin, so nothing is in doubt."""
+    try:
+        signature = inspect.signature(function, follow_wrapped=False)
+    except (TypeError, ValueError):
+        return
+    try:
+        signature.bind(step, *step.args)
+    except TypeError as error:
+        raise Failed(f"the function for {step.action} does not take the step and {step.args}: {error}") from error
+
+
 def _interrupted(_: Step) -> bool:
     raise Unknown("the executor has no record of how the step ended")
 
@@ -169,7 +181,7 @@ class Executor:
         """Decorate `function(step, *args)` for the action of its name, or of the name given.
 
         The arguments are the action's without the robot. Returning `None` or `True` is a success, and returning `False`
-        or raising is a failure. Any other value leaves the step in doubt.
+        or raising `Failed` is a failure without any effect. Any other value or exception leaves the step in doubt.
         """
 
         def register(function: F) -> F:
@@ -310,6 +322,7 @@ class Executor:
         function = self._actions.get(_key(step.action))
         if function is None:
             raise Failed(f"the executor has no function for the action {step.action}")
+        _check_arguments(function, step)
         result = function(step, *step.args)
         if inspect.iscoroutine(result):
             result = asyncio.run(result)
@@ -385,4 +398,5 @@ def _answer_of(work: Callable[[Step], bool], step: Step) -> Message:
         return step._end(False, str(error))
     except BaseException as error:  # noqa: BLE001 - a cancelled coroutine or `sys.exit` must end the step too
         traceback.print_exc()
-        return step._end(False, repr(error))
+        # It may have come after the robot had acted, and a failure would have the step repeated.
+        return step._unknown(f"the function for {step.action} raised {error!r}: raise Failed if an action had no effect")

@@ -42,12 +42,14 @@ class Answers(InFolder):
         async def cancelled(_: Step) -> None:
             raise asyncio.CancelledError
 
-        cases: list[tuple[Callable[[Step], object], bool | None]] = [
+        cases: list[tuple[Callable[..., object], bool | None]] = [
             (lambda _: None, True),
             (lambda _: numpy.float64(0) < 0.1, True),
             (lambda _: numpy.float64(1) < 0.1, False),
             (generator, False),
-            (cancelled, False),
+            (cancelled, None),
+            (lambda _: 1 / 0, None),
+            (lambda: None, False),
             (lambda _: 0, None),
             (lambda _: "stuck", None),
         ]
