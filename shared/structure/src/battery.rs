@@ -5,14 +5,14 @@
 use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, GroundAtom};
+use lamma_pddl::ast::{Action, AssignOp, GroundAtom};
 use lamma_planner::interpreter::{GroundEffect, Outcome};
 use lamma_planner::{GroundAct, GroundAction, Literal, WorldState};
 
 use crate::consumption::uses;
 use crate::docks::{Dock, Docks};
 use crate::join::Join;
-use crate::linear::{Linear, margins, shift, shift_by};
+use crate::linear::{Linear, margins, shift};
 use crate::objective::Objective;
 use crate::roles::Roles;
 use crate::world::{Robot, World, anonymous, personal, requirements};
@@ -215,7 +215,7 @@ impl Battery {
         function: &GroundAtom,
         values: &BTreeMap<GroundAtom, f64>,
     ) -> f64 {
-        -self.sign * shift_by(effects, function).and_then(|change| change.value(values)).unwrap_or(0.0)
+        -self.sign * change_by(effects, function, values).unwrap_or(0.0)
     }
 
     /// The levels that a step's precondition compares with, each with whether it is a lower bound.
@@ -265,6 +265,31 @@ impl Battery {
             restrictions: Vec::new(),
         })
     }
+}
+
+/// What some effects add to a function at these values. They need not be linear: an interpreter that leaves the static
+/// functions in place gives a distance times a drain.
+fn change_by<'a>(
+    effects: impl Iterator<Item = &'a GroundEffect>,
+    function: &GroundAtom,
+    values: &BTreeMap<GroundAtom, f64>,
+) -> Option<f64> {
+    let mut change = 0.0;
+    for effect in effects {
+        let Outcome::Assign(op, target, operand) = &effect.outcome else { continue };
+        if target != function {
+            continue;
+        }
+        let (operand, before) = (operand.value(values).ok()?, values.get(function));
+        change = match op {
+            AssignOp::Increase => change + operand,
+            AssignOp::Decrease => change - operand,
+            AssignOp::Assign => operand - before?,
+            AssignOp::ScaleUp => before? * (operand - 1.0),
+            AssignOp::ScaleDown => before? * (operand.recip() - 1.0),
+        };
+    }
+    change.is_finite().then_some(change)
 }
 
 /// A refill with the steps around it and what they share, or else a condition that its robot cannot meet.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use lamma_pddl::ast::{ArithmeticOp, AssignOp, Comparison, GroundAtom};
-use lamma_planner::interpreter::{GroundEffect, GroundExpr, Outcome};
+use lamma_planner::interpreter::{GroundExpr, Outcome};
 use lamma_planner::{GroundAction, GroundCondition};
 
 /// What a strict comparison asks for beyond equality.
@@ -106,15 +106,7 @@ pub fn compared(condition: &GroundCondition) -> impl Iterator<Item = GroundAtom>
 
 /// What an action adds to a function, in terms of the values before it. Conditional effects count.
 pub fn shift(action: &GroundAction, function: &GroundAtom) -> Option<Linear> {
-    shift_by(action.effects.iter(), function)
-}
-
-/// What some effects add to a function.
-pub(crate) fn shift_by<'a>(
-    mut effects: impl Iterator<Item = &'a GroundEffect>,
-    function: &GroundAtom,
-) -> Option<Linear> {
-    effects.try_fold(Linear::default(), |sum, effect| match &effect.outcome {
+    action.effects.iter().try_fold(Linear::default(), |sum, effect| match &effect.outcome {
         Outcome::Assign(op, target, value) if target == function => {
             let value = Linear::of(value)?;
             let old = Linear { constant: 0.0, factors: [(function.clone(), -1.0)].into() };
