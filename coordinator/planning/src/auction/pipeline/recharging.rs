@@ -9,7 +9,8 @@ use lamma_structure::energy::EnergyPolicy;
 use super::allocate;
 use crate::auction::bidding::market::Market;
 use crate::auction::stages::attempts::Attempts;
-use crate::operations::stranding;
+use crate::mission::bans::Ban;
+use crate::operations::{Analysis, stranding};
 use crate::plan::Plan;
 use crate::plan::allocation::NoAllocation;
 use crate::plan::draft::Draft;
@@ -28,11 +29,22 @@ pub(super) async fn with_reserves(
     countdown: Countdown,
 ) -> Result<Plan, NoAllocation> {
     let (request, model) = (market.request, market.model);
-    let Some(mut stranded) = stranding(request, model, &plan, request.energy) else { return Ok(plan) };
+    let repaired = with_all_chargers(request, model).map(Box::new);
+    // Only steps from the scheduler are sure to leave each robot the charge to reach a charger, if it may use one.
+    if repaired.is_none() && market.scheduled_steps == plan.steps.len() {
+        return Ok(plan);
+    }
+    let strands = |plan: &Plan, policy| {
+        stranding(request, model, plan, policy).or_else(|| {
+            let (request, model) = repaired.as_deref()?;
+            stranding(request, model, plan, policy)
+        })
+    };
+    let Some(mut stranded) = strands(&plan, request.energy) else { return Ok(plan) };
     let mut last_resort = None;
     let mut lowered = request.clone();
     for _ in 0..request.energy.map_or(0, |_| MOST_REPAIRS) {
-        if stranding(request, model, &plan, Some(EnergyPolicy::EXACT)).is_none() {
+        if strands(&plan, Some(EnergyPolicy::EXACT)).is_none() {
             last_resort = Some(plan);
         }
         let (battery, level) = stranded.at_reserve.clone();
@@ -40,12 +52,31 @@ pub(super) async fn with_reserves(
             break;
         }
         let Some(other) = plan_from(&lowered, market, cancel, countdown).await else { break };
-        match stranding(request, model, &other, request.energy) {
+        match strands(&other, request.energy) {
             Some(next) => (plan, stranded) = (other, next),
             None => return Ok(other),
         }
     }
     last_resort.ok_or(NoAllocation::GaveUp(stranded.why))
+}
+
+/// A standing team's task without its bans on recharging, if it has any. The map lacks the chargers that a plan has to avoid,
+/// but a robot that reaches no other must be able to get back to one of them.
+fn with_all_chargers(request: &Request, model: &Model) -> Option<(Request, Model)> {
+    let keeps_reserves =
+        request.energy.is_some() && !request.leaves_charge_to_dispatcher && !model.start.values.is_empty();
+    if !keeps_reserves || request.bans.iter().all(|ban| ban.action().is_none()) {
+        return None;
+    }
+    let roles = Analysis::new(request, model, &model.start, &[]).ok()?.into_map().roles;
+    let is_on_charger = |ban: &Ban| {
+        let mut charging = roles.refills.iter().chain(&roles.docking.actions);
+        ban.action().is_some_and(|ban| charging.any(|action| *action == ban.skill.as_str()))
+    };
+    let mut repaired = request.bans.iter().any(is_on_charger).then(|| request.clone())?;
+    repaired.bans.retain(|ban| !is_on_charger(ban));
+    let model = Model::new(&repaired).ok()?;
+    Some((repaired, model))
 }
 
 /// A plan for the request with lower charges, if its steps are valid with the true ones too.
