@@ -192,7 +192,7 @@ def deliver(site: Site, executor: str, kills: int) -> Counter[str]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--map", type=os.path.abspath, help="a Nav2 route graph or a Moving AI grid; aisles without")
+    parser.add_argument("--map", type=os.path.abspath, help="a Moving AI grid, or a route graph that needs no zones; aisles without")
     for name, default in {"robots": 4, "seed": 0, "ahead": 2, "kills": 12, "speed": 10}.items():
         parser.add_argument(f"--{name}", type=int, default=default)
     parser.add_argument("--sharpest", type=float, default=45, help="it stops at turns of more degrees")

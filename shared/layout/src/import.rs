@@ -98,17 +98,27 @@ pub fn import(file: &Path, folder: &Path, options: &Options) -> std::result::Res
 fn read(text: &str, options: &Options) -> Result<Content> {
     let content = match formats::read(text, &options.fleets, options.is_controlled)? {
         Some(site) => Content::Site(Box::new(site)),
-        None => {
-            match (parse_map(text, options.disconnected).map_err(LayoutError::Map)?, options.robot_size) {
-                (map, None) => Content::Map(map),
-                (map, Some(_)) if map.is_in_metres() => Content::Site(Box::new(formats::route_graph(&map))),
-                (_, Some(_)) => return Err(LayoutError::GridWithSize),
-            }
-        }
+        None => match parse_map(text, options.disconnected).map_err(LayoutError::Map)? {
+            map if map.is_in_metres() => route_graph(map, options)?,
+            _ if options.robot_size.is_some() => return Err(LayoutError::GridWithSize),
+            grid => Content::Map(grid),
+        },
     };
     let has_fleets = matches!(&content, Content::Site(site) if !site.fleets.is_empty());
     let names_none = options.fleets.iter().all(|name| name.eq_ignore_ascii_case("all"));
     if has_fleets || names_none { Ok(content) } else { Err(LayoutError::NoFleets) }
+}
+
+/// A route graph needs more than places and lanes if robots could come too close on it.
+fn route_graph(map: Map, options: &Options) -> Result<Content> {
+    let site = formats::route_graph(&map);
+    if options.robot_size.is_none() {
+        let Exclusion { zones, crossings } = Exclusion::of(&site, DEFAULT_ROBOT_SIZE)?;
+        if zones.members.is_empty() && crossings.members.is_empty() {
+            return Ok(Content::Map(map));
+        }
+    }
+    Ok(Content::Site(Box::new(site)))
 }
 
 fn draft(mut site: Site, options: &Options) -> Result<Draft> {

@@ -131,7 +131,7 @@ fn no_valid_plan_has_two_robots_in_a_zone_or_on_a_crossing() {
 
 #[test]
 #[ignore = "long"]
-fn a_route_graph_gets_zones_only_with_a_robot_size() {
+fn robots_on_a_route_graph_keep_a_metre_apart_unless_they_have_another_size() {
     let folder = Folder::new("layouts-nav2");
     let points = [[0.0, 0.0], [4.0, 0.0], [4.5, 0.0], [9.0, 0.0], [9.0, 5.0], [0.0, 5.0]];
     let mut features = Vec::new();
@@ -142,13 +142,31 @@ fn a_route_graph_gets_zones_only_with_a_robot_size() {
     }
     let map = folder.file("ring.geojson", &serde_json::json!({"features": features}).to_string());
     let printed = import(&folder, &map, "--robots 3 --goals 6");
-    assert!(printed.starts_with("created a world with 6 places and 6 lanes in site"), "{printed}");
-    assert!(least_distance(&folder, &scheduled_steps(&folder, "solve")) < 1.0);
-    import(&folder, &map, "--robots 3 --goals 6 --robot-size 1");
+    assert!(printed.contains("set it with --robot-size"), "{printed}");
     assert!(least_distance(&folder, &scheduled_steps(&folder, "solve")) >= 1.0);
+    let smaller = import(&folder, &map, "--robots 3 --goals 6 --robot-size 0.4");
+    assert!(printed.contains("zones") && !smaller.contains("zones"), "{printed}{smaller}");
     for size in ["0", "nan", "800"] {
         let refused = output(&folder, &["new", "--world", "w", "--map", &map, "--robot-size", size]);
         assert_eq!(refused.status.code(), Some(20), "{size}");
+    }
+}
+
+#[test]
+fn crossing_lanes_of_a_route_graph_exclude_each_other_by_default() {
+    let folder = Folder::new("layouts-diagonals");
+    let corners = [[0.0, 0.0], [8.0, 0.0], [8.0, 8.0], [0.0, 8.0]];
+    for (tour, crosses) in [([0, 2, 1, 3], true), ([0, 1, 2, 3], false)] {
+        let mut features = Vec::new();
+        for (id, corner) in tour.into_iter().enumerate() {
+            let geometry = serde_json::json!({"type": "Point", "coordinates": corners[corner]});
+            features.push(serde_json::json!({"properties": {"id": id}, "geometry": geometry}));
+            features.push(serde_json::json!({"properties": {"startid": id, "endid": (id + 1) % tour.len()}}));
+        }
+        let map = folder.file("square.geojson", &serde_json::json!({"features": features}).to_string());
+        import(&folder, &map, "--robots 2 --goals 2");
+        let problem = fs::read_to_string(folder.0.join("site/problem.pddl")).unwrap();
+        assert_eq!(problem.contains("crossing1"), crosses, "{problem}");
     }
 }
 
