@@ -113,6 +113,18 @@ class LineGuided(Mock):
         super().act(action, states)
 
 
+class Sparing(Mock):
+    """Its factsheet keeps its battery between 60 and 80 %."""
+
+    def act(self, action, states):
+        if action["actionType"] == "factsheetRequest":
+            levels = {"criticalLowChargingLevel": 60, "maximumDesiredChargingLevel": 80}
+            self.client.publish(f"{self.prefix}/factsheet", json.dumps({"mobileRobotConfiguration": {"batteryCharging": levels}}))
+        super().act(action, states)
+        if action["actionType"] == "startCharging":
+            self.state["powerSupply"]["stateOfCharge"] = 80
+
+
 def put(mock, node, x, y, **more):
     mock.update(lastNodeId=node, mobileRobotPosition=mock.state["mobileRobotPosition"] | {"x": x, "y": y}, **more)
 
@@ -171,6 +183,16 @@ class Teams(Case):
         self.assertNotIn("nodePosition", sent)
         self.assertLessEqual(max(map(len, re.findall(r'"(?:order|action|edge)Id": "(.*?)"', sent))), 10)
         rig.check_messages()
+
+    def test_a_battery_is_kept_between_the_levels_of_its_factsheet(self):
+        rig = self.rig()
+        c1, _ = Sparing(rig, "maker/C1", "siding1", -3, 2, 55), Mock(rig, "maker/0042", "siding2", -3, -2)
+        team = rig.up()
+        self.assertEqual(team.submit(goal="(has c1 crate1)").wait(120).state, "done")
+        self.assertEqual(c1.did, ["startCharging", "stopCharging", "siding1-Gate 1", "Main lane", "pick"])
+        overcharge = team.submit(goal="(> (energy c1) 450)").wait(120)
+        self.assertIn("takes no more charge", overcharge.reason)
+        self.assertEqual((overcharge.state, c1.did.count("startCharging"), team.status().alarms), ("failed", 1, []))
 
     def test_leaving_ends_a_charge(self):
         team, c1 = self.charging_by_the_idle_rule()

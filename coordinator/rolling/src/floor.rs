@@ -81,6 +81,8 @@ pub struct Availability {
     pub has_carried_step: bool,
     /// The level at which its battery has stopped taking charge.
     pub ceiling: Option<f64>,
+    /// The level at which it takes no work before it has recharged.
+    pub critical_level: Option<f64>,
     /// What the missions of its loads forbid. They may have no jobs at the moment.
     pub load_bans: Vec<Ban>,
     /// The cancelled destinations of its loads, as facts that must not come true.

@@ -741,6 +741,7 @@ impl RollingPlan {
         let mut closures = self.closed_ways(semantics).closures();
         self.close_chargers(&mut closures);
         self.find_stranded();
+        self.recharge_critical();
         let site = &self.site;
         let mut closed = self.reserved_places.clone();
         for robot in site.robot_ids() {

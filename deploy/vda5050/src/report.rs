@@ -173,6 +173,10 @@ pub enum Failure {
     Withdrawn,
     #[error("the vehicle's battery did not charge above {0:.0} %")]
     NotCharged(f64),
+    #[error("the vehicle's battery is not above the critical level of {0:.0} % in its factsheet")]
+    LowBattery(f64),
+    #[error("the vehicle's battery has reached the desired maximum of {0:.0} % in its factsheet")]
+    FullBattery(f64),
     #[error("the lane has a `loaded_id` in world.toml, so the vehicle must list `loads` in its state")]
     UnknownLoad,
     #[error("the step was stopped before it was sent")]

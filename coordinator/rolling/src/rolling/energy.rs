@@ -183,6 +183,19 @@ impl RollingPlan {
         }
     }
 
+    /// Has the robots recharge whose committed steps leave them at their critical level.
+    pub(super) fn recharge_critical(&mut self) {
+        for robot in self.site.robot_ids() {
+            if let Some(critical) = self.availability[self.site.member(robot)].critical_level
+                && self.site.level(robot, &self.projection.state).is_some_and(|level| level <= critical)
+                && self.dispatcher.charger_of(robot).is_none()
+                && !self.dispatcher.lacks_charger(robot)
+            {
+                self.dispatcher.order_recharge(robot);
+            }
+        }
+    }
+
     /// By member: the value of its battery that takes it from its place in a state to a charger that works.
     pub fn reserves(&self, state: &WorldState) -> BTreeMap<usize, f64> {
         let site = &self.site;

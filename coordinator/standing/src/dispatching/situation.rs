@@ -90,6 +90,7 @@ fn availability(cx: &Context, missions: &Missions, plan: &RollingPlan) -> Vec<Av
         all[member].duty = if cx.robots.leaving.contains(&agent) { Duty::Leaving } else { Duty::Working };
         all[member].pace = tempo.pace(agent);
         all[member].ceiling = cx.robots.ceilings.of(agent, now);
+        all[member].critical_level = cx.robots.critical_levels.get(&agent).copied();
     }
     for channel in cx.core.roster().available_channels() {
         all[channel].duty = Duty::Working;

@@ -7,7 +7,7 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::Condition;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_protocol::AgentId;
-use lamma_protocol::attempt::FUTILE;
+use lamma_protocol::attempt::{FULL_BATTERY, FUTILE, begins_with};
 use lamma_protocol::status::Attempt;
 use lamma_rolling::RollingPlan;
 
@@ -20,6 +20,9 @@ use crate::progress::PlannedStep;
 pub(super) fn full_level(cx: &Context, plan: &RollingPlan, attempt: &Attempt, reason: &str) -> Option<f64> {
     let is_refill = !attempt.stop && plan.is_refill(&Name::new(&attempt.act.action));
     let state = is_refill.then(|| cx.core.world_state())??;
+    if begins_with(reason, FULL_BATTERY) {
+        return plan.level(attempt.agent.index(), &state);
+    }
     let ceiling = cx.robots.ceilings.of(attempt.agent, cx.now());
     plan.full_level(attempt.agent.index(), &state, ceiling, reason.ends_with(FUTILE))
 }

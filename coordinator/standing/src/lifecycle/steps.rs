@@ -11,7 +11,7 @@ use lamma_pddl::Name;
 use lamma_planning::conduct::ledger::Ledger;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_planning::plan::team_plan::ground_act;
-use lamma_protocol::attempt::is_obstructed;
+use lamma_protocol::attempt::{LOW_BATTERY, begins_with, is_obstructed};
 use lamma_protocol::internal::{Cause as RefusalCause, Refusal};
 use lamma_protocol::message::Act;
 use lamma_protocol::status::Attempt;
@@ -248,6 +248,12 @@ fn follow_failures(cx: &mut Context, missions: &mut Missions, plan: Option<&Roll
             owners.retain(|key| missions.is(*key, |it| !it.is_withdrawing()));
             charge(&cx.core, &cx.vocabulary, &mut cx.unavailable, missions, &owners, &attempt.act, &reason);
             continue;
+        }
+        if begins_with(&reason, LOW_BATTERY)
+            && let Some(level) =
+                plan.and_then(|plan| plan.level(attempt.agent.index(), &cx.core.world_state()?))
+        {
+            cx.robots.critical_levels.insert(attempt.agent, level);
         }
         if !attempt.stop {
             cx.robots.errors.failed(attempt.agent, &attempt.act, &reason);

@@ -37,6 +37,8 @@ pub(super) struct Robots {
     pub ranges: Ranges,
     pub chargers: Chargers,
     pub ceilings: Ceilings,
+    /// The level at which each robot has last refused a step until it has recharged. After a restart, it refuses again.
+    pub critical_levels: BTreeMap<AgentId, f64>,
     /// The active ones, oldest first.
     pub alarms: Vec<Alarm>,
 }
@@ -47,6 +49,7 @@ impl Robots {
         self.leaving.remove(&agent);
         self.failures.pardon(agent);
         self.ceilings.forget(agent);
+        self.critical_levels.remove(&agent);
     }
 
     /// The robots that get no steps: those that are paused, or stay for a mission.

@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use super::ids::level_in_order;
 use super::{Master, Outcome, Stage};
-use crate::message::{ActionStatus, Scope, State};
+use crate::message::{ActionStatus, Charging, Scope, State};
 use crate::report::Failure;
-use crate::step::Work;
+use crate::step::{StepKind, Work};
 
 /// How long after `startCharging` the vehicle must say that it charges.
 const CHARGER: Duration = Duration::from_secs(10);
@@ -52,7 +52,8 @@ pub(super) struct Charge {
     /// The first and the highest level that this process has seen, each with its time.
     first: (f64, Duration),
     highest: (f64, Duration),
-    has_charged: bool,
+    /// When it was first seen to charge.
+    began_at: Option<Duration>,
     is_on_plateau: bool,
 }
 
@@ -63,9 +64,15 @@ impl Charge {
             level_before: level_before.unwrap_or(level),
             first: (level, now),
             highest: (level, now),
-            has_charged: false,
+            began_at: None,
             is_on_plateau: false,
         }
+    }
+
+    /// Whether it has yet to last for the factsheet's minimum time. That is no reason to overcharge.
+    fn is_too_short(&self, now: Duration, desired: &Charging, level: f64) -> bool {
+        let has_room = desired.top() - level > LEVEL_ROUNDING && !self.is_on_plateau;
+        has_room && self.began_at.is_some_and(|began| now < began + desired.least_time)
     }
 
     /// How long the level may stay as it is. `plateau` is where it has stayed before.
@@ -91,6 +98,27 @@ impl Master {
         } else if is_moving && state.driving {
             self.supply = Supply::Lasting;
         }
+        self.has_told_low_battery &= self.critical_level(state).is_some();
+    }
+
+    /// The factsheet's critical level, if the battery is not above it.
+    fn critical_level(&self, state: &State) -> Option<f64> {
+        let level = state.battery.percent?;
+        self.contact.factsheet.charging.critical.filter(|critical| level <= *critical)
+    }
+
+    /// Why the factsheet rules a step out at the battery's present level.
+    ///
+    /// At the critical level, one failure tells the team to send the vehicle to a charger. Any later step but a pick may be
+    /// needed on that way: a move, a door, docking, or setting a load down.
+    pub(super) fn battery_refusal(&self, kind: &StepKind, state: &State) -> Option<Failure> {
+        if kind.is_charge() {
+            let level = state.battery.percent?;
+            let most = self.contact.factsheet.charging.most;
+            return most.filter(|most| most - level <= LEVEL_ROUNDING).map(Failure::FullBattery);
+        }
+        let may_be_refused = !self.has_told_low_battery || kind.load_change() > 0;
+        self.critical_level(state).filter(|_| may_be_refused).map(Failure::LowBattery)
     }
 
     /// Whether the first step is a charge that goes on.
@@ -102,12 +130,12 @@ impl Master {
     pub(super) fn stop_charging(&mut self, now: Duration) -> bool {
         let Supply::Stoppable(requests) = self.supply else { return false };
         let status = self.contact.charge_stop_status().filter(|_| requests > 0);
-        if status.is_some_and(|status| !status.has_ended()) {
+        if status.is_some_and(|status| !status.has_ended() && !status.has_failed()) {
             // It may take a while to leave its contacts.
             return true;
         }
         let is_ignored = requests >= STOP_REQUESTS && self.contact.may_stop(now);
-        let is_refused = status == Some(ActionStatus::Failed)
+        let is_refused = status.is_some_and(ActionStatus::has_failed)
             || !self.contact.factsheet.takes("stopCharging", Scope::Instant);
         if is_ignored || is_refused {
             self.supply = Supply::Lasting;
@@ -134,7 +162,8 @@ impl Master {
         if level > charge.highest.0 {
             charge.highest = (level, now);
         }
-        let missing = work.refill.target(charge.level_before) - level;
+        let desired = self.contact.factsheet.charging;
+        let missing = desired.target(work.refill.target(charge.level_before)) - level;
         let is_reached = missing <= LEVEL_ROUNDING;
         if state.paused && self.hold.is_on() && !is_reached {
             // A pause may interrupt the charge, which is then neither over nor on a plateau.
@@ -142,7 +171,7 @@ impl Master {
             return Outcome::Open;
         }
         if state.battery.charging {
-            charge.has_charged = true;
+            charge.began_at.get_or_insert(now);
             if now >= charge.highest.1 + charge.patience(self.plateau) {
                 charge.is_on_plateau = true;
                 // A level that has never risen may be the charger's fault, and says nothing about the battery.
@@ -153,23 +182,24 @@ impl Master {
             first.is_stopped |= is_reached || charge.is_on_plateau;
         }
         let charge = *charge;
-        let is_stopped = first.is_stopped;
-        if state.battery.charging && (!is_stopped || !state.is_automatic() || self.stop_charging(now)) {
+        let (is_stopped, has_charged) = (first.is_stopped, charge.began_at.is_some());
+        let must_go_on = !is_stopped || charge.is_too_short(now, &desired, level);
+        if state.battery.charging && (must_go_on || !state.is_automatic() || self.stop_charging(now)) {
             return Outcome::Open;
         }
         if !status.has_ended() {
             return Outcome::Open;
         }
         // It may have charged while nobody watched. On a plateau, the level that is observed with the end corrects the world.
-        let is_close = (charge.has_charged || is_recovered) && missing <= LEVEL_MARGIN;
+        let is_close = (has_charged || is_recovered) && missing <= LEVEL_MARGIN;
         let is_full = charge.is_on_plateau && level > charge.level_before + LEVEL_ROUNDING;
-        if is_reached && (charge.has_charged || status == ActionStatus::Finished) || is_close || is_full {
+        if is_reached && (has_charged || status == ActionStatus::Finished) || is_close || is_full {
             return Outcome::Done;
         }
         if status == ActionStatus::Failed {
             return self.failed_action(state);
         }
-        match charge.has_charged || is_stopped || self.has_waited(now, CHARGER) {
+        match has_charged || is_stopped || self.has_waited(now, CHARGER) {
             true => Outcome::Failed(Failure::NotCharged(level)),
             false => Outcome::Open,
         }

@@ -70,8 +70,7 @@ impl Master {
     pub(super) fn note_failed_edge_actions(&mut self, state: &State) {
         for open in &mut self.steps {
             if open.may_be_sent() && open.step.kind.drive().is_some() && open.action_failure.is_none() {
-                let failed =
-                    state.action(&open.step.id).filter(|it| it.action_status == ActionStatus::Failed);
+                let failed = state.action(&open.step.id).filter(|it| it.action_status.has_failed());
                 open.action_failure = failed.map(|action| state.explain(action));
             }
         }
@@ -139,7 +138,12 @@ impl Master {
         let Some(first) = self.steps.front() else {
             return state.errors.first().map(|error| (Failure::Blocked(error.to_string()), None));
         };
-        let status = state.action(&first.step.id).map(|action| action.action_status);
+        let action = state.action(&first.step.id);
+        if let Some(action) = action.filter(|it| it.action_status == ActionStatus::Retriable) {
+            // The team decides who tries again, and when.
+            return Some((Failure::Action(state.explain(action)), Some(HALT)));
+        }
+        let status = action.map(|action| action.action_status);
         match &first.step.kind {
             StepKind::Drive(drive) if may_stand(drive, status) => {
                 self.reason_to_cancel_slow_step(now, first, state)

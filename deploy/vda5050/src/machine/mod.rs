@@ -126,6 +126,8 @@ pub(crate) struct Master {
     /// The level beyond which the battery did not rise when it was last charged to the end.
     plateau: Option<f64>,
     supply: Supply,
+    /// A step has been withheld since the battery fell to its critical level.
+    has_told_low_battery: bool,
     has_answered: bool,
     told: Told,
     reports: VecDeque<Report>,
@@ -150,6 +152,7 @@ impl Master {
             field_violated_at: None,
             plateau: None,
             supply: Supply::default(),
+            has_told_low_battery: false,
             has_answered: false,
             told: Told::default(),
             reports: VecDeque::new(),

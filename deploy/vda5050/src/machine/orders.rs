@@ -185,6 +185,10 @@ impl Master {
         if let Err(why) = self.contact.factsheet.check(&next.step.kind, state) {
             return self.steps[sent].withhold(Failure::Unsupported(why));
         }
+        if let Some(failure) = self.battery_refusal(&next.step.kind, state) {
+            self.has_told_low_battery |= matches!(failure, Failure::LowBattery(_));
+            return self.steps[sent].withhold(failure);
+        }
         let waits_since = next.waits_since;
         // The state in which a load came or went may have been lost.
         let rests_on_loads = next.step.kind.load_change() != 0 && seen.gained_loads.is_some();

@@ -136,7 +136,8 @@ impl Master {
         }
         let is_load_changed = is_load_changed(work, seen);
         match status {
-            ActionStatus::Waiting | ActionStatus::Running => Outcome::Open,
+            // A retriable action may still be made, until its order has been cancelled.
+            ActionStatus::Waiting | ActionStatus::Running | ActionStatus::Retriable => Outcome::Open,
             ActionStatus::Finished if is_load_changed != Some(false) => Outcome::Done,
             ActionStatus::Finished if self.has_waited(now, LOAD_SENSOR) => {
                 Outcome::Unknown(Trouble::LoadUnchanged)

@@ -56,7 +56,7 @@ impl PauseRequests {
         // A failure may be listed only for a moment.
         for sent in self.sent.iter_mut().filter(|sent| !matches!(sent.progress, Progress::Failed(_))) {
             sent.progress = match listed(sent.number) {
-                Some((ActionStatus::Failed, words)) => Progress::Failed(words),
+                Some((status, words)) if status.has_failed() => Progress::Failed(words),
                 Some((status, _)) => {
                     self.accepted = sent.guess.or(self.accepted);
                     if status.has_ended() { Progress::Quiet } else { Progress::Running }

@@ -23,6 +23,7 @@ pub(crate) struct Factsheet {
     pub ids: IdLimits,
     /// The vehicle's top speed, in metres a second.
     pub top_speed: Option<f64>,
+    pub charging: Charging,
     /// Every part of the names of the supported optional fields, in lower case. `None` if no field is listed.
     supported: Option<BTreeSet<String>>,
     /// The last parts of the names of the fields that the vehicle requires, in lower case.
@@ -30,6 +31,42 @@ pub(crate) struct Factsheet {
     navigation: Navigation,
     /// The declared actions, by their types.
     actions: BTreeMap<String, Declaration>,
+}
+
+/// How the vehicle wants its battery to be treated, since 3.0. The levels are in percent.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) struct Charging {
+    /// At or below this level, it should only be sent to a charger.
+    pub critical: Option<f64>,
+    /// The desired levels, between which a charge ends.
+    pub least: Option<f64>,
+    pub most: Option<f64>,
+    pub least_time: Duration,
+}
+
+impl Charging {
+    /// Vehicles write 0 for a level that they do not set. A critical level that no charge could exceed is a mistake.
+    fn parse(charging: &Value) -> Charging {
+        let level = |key: &str| charging[key].as_f64().filter(|level| *level > 0.0 && *level < 100.0);
+        let most = level("maximumDesiredChargingLevel");
+        let seconds = charging["minimumChargingTime"].as_f64().unwrap_or(0.0);
+        Charging {
+            critical: level("criticalLowChargingLevel").filter(|low| most.is_none_or(|most| *low < most)),
+            least: level("minimumDesiredChargingLevel"),
+            most,
+            least_time: Duration::from_secs_f64(seconds.clamp(0.0, f64::from(u32::MAX))),
+        }
+    }
+
+    /// The level beyond which it is not charged.
+    pub fn top(&self) -> f64 {
+        self.most.unwrap_or(100.0)
+    }
+
+    /// The level at which a charge ends that the domain takes to this one.
+    pub fn target(&self, level: f64) -> f64 {
+        level.max(self.least.unwrap_or(0.0)).min(self.top())
+    }
 }
 
 /// How the vehicle finds its way.
@@ -96,6 +133,7 @@ impl Factsheet {
                 is_numerical: strings["idNumericalOnly"] == true,
             },
             top_speed: top_speed.filter(|speed| *speed > 0.0),
+            charging: Charging::parse(&sheet["mobileRobotConfiguration"]["batteryCharging"]),
             navigation: Navigation::of(&texts(&sheet["typeSpecification"]["navigationTypes"])),
             actions: actions.filter_map(Declaration::parse).collect(),
             ..Factsheet::default()

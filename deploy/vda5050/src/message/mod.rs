@@ -7,7 +7,7 @@ mod outgoing;
 mod state;
 mod version;
 
-pub(crate) use factsheet::{Factsheet, Scope};
+pub(crate) use factsheet::{Charging, Factsheet, Scope};
 pub(crate) use numerals::{IdLimits, count_in, is_numeral, stands_for};
 pub(crate) use outgoing::{
     Guess, Header, OrderMessage, instant_actions, instant_blocking_type, is_left_to_charger,

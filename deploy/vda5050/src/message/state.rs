@@ -92,6 +92,8 @@ pub(crate) struct ActionState {
 pub(crate) enum ActionStatus {
     Finished,
     Failed,
+    /// It has failed, and the vehicle waits to be told whether to try again.
+    Retriable,
     Waiting,
     #[serde(other)]
     Running,
@@ -100,6 +102,10 @@ pub(crate) enum ActionStatus {
 impl ActionStatus {
     pub fn has_ended(self) -> bool {
         matches!(self, ActionStatus::Finished | ActionStatus::Failed)
+    }
+
+    pub fn has_failed(self) -> bool {
+        matches!(self, ActionStatus::Failed | ActionStatus::Retriable)
     }
 }
 

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::model::{Obstacle, Supply};
 use super::{Bench, action, drive, one_way, work};
-use crate::step::{Drive, StepKind};
+use crate::step::{Drive, Refill, StepKind, Work};
 
 fn with_factsheet(version: &'static str, sheet: Value) -> Bench {
     Bench::ready(version, |model| model.factsheet = Some(sheet))
@@ -165,4 +165,70 @@ fn a_step_is_refused_if_no_id_fits() {
     let mut bench = with_factsheet("2.1.0", json!({"protocolLimits": {"maxStringLens": {"idLen": 4}}}));
     bench.start("a", drive(0, 1));
     bench.expect(1.0, &["a failed: no order was sent, since the vehicle's factsheet limits ids to 4"]);
+}
+
+fn with_charging(wishes: &Value) -> Bench {
+    with_factsheet("3.0.0", json!({"mobileRobotConfiguration": {"batteryCharging": wishes}}))
+}
+
+/// A charge that adds ten percent.
+fn top_up() -> StepKind {
+    let StepKind::Work(charge) = work("startCharging", 0) else { unreachable!() };
+    StepKind::Work(Work { refill: Refill { constant: 10.0, factor: 1.0 }, ..charge })
+}
+
+#[test]
+fn a_charge_ends_between_the_desired_levels() {
+    let mut bench =
+        with_charging(&json!({"minimumDesiredChargingLevel": 70, "maximumDesiredChargingLevel": 80}));
+    for (id, charge, level) in [("a", top_up(), 70.0), ("b", work("startCharging", 0), 80.0)] {
+        bench.start(id, charge);
+        bench.expect(5.0, &[&format!("{id} done")]);
+        assert!((level..level + 3.0).contains(&bench.model.battery), "{}", bench.model.battery);
+    }
+    bench.start("c", work("startCharging", 0));
+    bench.expect(1.0, &["c failed: the vehicle's battery has reached the desired maximum of 80 %"]);
+    assert_eq!(bench.orders.len(), 2);
+}
+
+#[test]
+fn a_charge_lasts_for_the_minimum_time_unless_the_battery_is_full() {
+    let mut bench = with_charging(&json!({"minimumChargingTime": 20}));
+    bench.model.charging_rate = 0.1;
+    bench.start("a", top_up());
+    bench.expect(19.0, &[]);
+    bench.expect(3.0, &["a done"]);
+    bench.model.charging_rate = 1.0;
+    bench.start("b", top_up());
+    bench.expect(5.0, &["b done"]);
+    assert!(bench.model.battery >= 100.0);
+}
+
+#[test]
+fn a_vehicle_at_its_critical_level_says_so_and_picks_nothing_until_it_has_charged() {
+    let mut bench = with_charging(&json!({"criticalLowChargingLevel": 50}));
+    let refusal = "failed: the vehicle's battery is not above the critical level of 50 %";
+    for (id, step, outcome) in [
+        ("a", drive(0, 1), refusal),
+        ("b", drive(0, 1), "done"),
+        ("c", work("pick", 1), refusal),
+        ("d", work("startCharging", 1), "done"),
+        ("e", work("pick", 1), "done"),
+    ] {
+        bench.start(id, step);
+        bench.expect(8.0, &[&format!("{id} {outcome}")]);
+    }
+    assert_eq!(bench.orders.len(), 3);
+}
+
+#[test]
+fn an_action_that_waits_for_an_intervention_is_cancelled_and_fails() {
+    let mut bench = Bench::ready("3.0.0", |model| (model.is_retriable, model.finds_load) = (true, false));
+    bench.start("a", work("pick", 0));
+    bench.expect(2.0, &[]);
+    bench.expect(2.0, &["a failed: the vehicle says"]);
+    assert_eq!(bench.model.count("cancelOrder"), 1);
+    bench.model.finds_load = true;
+    bench.start("b", work("pick", 0));
+    bench.expect(2.0, &["b done"]);
 }

@@ -96,6 +96,8 @@ pub struct Model {
     /// Its rejections name no order, and each replaces the last.
     pub is_terse: bool,
     pub fails_actions: bool,
+    /// An action that fails waits for an intervention.
+    pub is_retriable: bool,
     /// Its running action does not advance.
     pub is_jammed: bool,
     /// It stays in front of an edge whose action has failed.
@@ -401,7 +403,7 @@ impl Model {
     fn finish(&mut self, action: &Value) {
         let action_type = action["actionType"].as_str().unwrap();
         if self.fails_actions || action_type == "pick" && !self.finds_load {
-            return self.set_status(action, "FAILED");
+            return self.set_status(action, if self.is_retriable { "RETRIABLE" } else { "FAILED" });
         }
         self.set_status(action, "FINISHED");
         self.finished.push(action["actionId"].as_str().unwrap().into());
