@@ -10,8 +10,8 @@ use std::alloc::{GlobalAlloc, Layout, System};
 use std::ffi::c_long;
 use std::sync::OnceLock;
 
-use mimalloc::MiMalloc;
 use mimalloc::sys::{mi_option_allow_thp, mi_option_arena_reserve};
+use mimalloc::{Arena, MiMalloc, ReserveOptions};
 use rustix::fs::{Mode, OFlags};
 
 /// The address space that mimalloc takes at first. Its default of 1 GiB would crowd out shared memory under `ulimit -v`.
@@ -36,11 +36,23 @@ fn choose_mimalloc() -> bool {
     let length = file.and_then(|file| rustix::io::read(&file, &mut line[..])).unwrap_or(0);
     let is_chosen = is_busy_process(&line[..length]);
     if is_chosen {
-        // Huge pages would cost a small team megabytes. The crate's feature would forbid them to executors too.
-        mimalloc::option_set(mi_option_allow_thp, 0);
         mimalloc::option_set(mi_option_arena_reserve, RESERVE_KIB);
+        avoid_huge_pages();
     }
     is_chosen
+}
+
+/// Huge pages would cost a small team megabytes. Once mimalloc has started, its option only keeps it from asking for
+/// them, and a host may grant them unasked. So the first arena, which is all that a small team uses, declines them. The
+/// crate's feature would do that for the whole process, and executors would inherit it.
+fn avoid_huge_pages() {
+    mimalloc::option_set(mi_option_allow_thp, 0);
+    let Some(arena) = Arena::reserve_from_os(RESERVE_KIB as usize * 1024, ReserveOptions::default()) else {
+        return;
+    };
+    let area = arena.area();
+    // SAFETY: the area stays mapped, and the advice changes none of its content. Without huge pages, the kernel refuses it.
+    unsafe { libc::madvise(area.as_ptr().cast(), area.len(), libc::MADV_NOHUGEPAGE) };
 }
 
 /// Each argument of `command_line` ends with a zero byte.
