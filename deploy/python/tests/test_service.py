@@ -311,7 +311,12 @@ class Failures(InYard):
         self.done(mission)
         pauses = [later - earlier for earlier, later in itertools.pairwise(self.yard.started("lower"))]
         self.assertGreaterEqual(pauses[3], 1)
-        self.yard.before = lambda step: step.robot == "r2" or 1 / 0
+
+        def fail_but_for_r2(step: Step) -> None:
+            if step.robot != "r2":
+                raise Failed("the gripper is broken")
+
+        self.yard.before = fail_but_for_r2
         self.deliver("b1", "p2")
         self.assertLessEqual(len(self.yard.started("r1 lift b1 p1")), 3)
 
@@ -392,8 +397,8 @@ class BatteriesAndTime(InYard):
     def test_timed_literals_follow_the_wall_clock_by_the_time_unit(self) -> None:
         self.build({"r1": "p0"}, {"b1": "p0"})
         edit("world/problem.pddl", "(released b1)", "(at 300 (released b1))")
-        self.assertIn("time_unit", lamma("up", "--world=world", "--run-dir=other", "--executor=cat").stderr)
-        lamma("down")
+        refused = lamma("up", "--world=world", "--run-dir=other", "--executor=cat")
+        self.assertEqual((refused.returncode, "time_unit" in refused.stderr), (20, True))
         edit("world/world.toml", "[phrases]", 'time_unit = "10ms"\n[phrases]')
         began = time.monotonic()
         self.start()

@@ -1,20 +1,17 @@
 //! `lamma up`: starts a standing team, or resumes a stopped one from its folder. Unless `--foreground` is given, the
 //! team's launcher goes on in the background.
 
-use std::io::IsTerminal;
+mod choice;
+mod options;
 
 use lamma_coordinator::Recovery;
 use lamma_http::internal::{AccessFile, Server};
-use lamma_protocol::internal::shell_word;
 use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::vehicles::check_vehicles;
-use lamma_team::standing::internal::{
-    Likeness, Resumption, likeness, missions_left, prepare, seating_advice, supervise_beside,
-};
+use lamma_team::standing::internal::{Resumption, prepare, seating_advice, supervise_beside};
 use lamma_team::standing::{TeamDir, start};
-use lamma_team::text::plain;
 use serde_json::json;
 
 use super::http::{self, HttpChange};
@@ -25,8 +22,6 @@ use crate::request::run::{new_folder, spec_of};
 
 /// The placeholder for the instruction in the team's settings and event log, since a standing team starts without one.
 const TASK: &str = "standing team";
-/// The most open missions of a stopped team that a note names.
-const NAMED: usize = 5;
 
 /// Starts or resumes a standing team.
 pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
@@ -35,23 +30,17 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
     #[cfg(feature = "zenoh")]
     let asked = asked.map(|spec| super::host::place_robots(&args, spec)).transpose()?;
     let common = &args.run.common;
-    let known = match (&common.run_dir, &asked) {
-        (Some(folder), _) => TeamDir::at(folder),
-        (None, None) => TeamDir::list("").pop(),
-        // The same command after a crash must not leave the accepted missions behind.
-        (None, Some(spec)) => TeamDir::list("").into_iter().rfind(|team| {
-            team.has_crashed() && likeness(team, spec).is_ok_and(|like| like == Likeness::Same)
-        }),
-    };
-    let may_ask =
-        common.run_dir.is_none() && std::io::stdin().is_terminal() && std::io::stderr().is_terminal();
-    let known = known.or_else(|| stopped_team(asked.as_ref()?, may_ask));
+    let known = choice::known_team(common.run_dir.as_deref(), asked.as_ref())?;
     let resumed = known.is_some();
     http.check(known.as_ref())?;
+    let mut settings = None;
     let team = match (known, &asked) {
-        (Some(team), Some(spec)) => compare(&team, spec).map(|()| team)?,
-        (Some(team), None) => team,
+        (Some(team), _) => {
+            settings = options::new_settings(&team, &args, asked.as_ref())?;
+            team
+        }
         (None, Some(spec)) => {
+            spec.check_clock()?;
             check_vehicles(spec)?.iter().for_each(|note| eprintln!("note: {note}"));
             if let Some(note) = seating_advice(spec).filter(|_| common.bus == lamma_team::Transport::Iceoryx2)
             {
@@ -66,7 +55,8 @@ pub fn up(mut args: UpArgs) -> Result<u8, Failure> {
         }
     };
     if !team.is_up() {
-        for note in prepare(&team, Resumption { repair: args.repair, asked: asked.as_ref() })? {
+        let how = Resumption { repair: args.repair, asked: asked.as_ref(), settings: settings.as_ref() };
+        for note in prepare(&team, how)? {
             eprintln!("note: {note}");
         }
         RunSpec::read(team.path())?.write_site(team.path())?;
@@ -135,9 +125,10 @@ fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
         || args.report
         || args.plan_file.is_some()
         || args.common.best_effort
+        || args.common.makespan_limit.is_some()
     {
         return Err(Failure::bad_input(
-            "--codmap, --fault, --report, --plan-file and --best-effort only apply to `lamma run`",
+            "--codmap, --fault, --report, --plan-file, --best-effort and --makespan-limit only apply to `lamma run`",
         ));
     }
     if matches!(args.common.recovery, Recovery::None | Recovery::Retry) {
@@ -155,62 +146,4 @@ fn asked(args: &mut RunArgs) -> Result<Option<RunSpec>, Failure> {
         warnings::print_for_service(&world);
     }
     Ok(Some(spec))
-}
-
-/// Says that a team of the same world is down, if one is, and gives it if the user would rather resume it.
-fn stopped_team(asked: &RunSpec, may_ask: bool) -> Option<TeamDir> {
-    let is_of_world =
-        |team: &TeamDir| matches!(likeness(team, asked), Ok(Likeness::Same | Likeness::SameWorld));
-    let stopped: Vec<TeamDir> =
-        TeamDir::list("").into_iter().filter(|team| !team.is_up() && is_of_world(team)).collect();
-    for (index, team) in stopped.iter().enumerate() {
-        let open = missions_left(team);
-        if open.is_empty() && index + 1 < stopped.len() {
-            continue;
-        }
-        let mut ids: Vec<String> =
-            open.iter().take(NAMED).map(|mission| plain(&mission.submission.id)).collect();
-        ids.extend((open.len() > NAMED).then(|| format!("and {} more", open.len() - NAMED)));
-        let ids = if ids.is_empty() { "none".into() } else { ids.join(", ") };
-        eprintln!(
-            "note: there is a stopped team for this world (open missions: {ids}); to resume it, run `lamma \
-             up --run-dir {}`",
-            shell_word(team.path().display())
-        );
-    }
-    let last = stopped.last()?;
-    if may_ask {
-        eprint!("Resume the team in {}? [Y/n] ", last.path().display());
-        let mut answer = String::new();
-        if std::io::stdin().read_line(&mut answer).is_ok() && !answer.trim().to_lowercase().starts_with('n') {
-            return Some(last.clone());
-        }
-    }
-    eprintln!(
-        "note: the new team starts from the world's initial state, and does not know what the stopped team has done"
-    );
-    None
-}
-
-/// Refuses to resume a team of another world than the arguments name. A team is resumed with its own settings, so that
-/// a forgotten flag cannot turn real robots into simulated ones.
-fn compare(team: &TeamDir, asked: &RunSpec) -> Result<(), Failure> {
-    let folder = team.path().display();
-    match likeness(team, asked)? {
-        Likeness::Same => {}
-        Likeness::SameWorld | Likeness::WorldGone => {
-            eprintln!(
-                "note: the team will continue to use the settings saved in {folder}/run.json; to change \
-                 them, edit that file while the team is down"
-            );
-        }
-        Likeness::Other => {
-            return Err(Failure::bad_input(format!(
-                "{folder} contains a team for a different world: resume it with `lamma up --run-dir {}` and \
-                 no other options, or choose another folder",
-                shell_word(&folder)
-            )));
-        }
-    }
-    Ok(())
 }

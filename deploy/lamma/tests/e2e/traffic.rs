@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::timed_teams::{alone, entries, team};
-use crate::tools::Folder;
+use crate::tools::{Folder, json, output};
 use crate::worlds::{in_world, shipped};
 
 /// A way to say how many robots a cell holds.
@@ -212,11 +212,13 @@ fn a_real_step_waits_only_for_the_steps_and_timed_literals_that_it_needs() {
     folder.file(
         "problem.pddl",
         "(define (problem p) (:domain shops) (:objects r1 r2 r3 - robot early late - shop)
-          (:init (near r1 early) (ajar early) (open early) (at 5 (not (open early)))
-                 (near r2 late) (porter r3 late) (at 10 (open late)) (at 20 (not (open late))))
+          (:init (near r1 early) (ajar early) (open early) (at 50000 (not (open early)))
+                 (near r2 late) (porter r3 late) (at 10 (open late)) (at 60000 (not (open late))))
           (:goal (and (served early) (served late))))",
     );
-    let (code, result) = run(&folder, "run", &["--executor", "sh executor.sh serve"]);
+    folder.file("world.toml", "agent_types = [\"robot\"]\ntime_unit = \"10ms\"");
+    let args = "run --world . --bus inproc --no-improve --format json --executor".split(' ');
+    let (code, result) = json(&output(&folder, &Vec::from_iter(args.chain(["sh executor.sh serve"]))));
     assert_eq!((code, &result["faults"]), (0, &json!([])), "{result}");
     assert_eq!(entries(&folder, &result, "begun").len(), 3, "{result}");
 }

@@ -1,5 +1,7 @@
 //! What happens to a team's folder before its processes start: it may have been moved, damaged, or its world edited.
 
+pub(super) mod amendment;
+
 use std::path::{Path, PathBuf};
 
 use lamma_coordinator::internal::Tidy;
@@ -17,7 +19,6 @@ use crate::run::spec::stored_world::origin;
 use crate::run::world::{PddlFiles, WorldSource};
 use crate::team::integrity::{Integrity, JournalFile};
 use crate::team::journals::Kept;
-use crate::team::options::clock_note;
 
 /// How a team is resumed.
 #[derive(Clone, Copy, Debug, Default)]
@@ -26,6 +27,8 @@ pub struct Resumption<'a> {
     pub repair: bool,
     /// The team that the arguments describe. If the team's world is gone from its place, this one's replaces it.
     pub asked: Option<&'a RunSpec>,
+    /// Its settings from now on, if the options have changed them.
+    pub settings: Option<&'a RunSpec>,
 }
 
 /// Makes the folder of a team that is down ready to start, and gives what the user should know.
@@ -51,7 +54,7 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
     notes.extend(restore_surroundings(folder)?);
     notes.extend(team.recover_manifest(how.repair)?);
     let (written, mut manifest) = (RunSpec::read_as_written(folder)?, team.manifest()?);
-    let mut spec = spec_here(team)?;
+    let mut spec = how.settings.cloned().map_or_else(|| spec_here(team), Ok)?;
     if let (WorldSource::Pddl(own), Some(WorldSource::Pddl(asked))) =
         (&mut spec.source, how.asked.map(|s| &s.source))
         && !origin(own).exists()
@@ -76,7 +79,7 @@ pub(super) fn prepare_locked(team: &TeamDir, how: Resumption<'_>) -> Result<Vec<
         notes.extend(repair(folder, &spec, &losses)?);
     }
     notes.extend(adopt_world(team, spec, !losses.is_empty())?);
-    notes.extend(clock_note(&*RunSpec::read(folder)?).map(String::from));
+    RunSpec::read(folder)?.check_clock()?;
     Ok(notes)
 }
 
@@ -164,6 +167,21 @@ pub fn likeness(team: &TeamDir, asked: &RunSpec) -> Result<Likeness, Failure> {
         (WorldSource::Pddl(files), WorldSource::Pddl(_)) if !origin(files).exists() => Likeness::WorldGone,
         _ => Likeness::Other,
     })
+}
+
+/// Whether a team has executors in the world of a spec, however else the two differ. If the team's world is gone from its
+/// place, the same executors tell.
+pub fn has_real_robots_of(team: &TeamDir, asked: &RunSpec) -> bool {
+    let Ok(own) = spec_here(team).or_else(|_| RunSpec::read_as_written(team.path())) else { return false };
+    !own.executors.is_empty()
+        && match (&own.source, &asked.source) {
+            (WorldSource::Pddl(ours), WorldSource::Pddl(theirs)) if origin(ours).exists() => {
+                canonical(origin(ours)) == canonical(origin(theirs))
+            }
+            (WorldSource::Pddl(_), WorldSource::Pddl(_)) => json!(own.executors) == json!(asked.executors),
+            (WorldSource::Household(ours), WorldSource::Household(theirs)) => ours.scene == theirs.scene,
+            _ => false,
+        }
 }
 
 /// A spec without what creating a team fills in, and without what its world's files decide.

@@ -36,17 +36,21 @@ pub(crate) fn with_wall_clock(options: WorldOptions, spec: &RunSpec) -> Result<W
     })
 }
 
-/// What to say at the start of a run whose executors would meet timed literals at no defined time.
-pub fn clock_note(spec: &RunSpec) -> Option<&'static str> {
-    if spec.executors.is_empty() || spec.solve_only || spec.timing().ok()?.literals.is_empty() {
-        return None;
+impl RunSpec {
+    /// Refuses executors that would meet timed literals at no defined time, and so keep no window or deadline.
+    #[doc(hidden)]
+    pub fn check_clock(&self) -> Result<(), Failure> {
+        if self.executors.is_empty() || self.solve_only || self.timing()?.literals.is_empty() {
+            return Ok(());
+        }
+        if self.source.user_world()?.is_some_and(|world| time_unit(&world.settings).is_some()) {
+            return Ok(());
+        }
+        Err(Failure::bad_input(
+            "the problem has timed literals, and executors can only keep them if a unit of time has a real duration: \
+             put a line such as `time_unit = \"1s\"` at the top of world.toml in the folder that you pass as --world",
+        ))
     }
-    let unit = spec.source.user_world().ok()?.and_then(|world| time_unit(&world.settings));
-    unit.is_none().then_some(
-        "timed literals are not tied to the wall clock, so executors will start \
-         each step as soon as the plan's \
-         order allows; to change this, set `time_unit` in world.toml (for example, time_unit = \"1s\")",
-    )
 }
 
 fn site(spec: &RunSpec, task: &TeamTask) -> Result<Site, Failure> {
