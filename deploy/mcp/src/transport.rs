@@ -108,8 +108,13 @@ impl Drop for Lines {
     }
 }
 
+/// Unlike JSON-RPC, MCP forbids a null id: the key is left out if the id is not known.
 fn error(id: &Value, code: i32, message: &str) -> Value {
-    json!({"jsonrpc": "2.0", "id": id, "error": {"code": code, "message": message}})
+    let mut error = json!({"jsonrpc": "2.0", "error": {"code": code, "message": message}});
+    if !id.is_null() {
+        error["id"] = id.clone();
+    }
+    error
 }
 
 /// The id of a broken request, if it comes before the fault; else null.
@@ -244,8 +249,8 @@ mod tests {
         ] {
             let (messages, answers) = Batches::default().take_in(line.as_bytes());
             assert_eq!(
-                (messages.len(), &answers[0]["id"], &answers[0]["error"]["code"]),
-                (0, &id, &json!(code)),
+                (messages.len(), answers[0].get("id"), &answers[0]["error"]["code"]),
+                (0, Some(&id).filter(|id| !id.is_null()), &json!(code)),
                 "{line}"
             );
         }
