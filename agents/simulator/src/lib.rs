@@ -34,6 +34,7 @@ mod complements;
 mod config;
 #[cfg(test)]
 mod cost_tests;
+mod descriptions;
 mod events;
 mod loads;
 mod numbers;
@@ -62,6 +63,7 @@ pub mod internal {
     pub use crate::arbiter::edits::{EditError, Edited, apply_edits, slots};
     pub use crate::arbiter::{LogEntry, after_open_steps};
     pub use crate::config::{Site, with_constraints, with_hidden, with_site, with_time_unit};
+    pub use crate::descriptions::fits_description;
     pub use crate::sequencer::{
         FaultTimes, OneOffFault, Outage, Simulator, SlowSpell, StepFault, StepMoment, StepTrigger,
         TimedFaults,

@@ -111,7 +111,9 @@ impl Arbiter {
         let last = self.steps_of(agent).next_back()?;
         self.steps_of(agent).for_each(|open| trial.finish(&self.timed, open));
         let action = self.timed.action(&ground_act(&request.act)).ok()?;
-        if self.unseen_fact(trial.state(), &action).is_some() {
+        // The robot's open steps may make an object fit the description in a rule.
+        let is_forbidden = self.rule_against(trial.state(), &request.act).is_some();
+        if is_forbidden || self.unseen_fact(trial.state(), &action).is_some() {
             return None;
         }
         let reserved = Reservation::of(&self.timed, trial.state(), &action);

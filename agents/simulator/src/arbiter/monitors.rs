@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use lamma_pddl::Name;
-use lamma_pddl::ast::{Domain, TypedName};
+use lamma_pddl::ast::{Domain, Term, TypedName};
 use lamma_pddl::durative::Moment;
-use lamma_pddl::internal::{Constraint, Formula, Objects, Phase, parse_constraint, released};
+use lamma_pddl::internal::{Constraint, Formula, Objects, Phase, parse_constraint, released, terms};
+use lamma_pddl::{Name, parse_condition};
 use lamma_planner::GroundAct;
 use lamma_planner::internal::{Breach, Instance, Monitor, Monitors, PROBLEM, Snapshot};
 use lamma_planner::interpreter::ActError;
@@ -21,6 +21,7 @@ use lamma_protocol::timing::Time;
 use thiserror::Error;
 
 use super::Arbiter;
+use crate::descriptions::fits_description;
 use crate::open_step::{OpenStep, ground_act};
 use crate::open_steps::StepKey;
 use crate::reservation::Reservation;
@@ -301,7 +302,8 @@ impl Arbiter {
         }
         let formula =
             parse_constraint(constraint).map_err(|report| RuleError::Unreadable(report.to_string()))?;
-        let text = formula.to_string();
+        let mut text = formula.to_string();
+        text.extend(prohibitions.iter().flat_map(Prohibition::descriptions));
         let mut heads = text.split('(').filter_map(|rest| rest.split([' ', ')']).next()).map(Name::new);
         if let Some(predicate) = heads.find(|head| self.belief.hidden.0.contains_key(head)) {
             return Err(RuleError::Hidden(predicate));
@@ -324,7 +326,7 @@ impl Arbiter {
         let breaks_it = |(key, open): &(StepKey, &OpenStep)| {
             let end =
                 self.may_end(&open.action, (open.begun.start, open.begun.end), open.begun.agent, Some(*key));
-            end.is_err() || self.is_forbidden(&open.begun.request.act, &prohibitions)
+            end.is_err() || self.is_forbidden(&self.state, &open.begun.request.act, &prohibitions)
         };
         if let Some(step) =
             self.open.with_keys().find(breaks_it).map(|(_, open)| open.begun.request.act.clone())
@@ -341,17 +343,19 @@ impl Arbiter {
         self.watched.prohibitions.get(id).map_or(&[], Vec::as_slice)
     }
 
-    fn is_forbidden(&self, act: &Act, prohibitions: &[Prohibition]) -> bool {
+    fn is_forbidden(&self, state: &WorldState, act: &Act, prohibitions: &[Prohibition]) -> bool {
         let is_of_type = |object: &str, kind: &str| {
             self.interpreter.objects_of(&Name::new(kind)).any(|name| *name == object)
         };
-        prohibitions.iter().any(|prohibition| prohibition.forbids(act, is_of_type))
+        let fits =
+            |object: &str, condition: &str| fits_description(&self.interpreter, state, object, condition);
+        prohibitions.iter().any(|prohibition| prohibition.forbids(act, is_of_type, fits))
     }
 
-    /// The id of a rule that forbids this action.
-    pub(super) fn rule_against(&self, act: &Act) -> Option<&str> {
+    /// The id of a rule that forbids this action in a state.
+    pub(super) fn rule_against(&self, state: &WorldState, act: &Act) -> Option<&str> {
         let mut rules = self.watched.prohibitions.iter();
-        rules.find(|(_, prohibitions)| self.is_forbidden(act, prohibitions)).map(|(id, _)| id.as_str())
+        rules.find(|(_, prohibitions)| self.is_forbidden(state, act, prohibitions)).map(|(id, _)| id.as_str())
     }
 
     pub(super) fn remove_rule(&mut self, id: &str) -> Result<(), RuleError> {
@@ -363,6 +367,16 @@ impl Arbiter {
 
     /// Why an object cannot be removed, if a constraint names it.
     pub(super) fn constraint_naming(&self, object: &Name) -> Option<String> {
+        for (id, prohibitions) in &self.watched.prohibitions {
+            for text in prohibitions.iter().flat_map(Prohibition::descriptions) {
+                let name = Term::Constant(object.clone());
+                if parse_condition(text).is_ok_and(|condition| terms(&condition).any(|term| *term == name)) {
+                    return Some(format!(
+                        "the rule {id} refers to it in its description {text}; remove the rule first"
+                    ));
+                }
+            }
+        }
         Some(match self.watched.monitors.naming(object)? {
             (PROBLEM, formula) => {
                 format!(

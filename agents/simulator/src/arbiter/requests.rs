@@ -269,7 +269,7 @@ impl Arbiter {
         })
     }
 
-    /// Why the agent may not do this in any state.
+    /// Why the agent may not do this, whatever the action's conditions say.
     pub(super) fn objection(
         &self,
         agent: AgentId,
@@ -286,7 +286,7 @@ impl Arbiter {
             Some(format!("{} has no skill {}", spec.name, act.action))
         } else if !is_equipment && act.args.first() != Some(&spec.name) {
             Some(format!("{} cannot act on behalf of another robot", spec.name))
-        } else if let Some(rule) = self.rule_against(&request.act) {
+        } else if let Some(rule) = self.rule_against(&self.state, &request.act) {
             Some(format!("the rule {rule} forbids it"))
         } else if slot.is_none() && self.needs_start_time(agent, request) {
             Some("a step needs a start time in a world with timed literals".into())

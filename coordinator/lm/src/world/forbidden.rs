@@ -1,10 +1,26 @@
 //! Prohibitions as patterns over ground actions.
 
+use std::collections::BTreeMap;
+
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, Effect, Term, TypedName};
 
 use super::effects::{effects, literals};
 use super::vocabulary::Vocabulary;
+
+/// The variable that stands for the object in a description.
+pub const SUBJECT: &str = "it";
+
+/// The objects of a type that fit a description at the time.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Described {
+    /// The type.
+    pub object_type: Name,
+    /// Objects of that type that are not meant.
+    pub except: Vec<Name>,
+    /// A PDDL condition about the variable [`SUBJECT`]; `None` if all are meant.
+    pub condition: Option<String>,
+}
 
 /// Ground actions that must not occur.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -14,13 +30,15 @@ pub struct Forbidden {
     pub action: Name,
     /// Its arguments, the actor first; `None` matches any object.
     pub args: Vec<Option<Name>>,
+    /// In a standing rule: by their positions, the arguments without an object that match only what is described.
+    pub described: BTreeMap<usize, Described>,
     /// It stands for a forbidden effect that the action has only under a condition.
     pub(crate) is_too_wide: bool,
 }
 
 impl Forbidden {
     pub(crate) fn new(action: Name, args: Vec<Option<Name>>) -> Self {
-        Forbidden { action, args, is_too_wide: false }
+        Forbidden { action, args, described: BTreeMap::new(), is_too_wide: false }
     }
 }
 
@@ -63,11 +81,9 @@ pub fn against_effects(condition: &Condition, robots: &[Name], vocabulary: &Voca
                     patterns = patterns.iter().flat_map(longer).collect();
                 }
                 let is_too_wide = is_conditional(&action.effect, effect);
-                let patterns = patterns.into_iter().map(|args| Forbidden {
-                    action: action.name.clone(),
-                    args,
-                    is_too_wide,
-                });
+                let patterns = patterns
+                    .into_iter()
+                    .map(|args| Forbidden { is_too_wide, ..Forbidden::new(action.name.clone(), args) });
                 found.extend(patterns.flat_map(|pattern| for_robots(pattern, robots)));
             }
         }

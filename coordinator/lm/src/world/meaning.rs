@@ -90,7 +90,8 @@ impl Meaning {
 
     pub(super) fn drop_repeated_prohibitions(&mut self) {
         let mut seen = BTreeSet::new();
-        self.forbidden.retain(|ban| seen.insert((ban.action.clone(), ban.args.clone())));
+        self.forbidden
+            .retain(|ban| seen.insert((ban.action.clone(), ban.args.clone(), ban.described.clone())));
     }
 }
 

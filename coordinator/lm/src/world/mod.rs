@@ -17,6 +17,6 @@ mod stem;
 mod vocabulary;
 pub(crate) mod words;
 
-pub use forbidden::Forbidden;
+pub use forbidden::{Described, Forbidden, SUBJECT};
 pub use meaning::{Interpretation, Meaning, Step, WorldRequest};
 pub use vocabulary::Vocabulary;

@@ -34,6 +34,8 @@ pub struct Vocabulary {
     pub(super) phrases: Vec<(Signature, String)>,
     /// An instruction is a standing rule, and need not name anything to do.
     pub(super) is_for_rule: bool,
+    /// The grammar keeps the descriptions in a rule, instead of the objects that fit them now.
+    pub(super) keeps_descriptions: bool,
     /// The instruction is for a standing team: a mission may ask for repetitions, or for its robots to stay at the goal
     /// for a while, and they go on to other work when it ends.
     pub(super) is_for_standing_team: bool,
@@ -60,6 +62,7 @@ impl Vocabulary {
             aliases: BTreeMap::new(),
             phrases: Vec::new(),
             is_for_rule: false,
+            keeps_descriptions: false,
             is_for_standing_team: false,
             off_duty: BTreeSet::new(),
             nouns: None,
@@ -154,6 +157,13 @@ impl Vocabulary {
     #[must_use]
     pub fn for_rule(self) -> Self {
         Self { is_for_rule: true, ..self }
+    }
+
+    /// Has the grammar keep the descriptions in a rule. See [`Forbidden::described`](super::Forbidden::described).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn keeping_descriptions(self) -> Self {
+        Self { keeps_descriptions: true, ..self }
     }
 
     /// Marks the instruction as a mission of a standing team, whose `off_duty` robots take no work now.

@@ -327,6 +327,11 @@ impl Dispatching {
             return true;
         }
         let Some(plan) = &mut self.plan else { return true };
+        // Other objects fit the description in a rule than when the steps were committed.
+        if core.has_described_rules() && plan.bans() != core.rule_bans() && epochs.request(core, Cause::Rules)
+        {
+            return false;
+        }
         let has_missed_literal = plan.next_literal().is_some_and(|time| time <= core.logical_time());
         if has_missed_literal && epochs.request(core, Cause::TimedLiteral) {
             return false;

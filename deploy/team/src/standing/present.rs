@@ -13,7 +13,7 @@ use lamma_planner::WorldState;
 use lamma_planner::interpreter::Interpreter;
 use lamma_protocol::internal::{MonitorRecord, ObjectChanges, Output, Payload};
 use lamma_protocol::{Act, Frame, Machine, Status};
-use lamma_simulator::internal::after_open_steps;
+use lamma_simulator::internal::{after_open_steps, fits_description};
 use lamma_world::World;
 
 use super::edits::arbiter;
@@ -49,6 +49,8 @@ pub struct PresentWorld {
     pub is_belief: bool,
     /// The actions that they forbid are not in the files.
     rules: Vec<MonitorRecord>,
+    /// Their descriptions are evaluated in it, as when the team plans.
+    state: WorldState,
 }
 
 impl PresentWorld {
@@ -69,11 +71,13 @@ impl PresentWorld {
         let interpreter = Interpreter::new(&task.domain, &task.objects).map_err(Failure::fault)?;
         let is_of_type =
             |object: &str, kind: &str| interpreter.objects_of(&Name::new(kind)).any(|it| it == object);
+        let fits =
+            |object: &str, condition: &str| fits_description(&interpreter, &self.state, object, condition);
         let with_rule = |step: &'a ActionResult| {
             let (action, args) = recorded_act(&task, &step.robot, &step.action, &step.args);
             let act = Act::new(action.as_str(), args.iter().map(Name::as_str));
             let forbids =
-                |rule: &&MonitorRecord| rule.prohibitions.iter().any(|it| it.forbids(&act, is_of_type));
+                |rule: &&MonitorRecord| rule.prohibitions.iter().any(|it| it.forbids(&act, is_of_type, fits));
             self.rules.iter().find(forbids).map(|rule| (step, in_words(rule)))
         };
         Ok(steps.iter().find_map(with_rule))
@@ -124,6 +128,7 @@ pub fn write_present_world(team: &TeamDir, folder: &Path) -> Result<Option<Prese
         unsettled,
         is_belief,
         rules,
+        state: present.state,
     }))
 }
 

@@ -138,6 +138,9 @@ impl Walk<'_> {
         if let Some(doubt) = group.doubt.take() {
             return Err(doubt.into());
         }
+        if self.world.rule.is_some() && !group.extension.is_listed() {
+            return Err("say what these robots must not do".into());
+        }
         self.world.crew(group).and_then(|it| if it.has("none") { Err(Unread::Context) } else { Ok(it) })
     }
 

@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use lamma_pddl::Name;
 
+use super::extension::Extension;
 use super::tree::Cost;
 use crate::world::words::Word;
 
@@ -27,6 +28,8 @@ pub struct Group {
     pub count: Count,
     /// The objects were not named one by one, so those that do not fit the clause are not meant.
     pub is_described: bool,
+    /// Which objects it stands for in other states. Only a standing rule follows that.
+    pub extension: Extension,
     /// The marks of its phrase: `none`, `different`, `exactly`, `only`, `bare`, `own`; `the` if any will do though one is spoken of.
     pub marks: Vec<&'static str>,
     /// The kind from which they are taken.

@@ -5,8 +5,8 @@
 //! | the grammar and the words of English | `rules`, `senses` (on `world::lexicon`) |
 //! | the words of the world | `world`, `names`, `frames`, `sorts`, `spelling`, `mentions` |
 //! | a sentence to trees | `sentence`, `chart`, `tree` |
-//! | a phrase to objects | `group`, `phrases`, `descriptions`, `outdated` |
-//! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `routes`, `prohibitions` |
+//! | a phrase to objects | `group`, `phrases`, `descriptions`, `extension`, `outdated` |
+//! | a clause to goals and prohibitions | `acts`, `scope`, `resolve`, `links`, `numbers`, `goals`, `routes`, `prohibitions`, `lasting` |
 //! | sentences to a mission | `discourse`, `asides`, `mission`, `choices`, `ambiguities`, `qualifiers`, `modifiers`, `extent` |
 //! | the household, whose network reads the rest | `outline`, `islands`, `part`, `caveats` |
 //! | a mission to English | `generate`, `read_back`, `wording`, `samples` |
@@ -26,12 +26,14 @@ mod chart;
 mod choices;
 mod descriptions;
 mod discourse;
+mod extension;
 pub(crate) mod extent;
 mod frames;
 mod generate;
 mod goals;
 mod group;
 mod islands;
+mod lasting;
 mod links;
 pub(crate) mod mentions;
 mod mission;
@@ -71,7 +73,7 @@ use crate::reading::answer::{Clarification, too_long};
 use crate::world::meaning::{Draft, Interpretation, MOST_READINGS, Meaning, Step, WorldRequest};
 use crate::world::same_robot::{Robots, says_same};
 use crate::world::vocabulary::Vocabulary;
-use crate::world::words::unread_sign;
+use crate::world::words::{unread_sign, words};
 use chart::Edge;
 use discourse::Walk;
 use mission::{Clause, Doubt, Mission};
@@ -271,7 +273,8 @@ pub fn read(request: &WorldRequest<'_>) -> Heard {
         ));
     }
     let vocabulary = sorts::typed(request.vocabulary, request.facts);
-    let world = World::new(&vocabulary, request.facts);
+    let mut world = World::new(&vocabulary, request.facts);
+    world.rule = vocabulary.keeps_descriptions.then(|| words(request.instruction));
     let parsed = Parsed::new(&world, request.instruction);
     if parsed.work > MOST_WORK {
         return refusal(
@@ -359,7 +362,9 @@ pub fn is_same(one: &Meaning, other: &Meaning) -> bool {
         all
     };
     let bans = |mission: &Meaning| {
-        BTreeSet::from_iter(mission.forbidden.iter().map(|it| (it.action.clone(), it.args.clone())))
+        BTreeSet::from_iter(
+            mission.forbidden.iter().map(|it| (it.action.clone(), it.args.clone(), it.described.clone())),
+        )
     };
     one.extent == other.extent
         && one.invariants == other.invariants

@@ -11,6 +11,7 @@ use std::rc::Rc;
 use lamma_pddl::Name;
 
 use super::choices::NEAREST;
+use super::extension::Extension;
 use super::group::{Count, Group, listed};
 use super::outdated::OUTDATED;
 use super::scope::Scope;
@@ -79,6 +80,7 @@ impl World<'_> {
             }
             let count = group.objects.len();
             group.objects.retain(|object| !scope.mentioned.contains(object));
+            group.extension = group.extension.narrowed();
             if self.vocabulary.is_household() && group.objects.len() == count && group.count == Count::One {
                 return Err(Unread::Context);
             }
@@ -101,12 +103,14 @@ impl World<'_> {
                 group.doubt = Some(OUTDATED.to_owned());
             }
             group.objects = self.best(best, &group.objects, count)?;
+            group.extension = Extension::Passing;
             group.count = if count == 1 && group.count != Count::All { Count::One } else { Count::All };
         }
         if let Some(ordinal) = phrase.get("place").and_then(|place| place.children.first()?.word.as_ref()) {
             let object =
                 ordinal.rank().and_then(|at| group.objects.get(at)).filter(|_| group.count == Count::One);
             group.objects = vec![object.ok_or("it is not clear which are meant")?.clone()];
+            group.extension = group.extension.narrowed();
         }
         if self.vocabulary.is_household() {
             self.in_household(&mut group, phrase)?;
@@ -171,7 +175,8 @@ impl World<'_> {
                 return Err(format!("{} is somewhere else", located.objects[0]).into());
             }
             let is_outdated = !phrase.has("past") && !self.moves_of(&located.objects[0], scope).is_empty();
-            return Ok(Group { doubt: is_outdated.then(|| OUTDATED.to_owned()), ..place });
+            let doubt = is_outdated.then(|| OUTDATED.to_owned());
+            return Ok(Group { doubt, extension: Extension::Passing, ..place });
         }
         if phrase.has("own") {
             return Ok(Group { relation: phrase.words().cloned().collect(), ..Group::default() });
@@ -216,6 +221,7 @@ impl World<'_> {
     fn members(&self, phrase: &Node, scope: &Scope) -> Result<Group, Unread> {
         let mut all = Group::default();
         let mut seen = BTreeSet::new();
+        let mut parts = Vec::new();
         for member in phrase.all("member") {
             let mut group = self.group(member, scope)?;
             if let Count::Some(count) = group.count
@@ -256,11 +262,13 @@ impl World<'_> {
             let is_kept = |it: &Name| {
                 seen.insert(it.clone()) || is_stop && self.is_place(it) && last.as_ref() != Some(it)
             };
+            parts.extend(self.rule.is_some().then(|| group.clone()));
             all.objects.extend(group.objects.into_iter().filter(is_kept));
             all.cost += group.cost;
             all.doubt = all.doubt.or(group.doubt);
             all.kind = group.kind;
         }
+        all.extension = self.union(&parts);
         Ok(all)
     }
 
@@ -355,9 +363,13 @@ impl World<'_> {
             return Ok(Group::described(kind, if is_plural { Count::All } else { Count::One }));
         }
         if phrase.has("them") {
-            let recent = scope.referents.iter().take(scope.recent.max(1));
-            if let Some(plural) = recent.into_iter().find(|group| group.objects.len() > 1) {
-                return Ok(Group { kind: plural.kind.clone(), ..Group::of(plural.objects.clone()) });
+            let mut recent = scope.referents.iter().take(scope.recent.max(1));
+            let is_plural = |group: &&Group| {
+                group.objects.len() > 1 || self.rule.is_some() && !group.extension.is_listed()
+            };
+            if let Some(plural) = recent.find(is_plural) {
+                let (kind, extension) = (plural.kind.clone(), plural.extension.clone());
+                return Ok(Group { kind, extension, ..Group::of(plural.objects.clone()) });
             }
         }
         let single =
@@ -386,7 +398,9 @@ impl World<'_> {
         if objects.is_empty() || self.vocabulary.is_household() && is_ambiguous {
             return Err(Unread::Context);
         }
-        Ok(Group { count: Count::First, is_described: true, ..Group::of(objects) })
+        let is_listed = scope.referents.iter().all(|group| group.extension.is_listed());
+        let extension = if is_listed { Extension::Listed } else { Extension::Passing };
+        Ok(Group { count: Count::First, is_described: true, extension, ..Group::of(objects) })
     }
 
     fn whereabouts(&self, located: &Group) -> Result<Group, Unread> {
@@ -459,6 +473,7 @@ impl World<'_> {
             }
         }
         if group.is_described {
+            group.extension = self.restricted(group, test, &kept, scope);
             group.objects = kept;
         } else if let Some(other) = group.objects.iter().find(|object| !kept.contains(object)) {
             group.cost += FALSE_DESCRIPTION;
@@ -484,6 +499,7 @@ impl World<'_> {
         if !is_definite || is_apart || group.objects.len() < 2 && !is_robots {
             return Err("it is not clear what the exception is from".into());
         }
+        group.extension = self.excepting(group, &excepted);
         group.without(&excepted.objects);
         group.excepted.extend(excepted.objects);
         group.cost += excepted.cost;

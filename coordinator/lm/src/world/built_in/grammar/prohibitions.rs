@@ -36,7 +36,7 @@ fn any_move(verb: &Word) -> String {
 }
 
 /// Every object that a phrase can mean under a negation.
-fn definite(group: &Group) -> Result<&[Name], Unread> {
+pub fn definite(group: &Group) -> Result<&[Name], Unread> {
     match group.count {
         Count::First => Ok(&group.objects[..1]),
         Count::One if group.objects.len() > 1 => {
@@ -53,9 +53,10 @@ impl World<'_> {
             // "Only r1 may …" forbids it to the others.
             let agent = act.agent.as_mut().filter(|it| it.has("only") || act.marks.contains(&"only"));
             let agent = agent.ok_or("say what is forbidden, not what is allowed")?;
+            agent.extension = self.complement(agent, self.robots());
             agent.objects =
                 self.robots().into_iter().filter(|robot| !agent.objects.contains(robot)).collect();
-            if agent.objects.is_empty() {
+            if agent.objects.is_empty() && agent.extension.range().is_empty() {
                 return Ok(Effects::default());
             }
             act.is_negated = true;
@@ -71,13 +72,18 @@ impl World<'_> {
             act.agent = act.take("arg");
             act.marks.retain(|mark| *mark != "state");
         }
-        let robots = act.agent.as_ref().map(|agent| agent.objects.clone()).unwrap_or_default();
-        let robots = if robots.len() < self.vocabulary.robots.len() { robots } else { Vec::new() };
-        let named = act
-            .arguments
-            .iter()
-            .map(|argument| Group::of(definite(&argument.group).unwrap_or_default().to_vec()));
-        let referents = named.chain(act.agent.clone()).collect();
+        let referent = |Argument { group, .. }: &Argument| Group {
+            extension: group.extension.clone(),
+            ..Group::of(definite(group).unwrap_or_default().to_vec())
+        };
+        let referents = act.arguments.iter().map(referent).chain(act.agent.clone()).collect();
+        let samples = self.take_samples(&mut act)?;
+        let mut robots = act.agent.as_ref().map(|agent| agent.objects.clone()).unwrap_or_default();
+        if robots.len() >= self.vocabulary.robots.len()
+            && !samples.iter().any(|it| robots.contains(&it.object))
+        {
+            robots.clear();
+        }
         let found = if act.has("confined") {
             self.confined(act, &robots, scope)
         } else if !act.is_negated {
@@ -98,7 +104,7 @@ impl World<'_> {
                 self.unmoved(&act, &robots).or_else(|_| self.by_action(&act, &robots)).map_err(|_| why)
             })
         }?;
-        Ok(Effects { referents, ..found })
+        Ok(Effects { referents, ..self.generalised(found, &samples)? })
     }
 
     /// "Keep gate A closed", "r1's charge must stay above 20".
@@ -227,7 +233,7 @@ impl World<'_> {
     /// "Scrub it at the quay", "fire it in the gas kiln": the action is forbidden everywhere else.
     pub fn at_site(&self, mut act: Act, scope: &Scope) -> Result<Effects, Unread> {
         let site = act.arguments.pop().ok_or("it names no place")?.group;
-        let allowed = definite(&site)?;
+        definite(&site)?;
         // In "label the kegs in the yard", the yard is where they are.
         if act.arguments.iter().any(|it| it.group.is_described && it.group.count != Count::First)
             || self.is_robots(&site)
@@ -241,7 +247,7 @@ impl World<'_> {
         if patterns.is_empty() {
             patterns = self.by_action(&Act { amount: None, ..act }, &[])?.forbidden;
         }
-        found.forbidden = self.elsewhere(patterns, allowed)?;
+        found.forbidden = self.elsewhere(patterns, &site)?;
         found.cost += 3;
         Ok(found)
     }
@@ -254,8 +260,7 @@ impl World<'_> {
             .filter(|_| !act.is_negated)
             .ok_or("it names no place")?;
         if act.arguments.is_empty() {
-            let forbidden =
-                self.elsewhere(self.by_action(&act, robots)?.forbidden, definite(&site.group)?)?;
+            let forbidden = self.elsewhere(self.by_action(&act, robots)?.forbidden, &site.group)?;
             return Ok(Effects { forbidden, ..Effects::default() });
         }
         act.arguments.push(site);
@@ -263,7 +268,9 @@ impl World<'_> {
     }
 
     /// The patterns with every other value of the one parameter that the allowed objects fit.
-    fn elsewhere(&self, patterns: Vec<Forbidden>, allowed: &[Name]) -> Result<Vec<Forbidden>, Unread> {
+    fn elsewhere(&self, patterns: Vec<Forbidden>, site: &Group) -> Result<Vec<Forbidden>, Unread> {
+        let is_described = self.rule.is_some() && !site.extension.is_listed();
+        let allowed = if is_described { site.extension.range() } else { definite(site)? };
         let mut found = Vec::new();
         for pattern in patterns {
             let action = self
@@ -279,6 +286,10 @@ impl World<'_> {
             };
             let at = only((1..action.params.len()).filter(fits))
                 .ok_or("that action is not done at such a place")?;
+            if is_described {
+                found.extend(self.outside(&pattern, at, &action.params[at], site)?);
+                continue;
+            }
             for other in self.vocabulary.values(&action.params[at]).filter(|it| !allowed.contains(it)) {
                 found.push(pattern.clone());
                 found.last_mut().into_iter().for_each(|pattern| pattern.args[at] = Some(other.clone()));

@@ -102,7 +102,9 @@ impl World<'_> {
             group.objects.truncate(1);
             group.count = Count::All;
         }
-        if group.objects.is_empty() { Err("no robot fits that".into()) } else { Ok(group) }
+        // In a rule, a robot may fit the description later.
+        let may_fit = group.extension.range().iter().any(|it| self.is_robot(it));
+        if group.objects.is_empty() && !may_fit { Err("no robot fits that".into()) } else { Ok(group) }
     }
 
     /// Applies the exceptions and conditions that stand apart from their plural.

@@ -52,6 +52,8 @@ pub struct World<'a> {
     relatives: OnceCell<BTreeMap<Name, Vec<Name>>>,
     /// What a read-back calls the objects that do not go by their names in PDDL.
     pub shown: BTreeMap<Name, String>,
+    /// The words of the standing rule that is read, if its descriptions are kept.
+    pub rule: Option<Vec<Word>>,
     /// Noun phrases that need no context, by their keys.
     pub groups: RefCell<HashMap<u64, Result<Group, Unread>>>,
 }
@@ -97,6 +99,7 @@ impl<'a> World<'a> {
             containers,
             relatives,
             shown: BTreeMap::new(),
+            rule: None,
             groups,
         }
     }
