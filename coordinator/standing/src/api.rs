@@ -198,9 +198,10 @@ pub struct Submission {
     /// Take the best reading of an instruction instead of asking.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub assume: bool,
-    /// Only offer the reading of an instruction: nothing is done until an answer accepts it.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub confirm: bool,
+    /// Whether the reading of an instruction is only offered, so that nothing is done until an answer accepts it. By
+    /// default, a team with executors offers it unless the grammar has read every word and assumed nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub confirm: Option<bool>,
     /// The mission fails if it is not done this long after its submission.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_limit_ms: Option<u64>,
@@ -228,6 +229,11 @@ pub struct Submission {
     /// Whether the robots put back what the world's `[restore]` table lists. The default is the team's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tidy: Option<bool>,
+    /// Who hands it in: "cancel that" refers to the last mission of the same client. The command line, HTTP and MCP
+    /// set it, and a mission's status does not show it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(skip)]
+    pub client: Option<String>,
 }
 
 impl Submission {
@@ -238,7 +244,7 @@ impl Submission {
             objective,
             priority: 0,
             assume: false,
-            confirm: false,
+            confirm: None,
             time_limit_ms: None,
             deadline_ms: None,
             after_ms: None,
@@ -247,6 +253,7 @@ impl Submission {
             times: None,
             stay_ms: None,
             tidy: None,
+            client: None,
         }
     }
 

@@ -46,7 +46,11 @@ pub async fn request(route: &Route, mut parts: Parts, body: Body) -> Result<Requ
     let in_path = in_path.map_err(|_| Kind::Malformed.because("the path must be percent-encoded UTF-8"))?;
     fields.extend(in_path.iter().map(|(key, value)| (key.into(), value.into())));
     fields.insert("type".into(), route.request.into());
-    request_of(fields).map_err(malformed)
+    let mut request = request_of(fields).map_err(malformed)?;
+    if let Request::Submit(submission) = &mut request {
+        submission.client = Some("http".into());
+    }
+    Ok(request)
 }
 
 /// The only values that a query takes are numbers.

@@ -2,12 +2,13 @@
 //! are shortened for a language model, and say what it should do next.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
 use lamma_coordinator::result::Reading;
 use lamma_team::error::Failure;
 use lamma_team::standing::internal::request_of;
-use lamma_team::standing::{Answer, MissionStatus, Request, RobotState, State, Stay};
+use lamma_team::standing::{Answer, MissionStatus, Request, RobotState, State, Stay, fresh_id};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -24,6 +25,9 @@ const LISTED: usize = 20;
 /// The longest text or reason of an entry in the overview.
 const MAX_LISTED_CHARS: usize = 200;
 
+/// This process serves one connection, whose follow-ups refer to its own missions.
+static CLIENT: LazyLock<String> = LazyLock::new(|| format!("mcp {}", fresh_id()));
+
 #[derive(Deserialize, JsonSchema)]
 pub struct Waiting {
     /// Wait up to this long for the mission's outcome.
@@ -35,7 +39,10 @@ pub struct Waiting {
 pub fn request(kind: &str, subject: &Subject, call: &Call<'_>) -> Result<Value, Refusal> {
     let mut fields = call.arguments.clone();
     fields.insert("type".into(), kind.into());
-    let request = request_of(fields)?;
+    let mut request = request_of(fields)?;
+    if let Request::Submit(submission) = &mut request {
+        submission.client = Some(CLIENT.clone());
+    }
     let is_read = matches!(request, Request::Submit(_) | Request::Answer { .. });
     let wait_ms = call.parse::<Waiting>()?.wait_ms.unwrap_or(if is_read { READING_MS } else { 0 });
     let end = Instant::now() + Duration::from_millis(wait_ms);

@@ -23,8 +23,9 @@ const STATUS: &str = "With an `id`, return that mission (set `wait_ms` to wait f
 const SUBMIT: &str = "Give the team a mission: either a PDDL `goal` or an English `instruction`. THE ROBOTS \
     WILL ACT. The team makes its own plan. Choose an `id`, so that a repeated call does not start the \
     mission twice. The call waits up to `wait_ms` (default 2000). Check `read_back` to see how an \
-    instruction was interpreted. With `confirm`, the mission starts only after you accept that reading \
-    with `answer`.";
+    instruction was interpreted. With `confirm: true`, the mission starts only after you accept that \
+    reading with `answer`. Real robots ask for this by default, unless the grammar has read every word and \
+    assumed nothing; `confirm: false` waives it.";
 const ANSWER: &str = "Answer the question about a mission in the `needs_clarification` state. THE ROBOTS WILL ACT \
      on the answer.";
 const CANCEL: &str = "Cancel a mission. This is not an emergency stop: running steps may continue, a load \

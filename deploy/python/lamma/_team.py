@@ -243,7 +243,7 @@ class Team:
         id: str | None = None,
         priority: int = 0,
         assume: bool = False,
-        confirm: bool = False,
+        confirm: bool | None = None,
         time_limit: float | None = None,
         deadline: float | None = None,
         after: float | None = None,
@@ -256,8 +256,11 @@ class Team:
         """Hand in an instruction or a PDDL goal. It is on disk when this returns.
 
         `deadline` is planned for, and `time_limit` aborts; both are seconds from its start, which is `after` seconds
-        from now. With `every`, it recurs with that period until it is cancelled. With `confirm`, the reading of an
-        instruction is only offered, until `answer` accepts it. An `id` that is in use for another text is refused.
+        from now. With `every`, it recurs with that period until it is cancelled. An `id` that is in use for another
+        text is refused.
+
+        With `confirm=True`, the reading of an instruction is only offered, until `answer` accepts it. A team with
+        executors does so by default, unless the grammar has read every word and assumed nothing. `confirm=False` waives that.
 
         `times` makes it a series of so many turns. With `again`, work whose result still holds is done anew. The robots
         that reach the goal `stay` there for so many seconds, or with "forever" until the mission is cancelled.
@@ -272,7 +275,7 @@ class Team:
             goal=goal,
             priority=priority,
             assume=assume,
-            confirm=confirm or None,
+            confirm=confirm,
             time_limit_ms=None if time_limit is None else round(time_limit * 1000),
             deadline_ms=None if deadline is None else round(deadline * 1000),
             after_ms=None if after is None else round(after * 1000),

@@ -76,7 +76,7 @@ class Site(InFolder):
         return [(step[0], step[-1]) for step in steps if step[1] == action]
 
     def achieve(self, instruction):
-        mission = self.team.submit(instruction).wait(HANG)
+        mission = self.team.submit(instruction, confirm=False).wait(HANG)
         self.assertEqual(mission.state, "done", mission.reason)
         return mission
 

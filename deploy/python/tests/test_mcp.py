@@ -8,15 +8,17 @@ import threading
 from pathlib import Path
 from typing import Any
 
-from lamma import Tidy
+from lamma import Executor, Team, Tidy
 from lamma._team import command
 from mcp import Client, MCPError, StdioServerParameters
 from mcp.types import TextContent
 from support import HANG, PACKAGE, InFolder, eventually
+from web import Web
 from yard import Yard, box_facts, edit
 
 LAMMA = os.environ.get("LAMMA", "lamma")
 READING = {"describe_world", "search_world", "plan", "status"}
+HALF_READ = "Bring tote1 to bay3 and mop the floor"
 
 
 class Agent:
@@ -311,3 +313,68 @@ class Tools(InFolder):
             self.assertTrue(exchange(tool(29, "pause", now=True))["result"]["structuredContent"]["paused"])
             answers = [exchange(tool(30, "cancel", id="m")), *(exchange() for _ in range(16))]
             self.assertEqual({it["result"]["structuredContent"]["state"] for it in answers}, {"cancelled"})
+
+
+class Clients(InFolder):
+    """An MCP connection beside the other clients of a team."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        command("new", "--world=w", "--robots=2")
+
+    def remote(self, team: Team) -> Team:
+        web = Web(team)
+        return Team(web.url, token=web.token)
+
+    def test_cancel_that_refers_to_the_last_mission_of_the_same_client(self) -> None:
+        team = self.up("w", "--http=0")
+        remote, goal = self.remote(team), "(tote-at tote1 bay3)"
+        names = ["shell", "http", "socket", "first", "second"]
+
+        def cancelled() -> list[str]:
+            return [name for name in names if team.mission(name).state == "cancelled"]
+
+        async def act(first: Agent, second: Agent, silent: Agent) -> None:
+            async with first.client, second.client, silent.client:
+                command("submit", f"--goal={goal}", "--id=shell", "--after=86400")
+                remote.submit(goal=goal, id="http", after=86400)
+                team.submit(goal=goal, id="socket", after=86400)
+                for name, agent in (("first", first), ("second", second)):
+                    await agent.call("submit", goal=goal, id=name, after_ms=86_400_000, wait_ms=0)
+                asked = await silent.outcome(await silent.call("submit", instruction="cancel that"))
+                self.assertEqual((asked["state"], cancelled()), ("needs_clarification", []))
+                command("submit", "cancel that", "--wait")
+                self.assertEqual(cancelled(), ["shell"])
+                await first.outcome(await first.call("submit", instruction="cancel that"))
+                self.assertEqual(cancelled(), ["shell", "first"])
+
+        asyncio.run(act(*(Agent(f"--run={team.run_dir}") for _ in range(3))))
+        team.down()
+        team = Team.up(run_dir=team.run_dir)
+        self.remote(team).submit("cancel that").wait(HANG)
+        self.assertEqual(cancelled(), ["shell", "http", "first"])
+        team.submit("cancel that").wait(HANG)
+        self.assertEqual(cancelled(), ["shell", "http", "socket", "first"])
+
+    def test_every_client_can_waive_the_confirmation_of_a_guess(self) -> None:
+        executor = Executor()
+        for action in ("drive", "load", "unload"):
+            executor.action(action)(lambda *_: None)
+        team = self.up("w", "--http=0", self.serve(executor, "robots.sock"))
+        for client in (team, self.remote(team)):
+            self.assertEqual(client.submit(HALF_READ, assume=True).wait(HANG).state, "needs_clarification")
+            self.assertEqual(client.submit(HALF_READ, assume=True, confirm=False).wait(HANG).state, "done")
+
+        async def act(agent: Agent) -> None:
+            async with agent.client:
+                for wish, state in (({}, "needs_clarification"), ({"confirm": False}, "done")):
+                    mission = await agent.call("submit", instruction=HALF_READ, assume=True, **wish)
+                    self.assertEqual((await agent.outcome(mission))["state"], state)
+
+        asyncio.run(act(Agent(f"--run={team.run_dir}")))
+
+    def test_an_mcp_error_has_no_null_id(self) -> None:
+        lines = 'hello\n[]\n{"jsonrpc": "2.0", "id": null, "method": "ping"}\n'
+        server = [LAMMA, "mcp", "--world=w"]
+        done = subprocess.run(server, input=lines, capture_output=True, text=True, timeout=HANG, check=False)
+        self.assertEqual([sorted(json.loads(line)) for line in done.stdout.splitlines()], [["error", "jsonrpc"]] * 3)

@@ -186,10 +186,10 @@ class Recurring(WithLog):
         self.assertEqual(team.submit("Inspect the gas three times").wait(HANG).turns, 3)
         self.assertEqual(team.submit("Inspect the gas again").wait(HANG).state, "done")
         self.assertEqual(self.inspections("gas"), 4)
-        counted = team.submit("Patrol the gate and the ward", times=2).wait(HANG)
+        counted = team.submit("Patrol the gate and the ward", times=2, confirm=False).wait(HANG)
         self.assertEqual((counted.turns, (counted.read_back or "").endswith("Do all of it 2 times.")), (2, True))
         for name, text in [("east", "Patrol the gate and the cellar"), ("west", "Patrol the ward and the yard")]:
-            team.submit(text, id=name)
+            team.submit(text, id=name, confirm=False)
             eventually(lambda: (team.mission(name).turns or 0) >= 2)  # noqa: B023
         self.assertEqual(sorted(team.mission(name).robots for name in ("east", "west")), [["r1"], ["r2"]])
         for name in ("east", "west"):

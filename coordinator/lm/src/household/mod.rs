@@ -59,6 +59,8 @@ pub struct Supplement {
     pub is_inferred: bool,
     /// The goals are those of a situation in the user's lexicon.
     pub is_defined: bool,
+    /// Every word was read by the grammar or as a plain command, and none by the network.
+    pub is_parsed: bool,
     /// A chat model is scored alone, so its doubtful goals are carried out and counted.
     pub is_scored: bool,
     /// The instruction without its restrictions, as the built-in model has corrected and reworded it.

@@ -31,7 +31,8 @@ use super::switches::with_paired_switches;
 use super::unseen::Knowledge;
 use super::worktops::with_worktops;
 use crate::baselines::written::{NotWritten, WriteInput};
-use crate::language::interpreted::{CONFIRMATION, Candidate, Interpreted};
+use crate::language::confirmation::CONFIRMATION;
+use crate::language::interpreted::{Candidate, Interpreted};
 use lamma_planning::mission::instruction::Instruction;
 use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::understand::MissionSpec;
@@ -191,7 +192,10 @@ fn read(
             let question = Clarification { question, not_understood: doubts, ..Clarification::default() };
             Interpreted::asking(question, vec![candidate])
         }
-        Ok(candidate) => Interpreted::sure(candidate),
+        Ok(candidate) => {
+            let is_parsed = supplement.is_parsed && answers.is_empty() && model.name() == "offline";
+            Interpreted { is_parsed, ..Interpreted::sure(candidate) }
+        }
         Err(why) => {
             let question = format!("That does not fit the scene: {why}. What should be done instead?");
             let question = Clarification { question, not_understood: vec![why], ..Clarification::default() };

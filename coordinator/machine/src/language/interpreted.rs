@@ -10,8 +10,7 @@ use lamma_planning::mission::reading::{Choice, Reading};
 use lamma_planning::mission::released::Understood;
 use lamma_planning::mission::understand::{Extent, MissionSpec};
 
-/// The question about a reading that the user has to confirm.
-pub const CONFIRMATION: &str = "Should this be done?";
+use super::confirmation::Confirmation;
 
 /// A question as a standing team's operator gets it. If a chat model has failed, that is the cause to mend, and not the
 /// words that the built-in model then stumbles over.
@@ -62,6 +61,8 @@ pub struct Interpreted {
     pub(crate) chosen: Option<usize>,
     /// What the built-in model has done in a chat model's place.
     pub(crate) stand_in: Option<StandIn>,
+    /// The grammar has read every word of the understood mission.
+    pub(crate) is_parsed: bool,
 }
 
 #[doc(hidden)]
@@ -75,6 +76,7 @@ impl From<Understood> for Interpreted {
             candidates: Vec::new(),
             chosen: None,
             stand_in: None,
+            is_parsed: false,
         }
     }
 }
@@ -112,15 +114,11 @@ impl Interpreted {
         }
     }
 
-    /// Turns an understood mission into a question that offers it for confirmation.
-    pub(crate) fn unconfirmed(self) -> Self {
-        if !matches!(self.understood, Understood::Yes(_)) {
-            return self;
-        }
-        Self::asking(
-            Clarification { question: CONFIRMATION.to_owned(), ..Clarification::default() },
-            self.into_candidates(),
-        )
+    /// Turns an understood mission that has to be confirmed into a question that offers it.
+    pub(crate) fn unconfirmed(self, confirmation: Confirmation) -> Self {
+        let Understood::Yes(mission) = &self.understood else { return self };
+        let Some(question) = confirmation.question(self.is_parsed, &mission.assumptions) else { return self };
+        Self::asking(Clarification { question, ..Clarification::default() }, self.into_candidates())
     }
 
     /// Settles a question by the user's choice. An instruction that is understood has one reading, and a choice of any other

@@ -1,6 +1,7 @@
 //! What a language model is asked, in any world.
 
 pub mod author;
+pub mod confirmation;
 pub mod interpreted;
 pub mod known;
 pub mod question;

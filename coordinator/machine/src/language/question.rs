@@ -7,14 +7,16 @@ use lamma_pddl::ast::GroundAtom;
 use lamma_planning::mission::reading::Choice;
 
 use super::author::Author;
+use super::confirmation::Confirmation;
 use super::interpreted::Interpreted;
 use crate::baselines::combiner::{Combination, Plans};
 use crate::baselines::written::{NotWritten, WriteInput, WrittenPlan};
 
 #[derive(Debug)]
 pub enum Question {
-    /// What the instruction means where these facts hold. With `confirm`, only a choice makes it the mission.
-    Understand { facts: BTreeSet<GroundAtom>, choice: Option<Choice>, confirm: bool },
+    /// What the instruction means where these facts hold. A reading that has to be confirmed becomes the
+    /// mission only by a choice.
+    Understand { facts: BTreeSet<GroundAtom>, choice: Option<Choice>, confirmation: Confirmation },
     /// The same, after a planner has proved that what was understood is out of reach.
     UnderstandAnew { facts: BTreeSet<GroundAtom>, why: String },
     /// Which of the robots' plans waits for which.
@@ -33,10 +35,10 @@ pub enum Reply {
 impl Question {
     pub fn ask(self, author: &mut dyn Author, cancel: &AtomicBool) -> Reply {
         match self {
-            Question::Understand { facts, choice, confirm } => {
+            Question::Understand { facts, choice, confirmation } => {
                 let read = author.interpret(facts, None, cancel);
                 let stand_in = read.stand_in.clone();
-                let read = if confirm { read.unconfirmed() } else { read };
+                let read = read.unconfirmed(confirmation);
                 Reply::Understood(Box::new(Interpreted { stand_in, ..read.choose(choice.as_ref()) }))
             }
             Question::UnderstandAnew { facts, why } => {

@@ -1,7 +1,7 @@
 //! Translates a standing team's rule from English into prohibitions and a PDDL 3 constraint. A worker runs it.
 //!
-//! An instruction is read against the objects that exist, so "every robot" comes back as one item for each. A rule also
-//! binds those that are added later: items that cover a whole type are put together again.
+//! A rule also binds the objects that come or change later. The grammar keeps a description such as "heavy totes" as a
+//! condition. "Every robot" comes back as one item for each, and items that cover a whole type are put together again.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,7 +9,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use lamma_lm::LanguageModel;
-use lamma_lm::world::Vocabulary;
+use lamma_lm::internal::{self, Heard};
+use lamma_lm::world::{Described, Forbidden, Meaning, Vocabulary, WorldRequest};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Atom, Condition, FunctionTerm, NumericExpr, Term, TypedName};
 use lamma_pddl::internal::{Constraint, Formula, Objects, any, substitute};
@@ -45,6 +46,15 @@ pub struct RuleMeaning {
     pub constraint: String,
 }
 
+/// A rule with what the dialogue needs beside it.
+pub(crate) struct ReadRule {
+    pub meaning: RuleMeaning,
+    /// The understood rule in English.
+    pub read_back: String,
+    /// The grammar has read every word, and assumed nothing.
+    pub is_certain: bool,
+}
+
 /// Why an instruction is no rule.
 #[derive(Debug, PartialEq, thiserror::Error)]
 pub enum NoRule {
@@ -64,6 +74,12 @@ pub enum NoRule {
          rule as a prohibition"
     )]
     Goal(String),
+    /// A chat model has answered a description with the objects that fit it now.
+    #[error(
+        "it would cover {0}, but no object that fits its words later: name the objects, describe them by their facts, \
+         or use --constraint"
+    )]
+    Unnamed(String),
     /// The household has a reader of its own, for missions.
     #[error("this team does not accept rules in English: specify the rule with --constraint")]
     Unsupported,
@@ -78,17 +94,17 @@ impl RuleReading {
         time: std::time::Duration,
         cancel: &AtomicBool,
     ) -> Result<RuleMeaning, NoRule> {
-        self.read_back(model, vocabulary, time, cancel).map(|(meaning, _)| meaning)
+        self.read_back(model, vocabulary, time, cancel).map(|rule| rule.meaning)
     }
 
-    /// Like `read`, but also returns the read-back: the understood rule in English.
+    /// Like `read`, but also returns the read-back.
     pub(crate) fn read_back(
         &self,
         model: &mut dyn LanguageModel,
         vocabulary: Vocabulary,
         time: std::time::Duration,
         cancel: &AtomicBool,
-    ) -> Result<(RuleMeaning, String), NoRule> {
+    ) -> Result<ReadRule, NoRule> {
         let lower = self.text.to_lowercase();
         let mut words = lower.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c));
         let conditional = words.find(|word| CONDITIONAL_WORDS.contains(word));
@@ -96,17 +112,87 @@ impl RuleReading {
             return Err(NoRule::Conditional(word.into()));
         }
         let vocabulary = vocabulary.for_rule().with_values(self.state.values.clone());
+        let facts = &self.state.facts;
+        let request = WorldRequest {
+            vocabulary: &vocabulary,
+            facts,
+            instruction: &self.text,
+            assume: false,
+            deadline: time,
+        };
+        let named = vocabulary.objects_named(facts, &self.text);
+        let keeping = vocabulary.clone().keeping_descriptions();
+        let is_parsed = match internal::read(&WorldRequest { vocabulary: &keeping, ..request }) {
+            Heard::Sure(meaning) if has_descriptions(&meaning) => {
+                return self.described(meaning, &request, &named);
+            }
+            Heard::Sure(_) => true,
+            // Only its descriptions are in the way, and a chat model would lose them as well.
+            Heard::Unsure(asked) if matches!(internal::read(&request), Heard::Sure(_)) => {
+                return Err(NoRule::Unread(asked.clarification.question));
+            }
+            Heard::Unsure(_) => false,
+        };
         let instruction = Instruction { text: self.text.clone(), assume: false, deadline: time };
-        let interpreted = interpret(model, &vocabulary, &self.state.facts, &instruction, cancel);
+        let interpreted = interpret(model, &vocabulary, facts, &instruction, cancel);
         match interpreted.understood {
             Understood::Yes(read) => {
-                let meaning =
-                    self.meaning(&read, &vocabulary.objects_named(&self.state.facts, &self.text))?;
-                Ok((meaning, interpreted.read_back.unwrap_or_default()))
+                let meaning = self.meaning(&read, &named)?;
+                if !is_parsed {
+                    self.check_named(&meaning, &named)?;
+                }
+                let is_certain = interpreted.is_parsed && read.assumptions.is_empty();
+                Ok(ReadRule { meaning, read_back: interpreted.read_back.unwrap_or_default(), is_certain })
             }
             Understood::Ask(ask) => Err(NoRule::Unread(for_operator(ask, interpreted.stand_in))),
             Understood::NoAnswer(why) | Understood::Failed(why) => Err(NoRule::Unread(why)),
         }
+    }
+
+    /// The rule of the grammar's reading, which has kept descriptions.
+    fn described(
+        &self,
+        mut meaning: Meaning,
+        request: &WorldRequest<'_>,
+        named: &BTreeSet<Name>,
+    ) -> Result<ReadRule, NoRule> {
+        if let Some(step) = meaning.steps.first() {
+            return Err(NoRule::Goal(step.goal.to_string()));
+        }
+        let rule = self.lifted(
+            meaning.forbidden.iter().map(prohibition).collect(),
+            meaning.invariants.clone(),
+            named,
+        );
+        let (described, others): (Vec<_>, Vec<_>) =
+            meaning.forbidden.into_iter().partition(|it| !it.described.is_empty());
+        meaning.forbidden = others;
+        let mut read_back = internal::read_back(&meaning, request.vocabulary, request.facts);
+        for forbidden in &described {
+            read_back.push_str(&format!(" Never do `{}`.", prohibition(forbidden)));
+        }
+        Ok(ReadRule {
+            meaning: rule,
+            read_back: read_back.trim().into(),
+            is_certain: meaning.assumptions.is_empty(),
+        })
+    }
+
+    /// Refuses a rule that speaks of a type, and lists objects of it that its words do not name.
+    fn check_named(&self, meaning: &RuleMeaning, named: &BTreeSet<Name>) -> Result<(), NoRule> {
+        let objects = self.objects();
+        let types = self.mentioned_types(&objects);
+        let mut unnamed = BTreeSet::new();
+        for argument in meaning.prohibitions.iter().flat_map(|prohibition| &prohibition.args) {
+            let Argument::Object(name) = argument else { continue };
+            let object = Name::new(name);
+            let is_spoken_of =
+                objects.types.get(&object).is_some_and(|own| types.iter().any(|it| own.contains(it)));
+            if is_spoken_of && !named.contains(&object) {
+                unnamed.insert(name.as_str());
+            }
+        }
+        if unnamed.is_empty() { Ok(()) } else { Err(NoRule::Unnamed(Vec::from_iter(unnamed).join(", "))) }
     }
 
     /// The rule of an understood instruction. `named` are the objects that the instruction calls by their own names.
@@ -123,22 +209,61 @@ impl RuleReading {
                 prohibitions.insert(Prohibition { action: ban.skill.clone(), args });
             } else {
                 let condition = ban.invariant().ok_or_else(|| NoRule::Goal(ban.to_string()))?;
-                invariants.push(Invariant { variables: Vec::new(), condition: condition.clone() });
+                invariants.push(condition.clone());
             }
         }
+        Ok(self.lifted(prohibitions, invariants, named))
+    }
+
+    fn lifted(
+        &self,
+        prohibitions: BTreeSet<Prohibition>,
+        invariants: Vec<Condition>,
+        named: &BTreeSet<Name>,
+    ) -> RuleMeaning {
+        let objects = self.objects();
+        let lifter =
+            Lifter { team: &self.team, objects: &objects, named, types: self.mentioned_types(&objects) };
+        let invariants =
+            invariants.into_iter().map(|condition| Invariant { variables: Vec::new(), condition });
+        RuleMeaning {
+            prohibitions: lifter.lift_prohibitions(prohibitions),
+            constraint: lifter.lift_invariants(invariants.collect()).to_string(),
+        }
+    }
+
+    fn objects(&self) -> Objects {
         let domain = &self.team.domain;
-        let objects = Objects::new(&domain.types, self.team.objects.iter().chain(&domain.constants));
+        Objects::new(&domain.types, self.team.objects.iter().chain(&domain.constants))
+    }
+
+    fn mentioned_types(&self, objects: &Objects) -> Vec<Name> {
         let lower = self.text.to_lowercase().replace(['-', '_'], " ");
         let is_mentioned =
             |kind: &&Name| lower.contains(&kind.as_str().to_lowercase().replace(['-', '_'], " "));
         let all_types = BTreeSet::from_iter(objects.types.values().flatten());
-        let types = Vec::from_iter(all_types.into_iter().filter(is_mentioned).cloned());
-        let lifter = Lifter { team: &self.team, objects: &objects, named, types };
-        Ok(RuleMeaning {
-            prohibitions: lifter.lift_prohibitions(prohibitions),
-            constraint: lifter.lift_invariants(invariants).to_string(),
-        })
+        all_types.into_iter().filter(is_mentioned).cloned().collect()
     }
+}
+
+fn has_descriptions(meaning: &Meaning) -> bool {
+    meaning.forbidden.iter().any(|forbidden| !forbidden.described.is_empty())
+        || meaning.invariants.iter().any(|invariant| matches!(invariant, Condition::Forall(..)))
+}
+
+fn prohibition(forbidden: &Forbidden) -> Prohibition {
+    let mut args = Vec::new();
+    for arg in &forbidden.args {
+        args.push(arg.as_ref().map_or(Argument::Any, |object| object_argument(object.as_str())));
+    }
+    for (at, Described { object_type, except, condition }) in &forbidden.described {
+        let (object_type, except) = (object_type.to_string(), except.iter().map(Name::to_string).collect());
+        args[*at] = match condition.clone() {
+            Some(condition) => Argument::Described { object_type, except, condition },
+            None => Argument::OfType { object_type, except },
+        };
+    }
+    Prohibition { action: forbidden.action.to_string(), args }
 }
 
 fn object_argument(name: &str) -> Argument {
@@ -313,6 +438,11 @@ mod tests {
     use lamma_pddl::parse_condition;
 
     use super::*;
+
+    #[test]
+    fn the_grammar_and_the_arbiter_mean_the_same_variable() {
+        assert_eq!(lamma_lm::world::SUBJECT, Argument::SUBJECT);
+    }
 
     #[test]
     fn an_object_is_generalised_in_every_term_but_not_a_predicate_of_its_name() {

@@ -24,9 +24,10 @@ use lamma_planning::team::Team;
 use lamma_protocol::internal::shell_operand;
 use serde::{Deserialize, Serialize};
 
+use super::confirmation::Confirmation;
 use super::interpreted::{Candidate, Interpreted, for_operator};
 use super::known::known_facts;
-use super::rule::{NoRule, RuleMeaning, RuleReading};
+use super::rule::{NoRule, ReadRule, RuleMeaning, RuleReading};
 use super::world::{interpret, interpreted, meaning_of};
 
 /// A submission's instruction, with all that its meaning depends on.
@@ -48,7 +49,7 @@ pub struct TurnReading {
     pub objection: Option<String>,
 }
 
-/// The submission before the one that is read.
+/// What the same client has submitted before the one that is read.
 #[derive(Debug)]
 pub struct Previous {
     pub id: String,
@@ -75,7 +76,8 @@ impl Previous {
             ));
         }
         let read_back = format!("Cancel the mission {id}.{rule}");
-        Verdict::Act(Box::new(Directive { read_back, cancels: Some(id.clone()), ..Directive::default() }))
+        let cancels = Some(id.clone());
+        Verdict::Act(Box::new(Directive { read_back, cancels, is_parsed: true, ..Directive::default() }))
     }
 }
 
@@ -92,9 +94,17 @@ pub struct Directive {
     pub cancels: Option<String>,
     /// The mission whose question this answers, and whose place it takes.
     pub settles: Option<String>,
+    /// The grammar has read every word. It matters only until the directive is offered or acted on.
+    #[serde(skip)]
+    pub is_parsed: bool,
 }
 
 impl Directive {
+    /// What the user is asked before it is acted on, if anything.
+    pub fn question(&self, confirmation: Confirmation) -> Option<String> {
+        confirmation.question(self.is_parsed, self.mission.as_ref().map_or(&[][..], |it| &it.assumptions))
+    }
+
     pub fn reading(&self) -> Reading {
         Reading::new(&self.read_back, self.mission.as_ref())
     }
@@ -133,12 +143,16 @@ impl Verdict {
 }
 
 impl From<Interpreted> for Verdict {
-    fn from(Interpreted { understood, read_back, extent, candidates, stand_in, .. }: Interpreted) -> Self {
+    fn from(read: Interpreted) -> Self {
+        let Interpreted { understood, read_back, extent, candidates, stand_in, is_parsed, .. } = read;
         match understood {
             Understood::Yes(mission) => {
                 let read_back = read_back.unwrap_or_default();
                 let mission = MissionSpec { extent, ..mission.into() };
-                Verdict::Act(Box::new(Candidate::new(read_back, mission, &[]).into()))
+                Verdict::Act(Box::new(Directive {
+                    is_parsed,
+                    ..Candidate::new(read_back, mission, &[]).into()
+                }))
             }
             Understood::Ask(asked) => {
                 Verdict::Ask(for_operator(asked, stand_in), candidates.into_iter().map(Into::into).collect())
@@ -274,7 +288,9 @@ impl TurnReader<'_> {
             Err(why) => return Verdict::asking(format!("I cannot make that a permanent rule: {why}")),
         };
         let mut verdict = match (&rule, self.follow_up_in(said, last_words(&turn.rest))) {
-            (Some(_), _) if turn.rest.is_empty() => Verdict::Act(Box::default()),
+            (Some(_), _) if turn.rest.is_empty() => {
+                Verdict::Act(Box::new(Directive { is_parsed: true, ..Directive::default() }))
+            }
             (_, Some(FollowUp::Cancel)) if turn.delay.is_some() => {
                 return Verdict::asking("A mission can only be cancelled immediately. What should be done?");
             }
@@ -291,12 +307,14 @@ impl TurnReader<'_> {
                 && let Verdict::Act(later) = verdict
             {
                 verdict = self.later_or_at_once(said, text, later, seconds);
+                verdict.edit(|directive| directive.is_parsed = false);
             }
         }
         if let Some(rule) = rule {
             verdict.edit(|directive| {
                 directive.read_back = format!("{} {}", rule.read_back, directive.read_back).trim().to_owned();
                 directive.rule.clone_from(&rule.rule);
+                directive.is_parsed &= rule.is_parsed;
             });
         }
         verdict
@@ -355,11 +373,12 @@ impl TurnReader<'_> {
         let Words::World(vocabulary) = self.words else { return Err(NoRule::Unsupported) };
         let reading =
             RuleReading { text: text.to_owned(), state: said.state.clone(), team: said.team.clone() };
-        let (meaning, read_back) =
+        let ReadRule { meaning, read_back, is_certain } =
             reading.read_back(self.model, vocabulary.clone(), self.deadline, self.cancel)?;
         Ok(Directive {
             read_back: format!("From now on: {read_back}"),
             rule: Some((text.to_owned(), meaning)),
+            is_parsed: is_certain,
             ..Directive::default()
         })
     }
@@ -408,7 +427,7 @@ impl TurnReader<'_> {
                 internal::Ranked::Understood(last)
             }
         };
-        interpreted(ranked, vocabulary, &said.state.facts).into()
+        Interpreted { is_parsed: true, ..interpreted(ranked, vocabulary, &said.state.facts) }.into()
     }
 }
 

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
 
-use lamma_lm::internal::{self, Note, Ranked};
+use lamma_lm::internal::{self, Heard, Note, Ranked};
 use lamma_lm::world::{Meaning, Vocabulary, WorldRequest};
 use lamma_lm::{LanguageModel, Script};
 use lamma_pddl::Name;
@@ -46,10 +46,24 @@ pub fn interpret(
     match model.rank(&request, cancel) {
         Ok(ranked) => Interpreted {
             stand_in: model.stand_in(),
+            is_parsed: model.name() == "offline" && is_parsed(&ranked, &request),
             ..interpreted(ranked.extended(&request), vocabulary, facts)
         },
         Err(error) => Understood::from(error).into(),
     }
+}
+
+/// Whether the built-in model's reading is the grammar's own. It may be a proposal that was assumed, or depend on where
+/// an answer was put into the instruction.
+fn is_parsed(ranked: &Ranked, request: &WorldRequest<'_>) -> bool {
+    let Ranked::Understood(meaning) = ranked else { return false };
+    let (instruction, answers) = internal::split(request.instruction);
+    if answers.is_empty() && !request.assume {
+        return true;
+    }
+    let instruction = answers.last().copied().unwrap_or(instruction);
+    let alone = internal::read(&WorldRequest { instruction, assume: false, ..*request });
+    matches!(alone, Heard::Sure(own) if own == *meaning)
 }
 
 pub(super) fn interpreted(

@@ -36,10 +36,9 @@ pub struct Options {
     #[doc(hidden)]
     #[serde(rename = "reading", skip_serializing_if = "Option::is_none")]
     pub choice: Option<Choice>,
-    /// Whether every reading of an instruction is only offered.
-    #[doc(hidden)]
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub confirm: bool,
+    /// Whether the reading of an instruction is only offered. By default, a guess is offered if there are executors.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confirm: Option<bool>,
     /// What a plan is chosen by.
     pub objective: Objective,
     /// How much work goes into a plan.
@@ -184,7 +183,7 @@ impl Default for Options {
             choice_ms: None,
             repeat_ms: None,
             choice: None,
-            confirm: false,
+            confirm: None,
             objective: Objective::Metric,
             hide: false,
             tidy: Tidy::Off,

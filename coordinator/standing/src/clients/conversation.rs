@@ -8,8 +8,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::missions::Key;
 
-/// A follow-up is read soon after its submission, so few submissions before it are needed.
+/// A follow-up is read soon after its submission, so few submissions of its client are needed.
 const RECENT: usize = 64;
+/// So many of the clients that have spoken last are remembered. Each MCP connection is a new one.
+const MOST_CLIENTS: usize = 16;
 /// The readings of so many questions are kept. Older questions can be answered in words.
 pub(crate) const MOST_QUESTIONS: usize = 100;
 
@@ -18,6 +20,9 @@ pub(crate) const MOST_QUESTIONS: usize = 100;
 #[serde(default)]
 pub(crate) struct Exchange {
     pub id: String,
+    /// Who has handed it in. Older journals do not say, and no follow-up refers to their submissions.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub client: Option<String>,
     /// No follow-up refers to it: it is a series' occurrence, or too old. It is kept while something of it waits.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     is_aside: bool,
@@ -45,24 +50,37 @@ pub(crate) struct Conversation {
 }
 
 impl Conversation {
-    pub fn begin(&mut self, key: Key, id: &str) {
-        self.exchanges.insert(key, Exchange { id: id.to_owned(), ..Exchange::default() });
+    pub fn begin(&mut self, key: Key, id: &str, client: Option<String>) {
+        self.exchanges.insert(key, Exchange { id: id.to_owned(), client, ..Exchange::default() });
         self.changed.insert(key);
         self.prune();
     }
 
     fn prune(&mut self) {
-        let mut submissions = 0;
+        let mut submissions: BTreeMap<&Option<String>, usize> = BTreeMap::new();
         let mut questions = 0;
-        let mut stale = Vec::new();
+        let (mut aged, mut stale) = (Vec::new(), Vec::new());
         for (key, exchange) in self.all().rev() {
-            submissions += usize::from(!exchange.is_aside);
             questions += usize::from(!exchange.offered.is_empty());
-            let is_recent = !exchange.is_aside && submissions <= RECENT;
-            let is_asked = !exchange.offered.is_empty() && questions <= MOST_QUESTIONS;
-            if !is_recent && !is_asked && exchange.pending.is_none() {
-                stale.push(key);
+            let has_room = submissions.len() < MOST_CLIENTS || submissions.contains_key(&exchange.client);
+            if has_room && !exchange.is_aside {
+                let count = submissions.entry(&exchange.client).or_default();
+                *count += 1;
+                if *count <= RECENT {
+                    continue;
+                }
             }
+            let is_asked = !exchange.offered.is_empty() && questions <= MOST_QUESTIONS;
+            if !is_asked && exchange.pending.is_none() {
+                stale.push(key);
+            } else if !exchange.is_aside {
+                aged.push(key);
+            }
+        }
+        // The submissions after it may be forgotten, so it must not pass for its client's last one.
+        for key in aged {
+            self.exchanges.entry(key).and_modify(|exchange| exchange.is_aside = true);
+            self.changed.insert(key);
         }
         for key in stale {
             self.forget(key);
@@ -83,10 +101,11 @@ impl Conversation {
         self.exchanges.iter().map(|(key, exchange)| (*key, exchange))
     }
 
-    /// The exchange before one that is still among the recent ones.
+    /// What the same client has submitted before an exchange.
     pub fn before(&self, key: Key) -> Option<(Key, &Exchange)> {
-        let submissions = self.all().rev().filter(|(_, exchange)| !exchange.is_aside);
-        submissions.take(RECENT).skip_while(|(other, _)| *other != key).nth(1)
+        let client = self.get(key).filter(|exchange| !exchange.is_aside)?.client.as_ref()?;
+        let mut earlier = self.exchanges.range(..key).rev().map(|(key, exchange)| (*key, exchange));
+        earlier.find(|(_, exchange)| !exchange.is_aside && exchange.client.as_ref() == Some(client))
     }
 
     /// Changes an exchange, or sets one aside for a mission that has none.
@@ -131,10 +150,10 @@ mod tests {
     fn a_question_outlives_a_stream_of_missions_and_the_journal_rebuilds_it() {
         let mut live = Conversation::default();
         let mut replayed = Conversation::default();
-        live.begin(0, "asked");
+        live.begin(0, "asked", Some("a".into()));
         live.edit(0, "asked", |exchange| exchange.offered = vec![Directive::default()]);
         for key in 1..1_000 {
-            live.begin(key, "other");
+            live.begin(key, "other", Some("a".into()));
             replayed.apply(live.take_changes(false));
         }
         assert_eq!(replayed.exchanges, live.exchanges);
@@ -145,14 +164,30 @@ mod tests {
     }
 
     #[test]
+    fn a_busy_client_hides_no_submission_of_another_and_clients_are_bounded() {
+        let mut conversation = Conversation::default();
+        conversation.begin(0, "mine", Some("quiet".into()));
+        for key in 1..1_000 {
+            conversation.begin(key, "other", Some("busy".into()));
+        }
+        conversation.begin(1_000, "follow-up", Some("quiet".into()));
+        assert_eq!(conversation.before(1_000).map(|(key, _)| key), Some(0));
+        for key in 1_001..2_000 {
+            conversation.begin(key, "first", Some(key.to_string()));
+            assert!(conversation.before(key).is_none());
+        }
+        assert_eq!(conversation.exchanges.len(), MOST_CLIENTS);
+    }
+
+    #[test]
     fn the_offers_of_a_series_are_bounded_and_hide_no_submission() {
         let mut conversation = Conversation::default();
-        conversation.begin(0, "last");
+        conversation.begin(0, "last", Some("a".into()));
         for key in 1..1_000 {
             conversation.edit(key, "series", |exchange| exchange.offered = vec![Directive::default()]);
         }
         assert_eq!(conversation.exchanges.len(), MOST_QUESTIONS + 1);
-        conversation.begin(1_000, "follow-up");
+        conversation.begin(1_000, "follow-up", Some("a".into()));
         assert_eq!(conversation.before(1_000).map(|(key, _)| key), Some(0));
     }
 }

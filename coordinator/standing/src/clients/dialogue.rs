@@ -6,8 +6,8 @@
 
 use std::collections::BTreeSet;
 
-use lamma_lm::internal::{MOST_ANSWERS, Response, Times, with_answer};
-use lamma_machine::language::interpreted::CONFIRMATION;
+use lamma_lm::internal::{FollowUp, MOST_ANSWERS, Response, Times, with_answer};
+use lamma_machine::language::confirmation::Confirmation;
 use lamma_machine::language::question::objection;
 use lamma_machine::language::rule::RuleMeaning;
 use lamma_machine::language::turn::{Directive, Previous, TurnMeaning, TurnReading, Verdict};
@@ -19,6 +19,7 @@ use lamma_planning::mission::understand::MissionSpec;
 use lamma_protocol::internal::{OperatorInput, Output};
 
 use super::conversation::{Conversation, Exchange, MOST_QUESTIONS};
+use super::finished_work::with_finished_work;
 use crate::api::{Answer, MissionStatus, Objective, Rejection, State, Submission};
 use crate::commands::Commands;
 use crate::context::Context;
@@ -27,10 +28,14 @@ use crate::jobs::{RECONSIDERING, StandingJob};
 use crate::lifecycle::endings::{cancel, wind_up, withdraw};
 use crate::lifecycle::extent::{extended, in_force};
 use crate::lifecycle::goals::{take_deadline, understand};
-use crate::lifecycle::submission::{check_room, check_text, check_times, set_timer, submit};
+use crate::lifecycle::series::read_each_turn;
+use crate::lifecycle::submission::{check_id, check_room, check_text, check_times, set_timer, submit};
 use crate::missions::{Key, Mission, Missions, Phase};
 use crate::outbox::Outbox;
 use crate::vocabulary::Vocabulary;
+
+/// The client of the submissions that name none: the programs on the control socket.
+const SOCKET: &str = "socket";
 
 #[derive(Debug, Default)]
 pub(crate) struct Dialogue {
@@ -66,18 +71,20 @@ pub(super) fn full_text(status: &MissionStatus) -> String {
 }
 
 impl Dialogue {
-    /// A client's submission, to which the next one may refer.
+    /// A client's submission, to which its next one may refer.
     pub fn submit(
         &mut self,
         cx: &Context,
         missions: &mut Missions,
-        submission: Submission,
+        mut submission: Submission,
     ) -> Result<Answer, Rejection> {
+        let client = submission.client.take().unwrap_or_else(|| SOCKET.into());
+        check_id(&client, "client")?;
         let id = submission.id.clone();
         let is_new = missions.find(&id).is_none();
         let answer = submit(&cx.core, &cx.vocabulary, missions, submission)?;
         if let Some(key) = missions.key_of(&id).filter(|_| is_new && cx.settings.has_dialogue) {
-            self.conversation.begin(key, &id);
+            self.conversation.begin(key, &id, Some(client));
         }
         Ok(answer)
     }
@@ -173,14 +180,22 @@ impl Dialogue {
         key: Key,
         TurnMeaning(verdict): TurnMeaning,
     ) -> Commands {
+        let Some(mission) = missions.get(key) else { return Commands::default() };
+        let own = &mission.status.submission;
         let settled = if let Verdict::Act(it) = &verdict { it.settles.as_deref() } else { None };
-        let must_confirm = missions.get(key).is_some_and(|mission| mission.status.submission.confirm)
-            || settled.and_then(|id| missions.find(id)).is_some_and(|asked| asked.submission.confirm);
-        match verdict {
-            Verdict::Act(directive) if must_confirm => {
-                self.ask(&cx.settings, missions, key, CONFIRMATION.to_owned(), vec![*directive])
+        let is_demanded = |id| missions.find(id).is_some_and(|it| it.submission.confirm == Some(true));
+        let wish = if settled.is_some_and(is_demanded) { Some(true) } else { own.confirm };
+        let confirmation = Confirmation::of(wish, cx.core.view().status().has_executors);
+        match with_finished_work(&cx.core, mission, verdict) {
+            Verdict::Act(directive) => {
+                if let Some(question) = directive.question(confirmation) {
+                    self.ask(&cx.settings, missions, key, question, vec![*directive]);
+                } else if own.every_ms.is_some() && mission.status.answers.is_empty() {
+                    read_each_turn(missions, key, directive.read_back);
+                } else {
+                    return self.adopt(cx, missions, key, *directive);
+                }
             }
-            Verdict::Act(directive) => return self.adopt(cx, missions, key, *directive),
             Verdict::Ask(question, offered) => self.ask(&cx.settings, missions, key, question, offered),
             Verdict::Fail(outcome, why) => {
                 missions.end(key, State::Failed, outcome, Some(why));
@@ -220,9 +235,15 @@ impl Dialogue {
         let id = open.id().to_owned();
         let own = &open.status.submission;
         let spoken = directive.mission.as_ref().map(|task| task.extent).unwrap_or_default();
-        let extent = in_force(spoken, own, open.series.is_some());
-        let submission =
-            extended(Submission { after_ms: directive.after_ms.or(own.after_ms), ..own.clone() }, extent);
+        let has_period = own.every_ms.is_some();
+        let delayed = Submission { after_ms: directive.after_ms.or(own.after_ms), ..own.clone() };
+        // With a period, the words are about each turn, and `times` is about the series.
+        let (extent, submission) = if has_period {
+            (in_force(spoken, &Submission { times: None, ..own.clone() }, true), delayed)
+        } else {
+            let extent = in_force(spoken, own, open.series.is_some());
+            (extent, extended(delayed, extent))
+        };
         if let Err(rejection) = check_times(&submission) {
             self.ask(
                 &cx.settings,
@@ -318,7 +339,7 @@ impl Dialogue {
         let is_settled = missions.get(key).is_some_and(|mission| mission.attempts.is_empty());
         let is_offered = status.state == State::Blocked && !status.readings.is_empty() && is_settled;
         let is_asked = status.state == State::NeedsClarification || is_offered;
-        let response = Response::of(words);
+        let response = self.response(key, words);
         // A client repeats a request whose answer it has not got. The same choice may be meant for a new question.
         let is_repeated = status.answers.last().is_some_and(|last| last == words);
         if is_repeated && (!is_asked || response == Response::Words) {
@@ -337,6 +358,16 @@ impl Dialogue {
             None => Commands::default(),
         };
         Ok(wind_up(cx, missions, commands))
+    }
+
+    /// "Again" accepts an offer to do finished work anew. Otherwise it would be about the mission before.
+    fn response(&self, key: Key, words: &str) -> Response {
+        let first =
+            self.conversation.get(key).and_then(|exchange| exchange.offered.first()?.mission.as_ref());
+        if first.is_some_and(|task| task.extent.again) && FollowUp::of(words) == Some(FollowUp::Again) {
+            return Response::Reading(1);
+        }
+        Response::of(words)
     }
 
     fn chosen(
@@ -387,13 +418,14 @@ impl Dialogue {
         answers.drain(..answers.len().saturating_sub(MOST_ANSWERS));
         let id = submission.id.clone();
         let origins = missions.get(old).and_then(|mission| mission.origins.clone());
+        let client = self.conversation.get(old).and_then(|exchange| exchange.client.clone());
         let key = self.add_again(missions, old, submission);
         missions.edit(key, |mission| {
             mission.status.answers = answers;
             mission.status.robots = robots;
             mission.origins = origins;
         });
-        self.conversation.begin(key, &id);
+        self.conversation.begin(key, &id, client);
         key
     }
 

@@ -4,6 +4,7 @@
 
 pub(super) mod conversation;
 mod dialogue;
+mod finished_work;
 mod gauges;
 mod interventions;
 mod meter;

@@ -144,7 +144,7 @@ pub(crate) fn has_open_work(core: &ServiceView, mission: &Mission) -> bool {
 }
 
 /// The facts of a goal that hold in a state. Of its alternatives, only those count that hold as a whole.
-pub(super) fn supporting_facts<'a>(
+pub(crate) fn supporting_facts<'a>(
     core: &ServiceView,
     state: &WorldState,
     goal: &'a GroundCondition,

@@ -102,7 +102,7 @@ fn release(missions: &mut Missions, key: Key) {
 }
 
 /// Whether some action adds the fact, and none deletes it.
-fn is_renewable(core: &ServiceView, fact: &GroundAtom) -> bool {
+pub(crate) fn is_renewable(core: &ServiceView, fact: &GroundAtom) -> bool {
     let fits = |object: &Name, param: &TypedName| {
         let is_of_type = |kind: &Name| core.interpreter().objects_of(kind).any(|it| it == object);
         param.types.is_empty() || param.types.iter().any(is_of_type)

@@ -1,15 +1,18 @@
 //! Missions that start later, and series: missions that recur as the turns `ID/1`, `ID/2`, ….
 //!
 //! A series takes no steps itself: it submits each turn as a mission of its own, either with a period or when the last
-//! turn has ended.
+//! turn has ended. An instruction with a period is read anew at each turn, unless the user has confirmed a reading or
+//! answered a question: the series then keeps that reading.
 
+use lamma_machine::language::confirmation::Confirmation;
 use lamma_machine::machine::service::ServiceView;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_protocol::Tick;
 
+use super::extent::{extended, in_force};
 use super::goals::understand;
 use super::submission::{MIN_PERIOD_MS, store};
-use crate::api::{Rejection, State, Submission};
+use crate::api::{Objective, Rejection, State, Submission};
 use crate::context::Context;
 use crate::missions::{Event, Key, Mission, Missions, Phase, Reason};
 use crate::vocabulary::Vocabulary;
@@ -22,6 +25,21 @@ fn next_due(due: Tick, period_ms: u64, now: Tick) -> Tick {
 
 fn turn_id(series: &Mission, number: u64) -> String {
     format!("{}/{number}", series.id())
+}
+
+/// Whether an instruction with a period is read before its first turn, since its reading may have to be confirmed.
+pub(super) fn awaits_first_reading(core: &ServiceView, submission: &Submission) -> bool {
+    let confirmation = Confirmation::of(submission.confirm, core.view().status().has_executors);
+    let is_instruction = matches!(submission.objective, Objective::Instruction(_));
+    is_instruction && submission.every_ms.is_some() && confirmation != Confirmation::Never
+}
+
+/// Lets a series with a period begin, whose reading needs no confirmation.
+pub(crate) fn read_each_turn(missions: &mut Missions, key: Key, read_back: String) {
+    let Some(series) = missions.get(key) else { return };
+    let Submission { every_ms: Some(period_ms), times, .. } = series.status.submission else { return };
+    missions.edit(key, |series| series.status.read_back = Some(read_back));
+    missions.apply(key, Event::Postponed(Reason::Recurs { period_ms, times }));
 }
 
 /// Wakes the missions whose time has come, and lets each series submit its next turn or end. With a `storage_fault`, no
@@ -42,7 +60,11 @@ pub(crate) fn start_due_missions(cx: &Context, missions: &mut Missions, storage_
     for key in missions.unusual_keys(is_due) {
         let Some(mission) = missions.get(key) else { continue };
         let (period_ms, is_read) = (mission.status.submission.every_ms, mission.understanding.is_some());
+        let is_unseen = !is_read && mission.status.read_back.is_none();
         match period_ms {
+            Some(_) if is_unseen && awaits_first_reading(&cx.core, &mission.status.submission) => {
+                missions.apply(key, Event::Due { is_read });
+            }
             Some(period_ms) => recur(cx, missions, key, period_ms, storage_fault),
             None if is_read && mission.is_series() => {
                 go_on(&cx.core, &cx.vocabulary, missions, key, storage_fault)
@@ -141,7 +163,7 @@ fn begin_turn(core: &ServiceView, vocabulary: &Vocabulary, missions: &mut Missio
         number += 1;
     }
     let whole = &series.status.submission;
-    let submission = Submission {
+    let mut submission = Submission {
         id: turn_id(&series, number),
         after_ms: None,
         every_ms: None,
@@ -150,6 +172,10 @@ fn begin_turn(core: &ServiceView, vocabulary: &Vocabulary, missions: &mut Missio
         again: whole.again || series.turns.last > 0 || whole.times.is_some_and(|times| times > 1),
         ..whole.clone()
     };
+    if let Some(task) = series.understanding.as_ref().filter(|_| whole.every_ms.is_some()) {
+        let extent = in_force(task.extent, &submission, true);
+        submission = extended(submission, extent);
+    }
     let turn = match store(core, vocabulary, missions, submission) {
         Ok(turn) => turn,
         Err(Rejection::Limit(_)) => return,
@@ -164,9 +190,8 @@ fn begin_turn(core: &ServiceView, vocabulary: &Vocabulary, missions: &mut Missio
     });
     missions.edit(turn, |turn| {
         turn.series = Some(key);
-        turn.status.read_back.clone_from(&series.status.read_back);
+        turn.status.read_back = series.understanding.as_ref().and(series.status.read_back.clone());
     });
-    // An instruction with a period is read anew at each turn. Any other was read once, and may have been confirmed.
     if let Some(task) = series.understanding.filter(|_| missions.is(turn, |it| it.understanding.is_none())) {
         understand(core, vocabulary, missions, turn, task);
     }

@@ -5,6 +5,7 @@
 use lamma_machine::machine::service::ServiceView;
 
 use super::goals::{parse_goal, understand};
+use super::series::awaits_first_reading;
 use crate::api::{Answer, Objective, Rejection, Stay, Submission};
 use crate::missions::{Event, Key, MAX_ID_BYTES, MAX_OPEN, Missions, Reason};
 use crate::vocabulary::Vocabulary;
@@ -56,17 +57,6 @@ pub(crate) fn check_text(text: &str) -> Result<(), Rejection> {
     Ok(())
 }
 
-/// Refuses `confirm` for an instruction with a period: nobody is there to confirm each turn.
-fn check_confirmation(submission: &Submission) -> Result<(), Rejection> {
-    let is_read = matches!(submission.objective, Objective::Instruction(_));
-    if submission.confirm && is_read && submission.every_ms.is_some() {
-        let why = "a recurring instruction is interpreted again each time it runs, so it cannot be \
-            confirmed: submit the interpreted goal instead";
-        return Err(Rejection::BadRequest(why.into()));
-    }
-    Ok(())
-}
-
 /// Refuses a further mission if the team has as many as it takes.
 pub(crate) fn check_room(open: usize) -> Result<(), Rejection> {
     if open >= MAX_OPEN {
@@ -108,14 +98,16 @@ pub(super) fn store(
     check_id(&submission.id, "mission")?;
     check_text(submission.objective.text())?;
     check_times(&submission)?;
-    check_confirmation(&submission)?;
     check_room(missions.count())?;
     let understanding = match &submission.objective {
         Objective::Goal(goal) => Some(vocabulary.parts_task(&parse_goal(core, goal)?)),
         Objective::Instruction(_) => None,
     };
+    let is_read_first = submission.after_ms.is_none() && awaits_first_reading(core, &submission);
     let key = missions.add(submission);
-    set_timer(missions, key);
+    if !is_read_first {
+        set_timer(missions, key);
+    }
     if let Some(understanding) = understanding {
         understand(core, vocabulary, missions, key, understanding);
     }

@@ -75,18 +75,12 @@ pub struct RunArgs {
     #[arg(help_heading = "Task")]
     pub privacy: Privacy,
     /// If lamma offers several readings of the instruction, execute reading N. Readings are numbered from 1.
-    #[arg(
-        long,
-        value_name = "N",
-        requires = "instruction",
-        conflicts_with = "assume",
-        help_heading = "Language model"
-    )]
+    #[arg(long, value_name = "N", requires = "instruction", help_heading = "Language model")]
     #[arg(value_parser = clap::value_parser!(u8).range(1..=3))]
     pub reading: Option<u8>,
     /// Show how the instruction was understood, and execute it only after you confirm, either at the prompt or with
-    /// --reading 1.
-    #[arg(long, help_heading = "Language model")]
+    /// --reading 1. With executors, this is the default unless the grammar has read every word and assumed nothing.
+    #[arg(long, conflicts_with = "no_confirm", help_heading = "Language model")]
     pub confirm: bool,
     /// Release the goals over logical time instead of all at the start. "at 0 4 4 17" sets one time per goal, in the
     /// problem's order. "poisson 0.5" (goals per time unit), "5 every 20" and "all at 0" release the goals in a random
@@ -174,6 +168,9 @@ pub struct CommonArgs {
     /// Use the most likely interpretation of an ambiguous instruction instead of asking.
     #[arg(long, help_heading = "Language model")]
     pub assume: bool,
+    /// Let executors act on a reading without confirmation, even if it is a model's guess or rests on assumptions.
+    #[arg(long, help_heading = "Language model")]
+    pub no_confirm: bool,
     /// How jobs are assigned: shortest (minimise the makespan), lm (follow the language model), or command:COMMAND (run
     /// your own program, which exchanges JSON lines on standard input and output).
     #[arg(long, default_value = "shortest", help_heading = "Planning")]

@@ -92,6 +92,11 @@ fn for_up(arg: Arg) -> Arg {
         "execute_plan" => arg.hide(true).value_parser(|_: &str| {
             Err::<PathBuf, _>("this option only applies to `lamma run`; a standing team plans its own missions")
         }),
+        // A switch that is not given has the value "false".
+        "no_confirm" => arg.hide(true).value_parser(|value: &str| match value {
+            "false" => Ok(false),
+            _ => Err("this option applies to a single instruction: pass it to `lamma submit` or `lamma run`"),
+        }),
         "instruction" | "reading" | "goal" | "codmap" | "privacy" | "fault" | "report" | "best_effort"
         | "plan_file" | "confirm" | "effort" | "no_improve" | "makespan_limit" => arg.hide(true),
         "time_limit" => arg.help("Time limit for computing one plan, in seconds"),
@@ -136,8 +141,12 @@ pub struct SubmitArgs {
     #[arg(long)]
     pub assume: bool,
     /// Show how the instruction was understood, and execute it only after you confirm with `lamma answer ID yes`.
-    #[arg(long)]
+    /// With executors, this is the default unless the grammar has read every word and assumed nothing.
+    #[arg(long, conflicts_with = "no_confirm")]
     pub confirm: bool,
+    /// Let executors act on a reading without confirmation, even if it is a model's guess or rests on assumptions.
+    #[arg(long)]
+    pub no_confirm: bool,
     /// Fail the mission if it has not finished this many seconds after submission.
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub time_limit: Option<f64>,

@@ -120,15 +120,16 @@ pub fn once_read(client: &mut Client, mut mission: MissionStatus) -> Result<Miss
     let status = Request::Status { id: Some(mission.submission.id.clone()) };
     let is_unread = |mission: &MissionStatus| {
         let submission = &mission.submission;
-        // An instruction for later is read when its time has come.
-        let is_due = submission.after_ms.or(submission.every_ms).is_none();
+        // An instruction for later is read when its time has come. A series that recurs already says so in its reason.
+        let is_due =
+            submission.after_ms.is_none() && (submission.every_ms.is_none() || mission.reason.is_none());
         let is_instruction = matches!(submission.objective, Objective::Instruction(_));
         is_instruction && is_due && mission.state == State::Queued && mission.read_back.is_none()
     };
     let mut is_slow = false;
     while is_unread(&mission) {
         if !is_slow && start.elapsed() >= READ_WAIT {
-            if !mission.submission.confirm {
+            if mission.submission.confirm != Some(true) {
                 break;
             }
             is_slow = true;

@@ -155,7 +155,8 @@ fn submit(client: &mut Client, args: SubmitArgs, format: Format) -> Result<u8, F
     let id = args.id.unwrap_or_else(fresh_id);
     let mut submission = Submission::new(&id, objective);
     (submission.priority, submission.assume) = (args.priority, args.assume);
-    submission.confirm = args.confirm;
+    submission.confirm = (args.confirm || args.no_confirm).then_some(args.confirm);
+    submission.client = Some("command line".into());
     submission.time_limit_ms = args.time_limit.map(|seconds| (seconds * 1e3) as u64);
     submission.deadline_ms = args.deadline.map(|seconds| (seconds * 1e3) as u64);
     submission.after_ms = args.after.map(|seconds| (seconds * 1e3) as u64);

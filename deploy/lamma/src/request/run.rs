@@ -38,7 +38,9 @@ pub fn spec_of(args: &RunArgs) -> Result<RunSpec, Failure> {
 pub fn experiment_of(args: &RunArgs) -> Result<RunSpec, Failure> {
     let started = Instant::now();
     let mut spec = spec_from(&args.common, source(args)?).with_equipment()?;
-    spec.options.confirm = args.confirm;
+    if args.confirm {
+        spec.options.confirm = Some(true);
+    }
     spec.options.arrivals.clone_from(&args.arrivals);
     if let Some(file) = &args.execute_plan {
         given_plan::attach(&mut spec, file)?;
@@ -127,6 +129,7 @@ pub fn spec_from(common: &CommonArgs, source: WorldSource) -> RunSpec {
     (options.improve, options.best_effort, options.recovery) =
         (!common.no_improve, common.best_effort, common.recovery);
     options.hide = common.hide;
+    options.confirm = common.no_confirm.then_some(false);
     options.tidy = common.tidy.or(Tidy::Off);
     options.objective = common.objective;
     options.effort = common.effort.unwrap_or_default();

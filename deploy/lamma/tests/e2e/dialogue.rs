@@ -1,5 +1,7 @@
 //! Read-backs, questions with readings, answers, and follow-ups. The sentences are model-written and model-labelled.
 
+mod executors;
+mod rules;
 mod submissions;
 
 use std::process::{Command, Stdio};

@@ -156,11 +156,12 @@ impl VirtualTeam {
         self.answers.remove(&ticket).expect("the team answers")
     }
 
-    /// Submits a PDDL goal, or else an instruction.
+    /// Submits a PDDL goal, or else an instruction whose reading needs no confirmation.
     pub fn submit(&mut self, id: &str, text: &str) {
         let objective = if text.starts_with('(') { Objective::Goal } else { Objective::Instruction };
-        self.ask(Request::Submit(Submission::new(id, objective(text.into()))))
-            .expect("the mission is accepted");
+        let mut submission = Submission::new(id, objective(text.into()));
+        submission.confirm = Some(false);
+        self.ask(Request::Submit(submission)).expect("the mission is accepted");
     }
 
     pub fn wait(&mut self, ms: u64) {

@@ -42,7 +42,7 @@ fn bread_is_still_sliced_after_a_cancelled_order_to_slice_it_again() {
     team.cancel("second");
     team.until(|team| team.is("second", State::Cancelled));
     team.submit("third", "Slice the bread");
-    team.done_within(0, &["third"]);
+    team.until(|team| team.is("third", State::NeedsClarification));
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn work_is_remembered_after_its_repetition_has_failed_across_a_restart() {
     team.restart_coordinator();
     team.until(|team| team.is("second", State::Failed));
     team.request(Request::Join { robot: "r1".into() });
-    team.submit("third", "Inspect the gas");
+    team.submit("third", "(inspected gas)");
     team.done_within(0, &["third"]);
 }
 

@@ -181,11 +181,18 @@ impl Offline {
 
     /// The answer for the coordinator, which applies common sense itself.
     pub(crate) fn read_with_supplement(&self, asked: &HouseholdRequest<'_>) -> HouseholdAnswer {
-        let (answer, Supplement { instruments, is_inferred, is_defined, wording, .. }) =
+        let (answer, Supplement { instruments, is_inferred, is_defined, is_parsed, wording, .. }) =
             self.answer(asked.request, Implications::Added);
         (
             answer,
-            Supplement { instruments, is_inferred, is_defined, wording, ..Supplement::of(asked.constraints) },
+            Supplement {
+                instruments,
+                is_inferred,
+                is_defined,
+                is_parsed,
+                wording,
+                ..Supplement::of(asked.constraints)
+            },
         )
     }
 
@@ -226,6 +233,7 @@ impl Offline {
             instruments: instruments::enforced(&reading, &room),
             is_inferred: audit::is_inferred(&reading, &asked.text, &room),
             is_defined: reading.defined,
+            is_parsed: reading.plain || reading.parsed,
             wording: Some(self.lexicon.reworded(&requests, &room).0.text),
             ..Supplement::default()
         };
@@ -271,7 +279,8 @@ impl Offline {
             let misses_order = |own: Reading| own.order.is_empty() && !parsed.order.is_empty();
             situation.is_none() && notes.is_empty() && pipeline.plain(&plain.text).is_none_or(misses_order)
         };
-        let mut parsed = constraints.complete.clone().filter(is_better);
+        let mut parsed =
+            constraints.complete.clone().filter(is_better).map(|it| Reading { parsed: true, ..it });
         parsed.iter_mut().for_each(|parsed| constraints.impose(parsed, &plain.text, room));
         if let Some(parsed) = parsed.take_if(|_| constraints.is_decisive) {
             return (parsed, constraints.team.clone());

@@ -125,6 +125,8 @@ pub struct Reading {
     pub hint: bool,
     /// It is made of plain commands, which account for every word.
     pub plain: bool,
+    /// It is the grammar's, which has accounted for every word.
+    pub parsed: bool,
     /// It is a situation of the user's lexicon.
     pub defined: bool,
     /// What was taken for granted.

@@ -14,6 +14,7 @@ use lamma_planning::mission::understand::MissionSpec;
 use lamma_planning::plan::team_plan::world_state;
 use lamma_protocol::message::EventKind;
 
+use crate::language::confirmation::Confirmation;
 use crate::language::interpreted::{Candidate, Interpreted};
 use crate::machine::Coordinator;
 
@@ -42,6 +43,13 @@ fn specifies(precise: &GroundAtom, general: &GroundAtom, domain: &Domain) -> boo
 }
 
 impl Coordinator {
+    pub(crate) fn confirmation(&self) -> Confirmation {
+        Confirmation::of(
+            self.options.confirm,
+            self.fleet.view.status().has_executors && !self.config.solve_only,
+        )
+    }
+
     pub(crate) fn understood(&mut self, interpreted: Interpreted) {
         if let Some(verdict) = self.mission.verdict.clone() {
             return self.reconsidered(verdict, interpreted);
@@ -54,8 +62,8 @@ impl Coordinator {
         if let Some(stand_in) = &interpreted.stand_in {
             self.deviate(DeviationCode::ModelReplaced, stand_in.to_string());
         }
-        // The user has chosen the reading, so only the robots of a later answer are taken.
-        if self.mission.details.understood.reading.is_some()
+        // The user has chosen the reading, or would have to confirm another. So only the robots of a later answer are taken.
+        if (self.mission.details.understood.reading.is_some() || self.confirmation() != Confirmation::Never)
             && let Some(mission) = &mut self.mission.understanding
         {
             mission.take_allocation(interpreted.into_candidates().into_iter().map(|it| it.mission));

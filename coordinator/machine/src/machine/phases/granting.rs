@@ -160,8 +160,8 @@ impl Coordinator {
         }
         let mut facts = self.fleet.view.state().unwrap_or_default();
         facts.extend(self.markers());
-        let (choice, confirm) = (self.options.choice.clone(), self.options.confirm);
-        let job = self.spawn(Question::Understand { facts, choice, confirm });
+        let (choice, confirmation) = (self.options.choice.clone(), self.confirmation());
+        let job = self.spawn(Question::Understand { facts, choice, confirmation });
         self.enter(Phase::Decomposing(job));
     }
 

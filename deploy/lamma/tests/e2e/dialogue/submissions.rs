@@ -1,9 +1,10 @@
-//! Readings that wait for a confirmation, and ids that are used twice.
+//! Readings that wait for a confirmation, work that was finished earlier, and ids that are used twice.
 
 use serde_json::json;
 
 use super::{KITCHEN, holds, run, say, squashed, worlds};
 use crate::team::Team;
+use crate::tools::Folder;
 
 #[test]
 #[ignore = "long"]
@@ -43,9 +44,6 @@ fn a_submission_with_confirm_waits_for_its_answer_through_a_restart() {
             "{asked}"
         );
     }
-    assert!(
-        team.refused(&["submit", "Bring tote1 to bay3", "--confirm", "--every", "60"]).contains("recurring")
-    );
     drop(team);
     let team = Team::resume(&folder, "run");
     assert_eq!(team.ok(&["rule", "list"])["rules"], json!([]));
@@ -57,6 +55,42 @@ fn a_submission_with_confirm_waits_for_its_answer_through_a_restart() {
     );
     assert_eq!(team.ok(&["answer", "move", "yes", "--wait"])["state"], "done");
     assert!(holds(&team, "(tote-at tote1 bay3)"));
+}
+
+#[test]
+#[ignore = "long"]
+fn an_instruction_whose_work_was_finished_earlier_leads_to_a_question() {
+    let folder = Folder::new("finished-work");
+    let garden = concat!(env!("CARGO_MANIFEST_DIR"), "/../../domains/patterns/recurring");
+    let team = Team::up(&folder, &["--world", garden]);
+    let water = |id: &str, more: &[&str]| {
+        say(&folder, &[&["submit", "Water the cucumbers", "--id", id, "--wait"], more].concat())
+    };
+    assert_eq!(water("first", &[])["state"], "done");
+    for (id, answer) in [("second", "yes"), ("third", "again")] {
+        let asked = water(id, &["--assume", "--no-confirm"]);
+        assert_eq!((&asked["state"], &asked["steps"]), (&json!("needs_clarification"), &json!(0)), "{asked}");
+        assert!(asked["reason"].as_str().unwrap().contains("--again"), "{asked}");
+        let done = team.ok(&["answer", id, answer, "--wait"]);
+        assert_eq!((&done["state"], &done["steps"]), (&json!("done"), &json!(1)), "{done}");
+    }
+    water("declined", &[]);
+    assert_eq!(team.ok(&["answer", "declined", "no"])["state"], "cancelled");
+    assert_eq!(water("asked-for", &["--again"])["steps"], 1);
+    assert!(holds(&team, "(watered cucumbers)"));
+
+    let partly = team.ok(&["submit", "Water the cucumbers and the beans", "--wait"]);
+    assert_eq!(partly["steps"], 2, "one drive, and only the beans: {partly}");
+    assert!(partly["assumptions"].to_string().contains("(watered cucumbers)"), "{partly}");
+    let with_a_trip =
+        say(&folder, &["submit", "Water the beans, then send r1 to the shed", "--id=trip", "--wait"]);
+    assert_eq!(with_a_trip["readings"].as_array().map(Vec::len), Some(2), "{with_a_trip}");
+    assert_eq!(team.ok(&["answer", "trip", "2", "--wait"])["steps"], 1);
+    assert_eq!(
+        team.ok(&["submit", "Send r1 to the shed", "--wait"])["steps"],
+        0,
+        "nothing would be done anew"
+    );
 }
 
 #[test]
