@@ -55,12 +55,14 @@ def study(
     seeds: int | Iterable[int] = 10,
     out: PathLike | None = None,
     progress: Progress = True,
+    options: Sequence[str] = (),
 ) -> Study:
     """Run every method on every combination of the factors' levels and the seeds, as `lamma study` does.
 
     `world` is as for `run`, or a function that returns a site. The function receives the seed, and by name the factors
     that are among its parameters. Each method maps options of `lamma run` to their values, such as
-    `{"allocator": function}` or `{"recovery": "replan"}`. The first method is the baseline.
+    `{"allocator": function}` or `{"recovery": "replan"}`. The first method is the baseline. `options` are further
+    arguments of `lamma study`, such as `--pass-env=NAME`.
 
     A study that was interrupted is resumed by the same call with the same `out`.
     """
@@ -79,7 +81,7 @@ def study(
         file = Path(scratch, "study.toml")
         file.write_text("\n".join(lines) + "\n", encoding="utf-8")
         follower = Follower(folder / "progress.jsonl", progress, _RunCounter())
-        ended = execute(["study", str(file), f"--out={folder}", "--format=json"], callbacks, follower)
+        ended = execute(["study", str(file), f"--out={folder}", "--format=json", *options], callbacks, follower)
     printed = output(ended)
     if "answer" not in printed or printed.get("partial"):
         error = failure(ended)

@@ -39,7 +39,7 @@ pub struct UpArgs {
     #[cfg(feature = "zenoh")]
     #[arg(long, value_name = "HOST=ROBOTS", requires = "listen")]
     pub away: Vec<String>,
-    /// Endpoint to which the other hosts connect, such as tcp/0.0.0.0:7447.
+    /// Endpoint to which the other hosts connect, such as tls/0.0.0.0:7447.
     #[cfg(feature = "zenoh")]
     #[arg(long, value_name = "ENDPOINT")]
     pub listen: Option<String>,

@@ -61,12 +61,12 @@ fn live(args: &ReportArgs) -> Result<u8, Failure> {
     say(server.url());
     eprintln!("following {}; press Ctrl-C to stop (the team keeps running)", folder.display());
     if args.open {
-        open(server.url().as_ref());
+        open(server.write_link()?.as_os_str());
     }
     server.serve().map(|()| exit::SUCCESS)
 }
 
-/// Opens the file or URL in the desktop's browser. Without a desktop it only prints a note.
+/// Opens the file in the desktop's browser. Without a desktop it only prints a note.
 fn open(file: &OsStr) {
     let opener = if cfg!(target_os = "macos") { "open" } else { "xdg-open" };
     let desktop = ["DISPLAY", "WAYLAND_DISPLAY"].iter().any(|name| std::env::var_os(name).is_some());

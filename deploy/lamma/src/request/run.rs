@@ -209,6 +209,7 @@ fn lm_spec(common: &CommonArgs) -> LmSpec {
         timeout_ms: common.lm_timeout.map(|s| (s * 1e3) as u64),
         longest: common.lm_max_tokens,
         budget: common.lm_budget,
+        extra: common.lm_extra.clone(),
         price: common.lm_price,
         ..LmSpec::default()
     }
