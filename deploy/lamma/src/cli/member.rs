@@ -178,7 +178,7 @@ pub struct NewArgs {
     #[arg(long, requires = "map")]
     pub controlled: bool,
     /// Robot diameter in metres. Places and lanes that are closer together than this cannot be used at the same time
-    /// [default: the size of the layout's vehicles, or 1; no default for a Nav2 route graph].
+    /// [default: the size of the layout's vehicles, or 1].
     #[arg(long, value_name = "METRES", requires = "map", value_parser = robot_size)]
     pub robot_size: Option<f64>,
     /// Fleet to import as a robot type with its own lanes: a LIF vehicle type, an Open-RMF graph index, or `all`; may

@@ -11,7 +11,7 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::inject::check::check;
 use lamma_team::json;
-use lamma_team::standing::internal::{clock_note, seating_advice};
+use lamma_team::standing::internal::seating_advice;
 
 use lamma_team::run::events;
 use lamma_team::run::plan_file::plan_text;
@@ -40,7 +40,8 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
     check(&spec, &world)?;
     introduce(&spec, &world)?;
     let seating = seating_advice(&spec).filter(|_| args.common.bus == Transport::Iceoryx2);
-    clock_note(&spec).into_iter().chain(seating.as_deref()).for_each(|note| eprintln!("note: {note}"));
+    spec.check_clock()?;
+    seating.iter().for_each(|note| eprintln!("note: {note}"));
     check_vehicles(&spec)?.iter().for_each(|note| eprintln!("note: {note}"));
     let (source, seed) = (spec.source.clone(), spec.seed);
 

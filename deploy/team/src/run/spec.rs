@@ -322,6 +322,7 @@ impl RunSpec {
     /// Writes the spec and each robot's own domain into the folder of the run.
     pub fn write(&self, folder: &Path, world: &World) -> Result<(), Failure> {
         self.endpoints()?;
+        self.check_clock()?;
         own_methods::check(&self.options.own_methods, self.method, &self.source.robot_names())?;
         let robots = folder.join("robots");
         fs::create_dir_all(&robots).map_err(|e| Failure::io("create", &robots, &e))?;

@@ -53,11 +53,11 @@ pub mod internal {
     pub use super::hub::{hub, keep_hosts, transport};
     pub use super::permissions::recall_permissions;
     pub use super::present::{PresentWorld, write_present_world};
-    pub use super::resume::{Likeness, Resumption, likeness, missions_left, prepare};
+    pub use super::resume::amendment::{Amendment, amend, unchangeable};
+    pub use super::resume::{Likeness, Resumption, has_real_robots_of, likeness, missions_left, prepare};
     #[cfg(feature = "zenoh")]
     pub use super::supervisor::coordinate_by_hand;
     pub use super::supervisor::supervise_beside;
     pub use super::wire::{MAX_LINE, fresh_rule_id, request_of};
-    pub use crate::team::options::clock_note;
     pub use crate::team::seating::{advice as seating_advice, automatic_workers};
 }

@@ -127,12 +127,7 @@ fn allocate_and_improve<'a>(
                 sold.map_err(|_| NoAllocation::GaveUp(attempts.why))?
             }
         };
-        // Only steps from the scheduler are sure to leave each robot the charge to reach a charger.
-        let plan = if market.scheduled_steps == plan.steps.len() {
-            plan
-        } else {
-            recharging::with_reserves(&market, plan, cancel, countdown).await?
-        };
+        let plan = recharging::with_reserves(&market, plan, cancel, countdown).await?;
         let mut sold = Sold { market, plan };
         if quick.is_some() {
             // Where steps continue, `resume` has tried the rest of the last plan already.

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use lamma_protocol::attempt::OBSTRUCTED;
+use lamma_protocol::attempt::{FULL_BATTERY, LOW_BATTERY, OBSTRUCTED};
 use lamma_robot::executor::wire::{Assignment, FromExecutor, Hello, LinkEvent, ToExecutor};
 use lamma_vda5050::{Broker, Command, Driver, Failure, Login, Report, Step};
 
@@ -116,6 +116,8 @@ impl VehicleLink {
                     .extend(self.closings.remove(&id).filter(|_| failure.is_some()).unwrap_or_default());
                 let reason = failure.map(|failure| match failure {
                     Failure::Blocked(_) => format!("{OBSTRUCTED}: {failure}"),
+                    Failure::LowBattery(_) => format!("{LOW_BATTERY}: {failure}"),
+                    Failure::FullBattery(_) => format!("{FULL_BATTERY}: {failure}"),
                     _ => failure.to_string(),
                 });
                 FromExecutor::End { id, ok: reason.is_none(), reason, observations }
