@@ -28,7 +28,7 @@ from ._team import (
     Times,
 )
 
-__version__ = "0.1.9"
+__version__ = "0.2.0"
 
 __all__ = [
     "Alarm",
