@@ -143,6 +143,11 @@ const LOGPROBS: &str = "logprobs";
 
 const SCHEMA_DROPPED: &str = "the server refused the JSON schema, so the model answered without one";
 
+/// The note on a parameter that the user has set and the server has refused.
+pub fn refusal_note(parameter: &str) -> String {
+    format!("the server refused `{parameter}`, so the model answered with its default")
+}
+
 /// The note on an answer that was found by its question.
 pub const PROMPT_CHANGED: &str =
     "the cassette has a different prompt for this question, so the model might answer differently now";
@@ -257,7 +262,7 @@ impl<T: Transport> Client<T> {
         let changed = std::mem::take(&mut self.is_prompt_changed).then(|| PROMPT_CHANGED.to_owned());
         let mut notes = Vec::from_iter(self.cut.take().into_iter().chain(dropped).chain(changed));
         for name in self.omitted() {
-            notes.push(format!("the server refused `{name}`, so the model answered with its default"));
+            notes.push(refusal_note(name));
         }
         notes
     }

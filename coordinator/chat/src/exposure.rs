@@ -3,7 +3,7 @@
 use ureq::ProxyProtocol;
 use ureq::http::Uri;
 
-use crate::http_proxy;
+use crate::http_proxy::{self, is_this_host};
 use crate::secret::{has_secret, without_secrets};
 
 /// Refuses an endpoint to which a secret would travel unencrypted, unless it is on this host. The key is taken from
@@ -47,14 +47,6 @@ fn check_with(
         ));
     }
     Ok(())
-}
-
-/// Names below `localhost` do not count, since some resolvers ask the network for them.
-fn is_this_host(host: &str) -> bool {
-    match host.trim_matches(['[', ']']).parse::<std::net::IpAddr>() {
-        Ok(address) => address.is_loopback() || address.is_unspecified(),
-        Err(_) => host.eq_ignore_ascii_case("localhost"),
-    }
 }
 
 #[cfg(test)]

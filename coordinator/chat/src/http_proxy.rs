@@ -15,7 +15,8 @@ pub(crate) fn for_url(url: &str, variable: &dyn Fn(&str) -> Option<String>) -> O
     let uri: Uri = url.parse().ok()?;
     let host = bare_host(uri.host()?);
     let exceptions = setting("no_proxy").unwrap_or_default();
-    if is_loopback(&host) || exceptions.split([',', ' ', '\t']).any(|entry| covers(entry, &host)) {
+    let is_local = is_this_host(&host) || covers("localhost", &host);
+    if is_local || exceptions.split([',', ' ', '\t']).any(|entry| covers(entry, &host)) {
         return None;
     }
     let address = setting(&format!("{}_proxy", uri.scheme_str()?)).or_else(|| setting("all_proxy"))?;
@@ -29,11 +30,12 @@ fn bare_host(host: &str) -> String {
     host.trim_matches(['[', ']', '.']).to_lowercase()
 }
 
-fn is_loopback(host: &str) -> bool {
-    match host.parse::<IpAddr>() {
+/// Names below `localhost` do not count, since some resolvers ask the network for them.
+pub(crate) fn is_this_host(host: &str) -> bool {
+    match host.trim_matches(['[', ']']).parse::<IpAddr>() {
         // Servers print 0.0.0.0 as their address, and a connection to it stays on this host.
         Ok(address) => address.is_loopback() || address.is_unspecified(),
-        Err(_) => covers("localhost", host),
+        Err(_) => host.eq_ignore_ascii_case("localhost"),
     }
 }
 

@@ -88,6 +88,7 @@ pub mod internal {
     pub use crate::world::extent::{Extent, Stay, Times};
     pub use crate::world::meaning::{MOST_READINGS, step};
     pub use crate::world::same_robot::{Follows, has_no_subject};
+    pub use lamma_chat::client::refusal_note;
     pub use lamma_chat::secret::{has_secret, without_secrets};
 }
 

@@ -13,6 +13,7 @@ use lamma_coordinator::result::{ActionResult, FullResult, OutcomeKind, RunResult
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::launch::launch;
+use lamma_team::permissions::Permissions;
 use lamma_team::run::folder::RunDir;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::{Task, WorldSource};
@@ -136,7 +137,7 @@ fn run_child(spec: &RunSpec, folder: &Path, call: &Call<'_>) -> io::Result<Optio
     let deadline = Instant::now() + Duration::from_millis(spec.time_limit_ms) + OVERTIME;
     // This program, even if its file has been replaced since it started.
     let mut command = Command::new("/proc/self/exe");
-    command.args(["mcp", "--solve"]).arg(folder);
+    command.args(Permissions::current().arguments()).args(["mcp", "--solve"]).arg(folder);
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(File::create(folder.join(ERRORS))?);
     let mut child = command.spawn()?;
     while Instant::now() < deadline && !(call.is_cancelled)() {

@@ -225,6 +225,7 @@ class Team:
         """Start a team, or resume the one in `run_dir`. `options` are further arguments of `lamma up`.
 
         A team outlives this process. Without `run_dir`, a warning names each earlier team in `.lamma/runs` that is still up.
+        If the world already has a team with this executor, that team is resumed or returned.
         """
         if run_dir is None:
             for manifest in sorted(Path(".lamma/runs").glob("*/standing.json")):

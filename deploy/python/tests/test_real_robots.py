@@ -82,6 +82,16 @@ class Resuming(Case):
         self.assertEqual(expected["options"].keys() - settings["options"].keys(), {"tidy"})
         self.achieve(team, "(stored p1 b1)")
 
+    def test_options_are_merged_with_the_saved_settings(self) -> None:
+        team = self.up("world", "--run-dir=run", "--effort=quick", "--time-limit=600", "--lm-timeout=100")
+        team.down()
+        self.refused("--lm-timeout 100", "up", "--run-dir=run", "--time-limit=50")
+        Path("words.toml").write_text("")
+        self.up(None, "--run-dir=run", "--effort=normal", "--lm-timeout=200", "--lexicon=words.toml")
+        settings = json.loads(Path("run/run.json").read_text())
+        self.assertEqual(settings["options"].get("effort", "normal"), "normal")
+        self.assertEqual(settings["lm"]["lexicon"], str(Path("words.toml").resolve()))
+
     def test_a_team_with_executors_is_not_resumed_with_timed_literals_and_no_time_unit(self) -> None:
         self.up("world", "--run-dir=run", self.executor).down()
         edit("world/problem.pddl", "(released b1)", "(at 3 (released b1))")

@@ -24,6 +24,6 @@ pub struct McpArgs {
     #[arg(long)]
     pub read_only: bool,
     /// Be the child process that plans one call.
-    #[arg(long, value_name = "FOLDER", hide = true, exclusive = true)]
+    #[arg(long, value_name = "FOLDER", hide = true)]
     pub solve: Option<PathBuf>,
 }

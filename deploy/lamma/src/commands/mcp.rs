@@ -7,6 +7,7 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::run::user_world::UserWorld;
 use lamma_team::standing::TeamDir;
+use lamma_team::standing::internal::recall_permissions;
 
 use crate::cli::McpArgs;
 
@@ -22,7 +23,12 @@ pub fn mcp(args: &McpArgs) -> Result<u8, Failure> {
             world.load()?;
             Subject::World(world)
         }
-        None => Subject::Team(TeamDir::find(args.run.as_deref())?),
+        None => {
+            let team = TeamDir::find(args.run.as_deref())?;
+            // The tool `plan` uses the team's model and the user's programs.
+            recall_permissions(&team)?;
+            Subject::Team(team)
+        }
     };
     if std::io::stdin().is_terminal() {
         eprintln!("this is an MCP server, which is meant to be started by an agent; press Ctrl-C to exit");

@@ -61,7 +61,10 @@ fn live(args: &ReportArgs) -> Result<u8, Failure> {
     say(server.url());
     eprintln!("following {}; press Ctrl-C to stop (the team keeps running)", folder.display());
     if args.open {
-        open(server.write_link()?.as_os_str());
+        match server.write_link() {
+            Ok(link) => open(link.as_os_str()),
+            Err(failure) => eprintln!("note: open the URL yourself: {failure}"),
+        }
     }
     server.serve().map(|()| exit::SUCCESS)
 }

@@ -183,19 +183,30 @@ pub fn script(common: &CommonArgs) -> Result<Vec<events::ScriptLine>, Failure> {
 
 /// A wrong `--lm` is the user's mistake and is told before anything starts.
 pub fn check_lm(common: &CommonArgs) -> Result<(), Failure> {
-    if let Some(seconds) = common.lm_timeout.filter(|seconds| *seconds >= common.time_limit) {
+    let time_limit_ms = (common.time_limit * 1e3) as u64;
+    check_lm_settings(&lm_spec(common), time_limit_ms, common.combiner == CombinerArg::Lm, common.seed)
+}
+
+/// [`check_lm`] for settings that come partly from a stored team.
+pub fn check_lm_settings(
+    lm: &LmSpec,
+    time_limit_ms: u64,
+    model_combines: bool,
+    seed: u64,
+) -> Result<(), Failure> {
+    if let Some(timeout_ms) = lm.timeout_ms.filter(|&timeout_ms| timeout_ms >= time_limit_ms) {
+        let [timeout, limit] = [timeout_ms, time_limit_ms].map(|ms| ms as f64 / 1e3);
         return Err(Failure::bad_input(format!(
-            "--lm-timeout {seconds} must be less than --time-limit {}, which covers the whole run: raise --time-limit",
-            common.time_limit
+            "--lm-timeout {timeout} must be less than --time-limit {limit}, which covers the whole run: raise --time-limit"
         )));
     }
-    if common.combiner == CombinerArg::Lm && common.lm == "offline" {
+    if model_combines && lm.spec == "offline" {
         return Err(Failure::bad_input(
             "--combiner lm needs a chat model, because the built-in model only decomposes instructions: pass \
              --lm-url and --lm-model",
         ));
     }
-    lamma_team::team::machines::language_model(&lm_spec(common), common.seed).map(drop)
+    lamma_team::team::machines::language_model(lm, seed).map(drop)
 }
 
 fn lm_spec(common: &CommonArgs) -> LmSpec {

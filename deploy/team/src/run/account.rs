@@ -8,7 +8,7 @@ use std::str::FromStr;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use lamma_coordinator::result::{Deviation, DeviationCode};
-use lamma_lm::internal::{Event, Setting};
+use lamma_lm::internal::{Event, Setting, refusal_note};
 use lamma_lm::{LanguageModel, Ledger, Overheard, Usage};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -67,8 +67,7 @@ pub(crate) fn deviations(folder: &Path) -> Vec<Deviation> {
         deviations.push(Deviation::new(DeviationCode::PromptChanged, text));
     }
     for name in refused_parameters {
-        let text = format!("the server refused `{name}`, so the model answered with its default");
-        deviations.push(Deviation::new(DeviationCode::ParameterRefused, text));
+        deviations.push(Deviation::new(DeviationCode::ParameterRefused, refusal_note(&name)));
     }
     deviations
 }

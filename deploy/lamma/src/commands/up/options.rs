@@ -13,10 +13,11 @@ use lamma_team::standing::internal::{Likeness, amend, likeness, transport, uncha
 use serde_json::json;
 
 use crate::cli::{Cli, CommonArgs, RunArgs, UpArgs};
-use crate::request::run::{check_lm, spec_from};
+use crate::request::run::{check_lm_settings, spec_from};
 
 /// The options of `run` that are no setting in a team's spec.
 const NO_SETTINGS: [&str; 3] = ["run_dir", "format", "bus"];
+const EFFORT: &str = "options.effort";
 
 /// The command line, with what the parsed arguments no longer show: which options were passed.
 struct CommandLine {
@@ -76,15 +77,32 @@ pub fn new_settings(
     if passed.is_empty() {
         return Ok(None);
     }
-    let source = RunSpec::read(team.path())?.source.clone();
+    let stored = RunSpec::read(team.path())?;
     let spec_with = |common: &CommonArgs| {
-        let mut spec = spec_from(common, source.clone());
+        let mut spec = spec_from(common, stored.source.clone());
         spec.options.tidy = common.tidy.or(Tidy::Default);
         spec
     };
     let plain = spec_with(&line.defaults);
-    let amendment = amend(team, &asked.cloned().unwrap_or_else(|| spec_with(common)), &plain)?;
-    for option in passed {
+    let mut amendment = amend(team, &asked.cloned().unwrap_or_else(|| spec_with(common)), &plain)?;
+    // The default effort leaves no trace in a spec, and the parser does not know it as a default.
+    if let Some(effort) = common.effort.filter(|&effort| effort != amendment.spec.options.effort) {
+        amendment.spec.options.effort = effort;
+        amendment.kept.retain(|key| key != EFFORT);
+        amendment.changed.push(EFFORT.into());
+    }
+    // The team's processes keep the working directory of its first start.
+    let lm = &mut amendment.spec.lm;
+    for (key, path, before) in [
+        ("lm.lexicon", &mut lm.lexicon, &stored.lm.lexicon),
+        ("lm.prompts", &mut lm.prompts, &stored.lm.prompts),
+    ] {
+        if path != before {
+            *path = path.as_deref().map(std::path::absolute).transpose().map_err(Failure::fault)?;
+            amendment.changed.retain(|changed| changed != key || path != before);
+        }
+    }
+    for option in passed.into_iter().filter(|option| option.get_id() != "effort") {
         if json!(spec_with(&line.with_only(option)?)) == json!(plain) {
             check_without_effect(team, option, asked.is_some(), &amendment.kept)?;
         }
@@ -95,7 +113,8 @@ pub fn new_settings(
     if team.is_up() {
         return Err(still_running());
     }
-    check_lm(common)?;
+    let spec = &amendment.spec;
+    check_lm_settings(&spec.lm, spec.time_limit_ms, spec.method.model_combines, spec.seed)?;
     eprintln!(
         "note: the options replace these settings in the team's run.json: {}",
         amendment.changed.join(", ")
@@ -138,8 +157,8 @@ fn check_without_effect(
         )))
     } else if !has_default && !names_world {
         Err(Failure::bad_input(format!(
-            "--{name} only applies together with the world of the team in {folder}: pass its --world, --scene or \
-             --pddl too, or omit --{name}"
+            "--{name} only applies together with the world of the team in {folder}: if the team was started with it, \
+             pass its --world, --scene or --pddl too, and otherwise omit --{name}"
         )))
     } else {
         Ok(())
