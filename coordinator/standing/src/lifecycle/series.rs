@@ -4,15 +4,14 @@
 //! turn has ended. An instruction with a period is read anew at each turn, unless the user has confirmed a reading or
 //! answered a question: the series then keeps that reading.
 
-use lamma_machine::language::confirmation::Confirmation;
 use lamma_machine::machine::service::ServiceView;
 use lamma_planning::mission::result::OutcomeKind;
 use lamma_protocol::Tick;
 
 use super::extent::{extended, in_force};
 use super::goals::understand;
-use super::submission::{MIN_PERIOD_MS, store};
-use crate::api::{Objective, Rejection, State, Submission};
+use super::submission::{MIN_PERIOD_MS, awaits_first_reading, store};
+use crate::api::{Rejection, State, Submission};
 use crate::context::Context;
 use crate::missions::{Event, Key, Mission, Missions, Phase, Reason};
 use crate::vocabulary::Vocabulary;
@@ -25,13 +24,6 @@ fn next_due(due: Tick, period_ms: u64, now: Tick) -> Tick {
 
 fn turn_id(series: &Mission, number: u64) -> String {
     format!("{}/{number}", series.id())
-}
-
-/// Whether an instruction with a period is read before its first turn, since its reading may have to be confirmed.
-pub(super) fn awaits_first_reading(core: &ServiceView, submission: &Submission) -> bool {
-    let confirmation = Confirmation::of(submission.confirm, core.view().status().has_executors);
-    let is_instruction = matches!(submission.objective, Objective::Instruction(_));
-    is_instruction && submission.every_ms.is_some() && confirmation != Confirmation::Never
 }
 
 /// Lets a series with a period begin, whose reading needs no confirmation.

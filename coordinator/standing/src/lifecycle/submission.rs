@@ -2,10 +2,10 @@
 //!
 //! Clients' submissions come through `submit`, and the turns of a series through `store`.
 
+use lamma_machine::language::confirmation::Confirmation;
 use lamma_machine::machine::service::ServiceView;
 
 use super::goals::{parse_goal, understand};
-use super::series::awaits_first_reading;
 use crate::api::{Answer, Objective, Rejection, Stay, Submission};
 use crate::missions::{Event, Key, MAX_ID_BYTES, MAX_OPEN, Missions, Reason};
 use crate::vocabulary::Vocabulary;
@@ -55,6 +55,13 @@ pub(crate) fn check_text(text: &str) -> Result<(), Rejection> {
         return Err(Rejection::BadRequest(why));
     }
     Ok(())
+}
+
+/// Whether an instruction with a period is read before its first turn, since its reading may have to be confirmed.
+pub(super) fn awaits_first_reading(core: &ServiceView, submission: &Submission) -> bool {
+    let confirmation = Confirmation::of(submission.confirm, core.view().status().has_executors);
+    let is_instruction = matches!(submission.objective, Objective::Instruction(_));
+    is_instruction && submission.every_ms.is_some() && confirmation != Confirmation::Never
 }
 
 /// Refuses a further mission if the team has as many as it takes.

@@ -12,7 +12,7 @@ use lamma_pddl::internal::{all, any, not, with_object};
 use lamma_pddl::{Name, parse_condition};
 
 use super::acts::Act;
-use super::group::{Count, Group};
+use super::group::{Count, Description, Extension, Group};
 use super::links::Linker;
 use super::scope::Scope;
 use super::sorts::untyped;
@@ -20,46 +20,6 @@ use super::tree::Node;
 use super::world::World;
 use crate::world::forbidden::SUBJECT;
 use crate::world::words::words;
-
-/// Which objects a phrase stands for in other states.
-#[derive(Clone, Debug, Default)]
-pub enum Extension {
-    /// Those that it names, or all of a kind.
-    #[default]
-    Listed,
-    Described(Rc<Description>),
-    /// The present state has chosen them in a way that no condition says, as in "the heaviest tote".
-    Passing,
-}
-
-#[derive(Clone, Debug)]
-pub struct Description {
-    /// The present objects of the kinds that it is about, whether they fit or not.
-    pub range: Vec<Name>,
-    /// About [`subject`].
-    pub condition: Condition,
-}
-
-impl Extension {
-    pub fn is_listed(&self) -> bool {
-        matches!(self, Extension::Listed)
-    }
-
-    pub fn range(&self) -> &[Name] {
-        if let Extension::Described(description) = self { &description.range } else { &[] }
-    }
-
-    /// After some of its present objects have been picked.
-    pub fn narrowed(&self) -> Extension {
-        if self.is_listed() { Extension::Listed } else { Extension::Passing }
-    }
-}
-
-impl From<Option<Description>> for Extension {
-    fn from(description: Option<Description>) -> Self {
-        description.map_or(Extension::Passing, |it| Extension::Described(Rc::new(it)))
-    }
-}
 
 pub fn variable(name: &str) -> Name {
     Name::new(format!("?{name}"))

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use lamma_pddl::Name;
+use lamma_pddl::ast::Condition;
 
-use super::extension::Extension;
 use super::tree::Cost;
 use crate::world::words::Word;
 
@@ -59,6 +59,46 @@ impl Group {
     pub fn without(&mut self, objects: &[Name]) {
         let gone = BTreeSet::from_iter(objects);
         self.objects.retain(|object| !gone.contains(object));
+    }
+}
+
+/// Which objects a phrase stands for in other states.
+#[derive(Clone, Debug, Default)]
+pub enum Extension {
+    /// Those that it names, or all of a kind.
+    #[default]
+    Listed,
+    Described(Rc<Description>),
+    /// The present state has chosen them in a way that no condition says, as in "the heaviest tote".
+    Passing,
+}
+
+#[derive(Clone, Debug)]
+pub struct Description {
+    /// The present objects of the kinds that it is about, whether they fit or not.
+    pub range: Vec<Name>,
+    /// About the variable that stands for the object. See `extension.rs`.
+    pub condition: Condition,
+}
+
+impl Extension {
+    pub fn is_listed(&self) -> bool {
+        matches!(self, Extension::Listed)
+    }
+
+    pub fn range(&self) -> &[Name] {
+        if let Extension::Described(description) = self { &description.range } else { &[] }
+    }
+
+    /// After some of its present objects have been picked.
+    pub fn narrowed(&self) -> Extension {
+        if self.is_listed() { Extension::Listed } else { Extension::Passing }
+    }
+}
+
+impl From<Option<Description>> for Extension {
+    fn from(description: Option<Description>) -> Self {
+        description.map_or(Extension::Passing, |it| Extension::Described(Rc::new(it)))
     }
 }
 

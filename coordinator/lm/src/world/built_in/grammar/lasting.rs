@@ -10,8 +10,8 @@ use lamma_pddl::internal::{all, any, not, terms, with_object};
 use lamma_pddl::{Name, parse_condition};
 
 use super::acts::Act;
-use super::extension::{Description, description, fresh_name, is_general, is_none_of, subject, variable};
-use super::group::{Count, Group};
+use super::extension::{description, fresh_name, is_general, is_none_of, subject, variable};
+use super::group::{Count, Description, Group};
 use super::prohibitions::definite;
 use super::scope::Effects;
 use super::world::{Unread, World};

@@ -11,8 +11,7 @@ use std::rc::Rc;
 use lamma_pddl::Name;
 
 use super::choices::NEAREST;
-use super::extension::Extension;
-use super::group::{Count, Group, listed};
+use super::group::{Count, Extension, Group, listed};
 use super::outdated::OUTDATED;
 use super::scope::Scope;
 use super::tree::{Cost, Node};
