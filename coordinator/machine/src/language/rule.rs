@@ -178,18 +178,20 @@ impl RuleReading {
         })
     }
 
-    /// Refuses a rule that speaks of a type, and lists objects of it that its words do not name.
+    /// Refuses a rule that lists objects which its words do not name.
     fn check_named(&self, meaning: &RuleMeaning, named: &BTreeSet<Name>) -> Result<(), NoRule> {
-        let objects = self.objects();
-        let types = self.mentioned_types(&objects);
-        let mut unnamed = BTreeSet::new();
+        let mut listed = Vec::from_iter(meaning.constraint.split([' ', '(', ')']));
         for argument in meaning.prohibitions.iter().flat_map(|prohibition| &prohibition.args) {
-            let Argument::Object(name) = argument else { continue };
+            if let Argument::Object(name) = argument {
+                listed.push(name);
+            }
+        }
+        let objects = self.objects();
+        let mut unnamed = BTreeSet::new();
+        for name in listed {
             let object = Name::new(name);
-            let is_spoken_of =
-                objects.types.get(&object).is_some_and(|own| types.iter().any(|it| own.contains(it)));
-            if is_spoken_of && !named.contains(&object) {
-                unnamed.insert(name.as_str());
+            if objects.types.contains_key(&object) && !named.contains(&object) {
+                unnamed.insert(name);
             }
         }
         if unnamed.is_empty() { Ok(()) } else { Err(NoRule::Unnamed(Vec::from_iter(unnamed).join(", "))) }

@@ -13,6 +13,7 @@ use lamma_planning::plan::team_plan::{TeamPlan, TimedStep};
 use lamma_protocol::internal::{Cause, Entry};
 use lamma_protocol::{AgentId, Epoch, StepIndex};
 
+use crate::language::confirmation::Confirmation;
 use crate::language::question::Question;
 use crate::machine::phase::Phase;
 use crate::machine::{Coordinator, Recovery};
@@ -153,6 +154,11 @@ impl Coordinator {
             return self.carry_on_written();
         }
         if self.config.method.steps == Steps::Written {
+            if self.confirmation() != Confirmation::Never {
+                let why = "with this method a language model writes the steps, so there is no reading to confirm: \
+                    pass --no-confirm to execute them unseen";
+                return self.finish(OutcomeKind::GaveUp, Some(why.into()));
+            }
             return self.write_plan(Vec::new(), None);
         }
         if self.mission.understanding.is_some() {

@@ -113,6 +113,8 @@ fn a_chat_model_cannot_turn_a_description_into_a_list() {
     let team = warehouse(&folder, &["--lm-url", &url, "--lm-model=tiny"]);
     let rule = team.ok(&["rule", "add", "r1 must not carry heavy totes"]);
     assert_eq!(rule["forbids"], json!(["(load r1 [any tote with (heavy ?it)] *)"]));
-    let refusal = team.refused(&["rule", "add", "r1 shall never lug hefty totes"]);
-    assert!(refusal.contains("cover tote4"), "{refusal}");
+    for rule in ["r1 shall never lug hefty totes", "r1 darf keine schweren Kisten tragen"] {
+        let refusal = team.refused(&["rule", "add", rule]);
+        assert!(refusal.contains("cover tote4"), "{refusal}");
+    }
 }
