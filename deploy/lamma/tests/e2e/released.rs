@@ -1,5 +1,7 @@
-//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25, c88245d5, 1bc984ad and 95b9f93c
-//! (below it) keep working. Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
+//! Files written by the releases 849a6c6 (`tests/released`), 15a6256, adcfa98, e10efd25, c88245d5, 1bc984ad, 95b9f93c and
+//! 798a39da (below it) keep working. Those of aeeae38f are tested in `deploy/python/tests/test_released.py`.
+
+mod outputs;
 
 use std::process::Command;
 use std::sync::Arc;
@@ -318,6 +320,52 @@ fn a_stopped_team_restores_what_its_open_mission_has_changed() {
     assert_eq!(team.mission("first")["state"], "done");
     team.ok(&["resume"]);
     assert_eq!(team.until_done("open")["tidy"]["restored"][0], "(not (open cage))");
+}
+
+#[test]
+#[ignore = "long"]
+fn a_site_file_its_generated_world_and_a_ranking_run_again() {
+    let folder = fixtures("released-site");
+    let inside = |command: &str| {
+        let args = Vec::from_iter(command.split(' '));
+        lamma(&folder, &args).current_dir(folder.0.join("798a39da")).output().unwrap()
+    };
+    for (command, prints) in [
+        ("run --world farm --bus inproc --effort quick", "3 of 3 facts hold"),
+        ("new --world farm --site farm.toml", "3 places, 2 robots and 3 jobs"),
+        ("run --world farm --bus inproc --effort quick", "3 of 3 facts hold"),
+        ("top outage-run --once", "success"),
+        ("fault rank ranking/ranked-campaign.toml --deadline 12 --out again", "hungarian"),
+        ("scale --world warehouse --agents 1,2 --repeats 1 --out larger -- --effort=quick", "bottleneck"),
+    ] {
+        let out = inside(command);
+        assert!(
+            out.status.success() && String::from_utf8_lossy(&out.stdout).contains(prints),
+            "{command}: {out:?}"
+        );
+    }
+    let read = |file: &str| {
+        serde_json::from_slice::<Value>(&std::fs::read(folder.0.join("798a39da").join(file)).unwrap())
+            .unwrap()
+    };
+    assert_same_shape(&read("ranking/ranking.json"), &read("again/ranking.json"), "ranking");
+    assert_same_shape(&read("scale/results.json"), &read("larger/results.json"), "scale");
+}
+
+#[test]
+fn a_stopped_team_of_a_site_keeps_its_alarm_and_its_open_mission() {
+    let folder = fixtures("released-alarm");
+    let team = Team::resume(&folder, "798a39da/team");
+    let alarm = || team.ok(&["status"])["alarms"][0].clone();
+    let raised = eventually(SOON, "the alarm is shown", || Some(alarm()).filter(Value::is_object));
+    assert_eq!([&raised["cause"], &raised["subject"]], ["stranded", "kite"]);
+    assert_eq!(team.mission("first")["state"], "done");
+    assert_eq!(team.mission("open")["state"], "queued");
+
+    team.ok(&["resume"]);
+    team.until_done("open");
+    team.ok(&["observe", "(= (charge kite) 100)"]);
+    eventually(SOON, "the alarm ends", || alarm().is_null().then_some(()));
 }
 
 /// Recorded from a scripted server. Its lines do not store their question.
