@@ -1,8 +1,37 @@
 //! A team started from a Rust program.
 
+use std::path::Path;
+use std::process::{Command, Stdio};
+
 use lamma_team::{Error, OutcomeKind, Team, Transport};
 
-use crate::tools::{Folder, README};
+use crate::tools::{Folder, HANG, README, finish};
+
+/// The program in docs/libraries.md.
+mod example {
+    include!("library/example.rs");
+
+    pub fn run() {
+        main().unwrap();
+    }
+}
+
+#[test]
+#[ignore = "long"]
+fn the_example_of_the_manual_runs() {
+    const AS_PROGRAM: &str = "LAMMA_TEST_RUNS_EXAMPLE";
+    if std::env::var_os(AS_PROGRAM).is_some() {
+        return example::run();
+    }
+    // The example needs a current folder and a PATH of its own, so this test starts itself again.
+    let folder = Folder::new("library-example");
+    let mut program = Command::new(std::env::current_exe().unwrap());
+    program.args(["library::the_example_of_the_manual_runs", "--exact", "--ignored", "--nocapture"]);
+    program.env(AS_PROGRAM, "1").env("PATH", Path::new(env!("CARGO_BIN_EXE_lamma")).parent().unwrap());
+    let out = finish(program.current_dir(&folder.0).stdout(Stdio::piped()).spawn().unwrap(), HANG);
+    let printed = String::from_utf8_lossy(&out.stdout);
+    assert!(out.status.success() && printed.contains("Success, makespan "), "{printed}");
+}
 
 #[test]
 #[ignore = "long"]
