@@ -3,7 +3,7 @@
 //! The first line identifies the experiment, each further line is one result, and a last line marks completion.
 
 use std::collections::BTreeMap;
-use std::fs::{self, File, Permissions, TryLockError};
+use std::fs::{self, File, TryLockError};
 use std::io::{self, BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -12,7 +12,8 @@ use lamma_bus::process::monotonic_us;
 use lamma_coordinator::result::Deviation;
 use lamma_domains::seed::Seed;
 use lamma_team::error::{Failure, is_shortage};
-use lamma_team::run::folder::{RUNS, RunDir};
+use lamma_team::run::folder::{RUNS, RunDir, is_claimed};
+use lamma_team::run::output::OutputFile;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use serde::de::DeserializeOwned;
@@ -24,6 +25,9 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// Files that several kinds of experiment write.
 const SHARED: [&str; 5] = ["results.json", "results.csv", "runs.csv", "timings.json", FILE];
+
+/// What `lamma report` may have made of the results.
+const REPORTS: [&str; 2] = ["report.html", "report.runs"];
 
 /// The key under which a number is stored as text; see [`protect`].
 const EXACT: &str = "$exact";
@@ -135,7 +139,7 @@ impl ResultLog {
             _ => {
                 make_room(folder, earlier)?;
                 let first = Line::Experiment { lamma: VERSION.into(), fingerprint: head.fingerprint.clone() };
-                replace(&folder.join(FILE), format!("{}\n", json!(first)).as_bytes(), None)?;
+                OutputFile::within(folder, FILE).replace(format!("{}\n", json!(first)).as_bytes(), None)?;
                 (BTreeMap::new(), false)
             }
         };
@@ -256,47 +260,29 @@ pub(crate) fn first_line(folder: &Path) -> Option<(String, String)> {
     Some((lamma, fingerprint))
 }
 
-/// Writes an output file so that a kill leaves either its old or its new content.
+/// Writes one of an experiment's files; see [`OutputFile`].
 pub fn write_file(folder: &Path, name: &str, text: &str) -> Result<(), Failure> {
-    write_bytes(&folder.join(name), text.as_bytes(), None)
-}
-
-/// As [`write_file`], for any content.
-pub(crate) fn write_bytes(
-    path: &Path,
-    bytes: &[u8],
-    permissions: Option<Permissions>,
-) -> Result<(), Failure> {
-    let folder = path.parent().unwrap_or(Path::new("."));
-    fs::create_dir_all(folder)
-        .and_then(|()| replace(path, bytes, permissions))
-        .map_err(|e| unwritable(folder, &e))
+    OutputFile::within(folder, name).replace(text.as_bytes(), None).map_err(|e| unwritable(folder, &e))
 }
 
 /// Makes the folder of one run, without what an interrupted attempt left in it.
 pub fn fresh_run_folder(folder: &Path) -> Result<(), Failure> {
-    if folder.join("logs").is_dir() {
+    // The note is kept outside the folder, so that it outlasts a removal that is interrupted.
+    let place = OutputFile::at(folder);
+    if folder.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
+        if !is_claimed(folder) && !place.is_reserved() {
+            let why = "it has files that lamma did not write: move them, or choose another folder";
+            return Err(unwritable(folder, &io::Error::other(why)));
+        }
         fs::remove_dir_all(folder).map_err(|e| Failure::io("clear", folder, &e))?;
     }
-    fs::create_dir_all(folder.join("logs")).map_err(|e| Failure::io("create", folder, &e))
+    let made = fs::create_dir_all(folder).and_then(|()| place.reserve());
+    made.and_then(|()| fs::create_dir(folder.join("logs"))).map_err(|e| Failure::io("create", folder, &e))
 }
 
 /// The notice that partial output carries; None if all is done.
 pub fn partial(done: usize, planned: usize) -> Option<String> {
     (done < planned).then(|| format!("PARTIAL: {done} of {planned} runs (run the same command to resume)"))
-}
-
-fn replace(path: &Path, bytes: &[u8], permissions: Option<Permissions>) -> io::Result<()> {
-    // Shards write the same files at once, so each needs a draft of its own.
-    let create = |draft: &Path| File::create_new(draft);
-    let mut draft =
-        tempfile::Builder::new().prefix(".draft").make_in(path.parent().unwrap_or(Path::new(".")), create)?;
-    draft.write_all(bytes)?;
-    if let Some(permissions) = permissions {
-        draft.as_file().set_permissions(permissions)?;
-    }
-    draft.persist(path)?;
-    Ok(())
 }
 
 pub(crate) fn unwritable(folder: &Path, error: &io::Error) -> Failure {
@@ -343,13 +329,18 @@ fn read(folder: &Path, head: &Head) -> Option<(Stored, bool)> {
 
 fn make_room(folder: &Path, earlier: Earlier<'_>) -> io::Result<()> {
     let (Earlier::Keep(own) | Earlier::MoveAside(own)) = earlier;
-    let there: Vec<&&str> = own.iter().chain(&SHARED).filter(|name| folder.join(name).exists()).collect();
-    if there.is_empty() {
-        return Ok(());
+    let is_there = |name: &&&str| folder.join(name).exists();
+    let mut there = Vec::from_iter(own.iter().chain(&SHARED).filter(is_there));
+    let Some(first) = there.first() else { return Ok(()) };
+    if first_line(folder).is_none() {
+        return Err(io::Error::other(format!(
+            "it already contains `{first}`, but no experiment's {FILE}: move that, or choose another folder"
+        )));
     }
     if let Earlier::Keep(_) = earlier {
         return Err(io::Error::other("it already contains a different experiment: choose another folder"));
     }
+    there.extend(REPORTS.iter().filter(is_there));
     let free = (1..u32::MAX).map(|n| folder.join("earlier").join(n.to_string())).find(|path| !path.exists());
     let aside = free.ok_or(io::ErrorKind::StorageFull)?;
     fs::create_dir_all(&aside)?;

@@ -16,6 +16,7 @@ use crate::bench::published::CATEGORIES;
 use crate::bench::results::Results;
 use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::deviations::in_json;
+use crate::result_log::write_file;
 use crate::table::Table;
 
 /// The metrics of the paper, and how results name them.
@@ -48,10 +49,8 @@ pub fn comparable_tables(all: &[Results]) -> Vec<Value> {
 
 /// Writes the tables into `out` as `table.md` and `table.tex`.
 pub fn write(out: &Path, tables: &[Table]) -> Result<(), Failure> {
-    std::fs::create_dir_all(out).map_err(|e| Failure::io("create", out, &e))?;
     for (name, form) in [("table.md", Table::markdown as fn(&Table) -> String), ("table.tex", Table::latex)] {
-        let (path, text) = (out.join(name), tables.iter().map(form).collect::<Vec<_>>().join("\n"));
-        std::fs::write(&path, text).map_err(|e| Failure::io("write", &path, &e))?;
+        write_file(out, name, &tables.iter().map(form).collect::<Vec<_>>().join("\n"))?;
     }
     Ok(())
 }

@@ -7,8 +7,9 @@ use std::path::{Component, Path, PathBuf};
 
 use lamma_domains::seed::Seed;
 use lamma_team::error::Failure;
+use lamma_team::run::output::OutputFile;
 
-use crate::result_log::write_bytes;
+use crate::result_log::unwritable;
 
 /// Limits that keep a wrong path, such as a home folder, from being copied.
 const MOST_BYTES: u64 = 1 << 30;
@@ -167,8 +168,8 @@ impl Inputs {
 
     /// Copies the files into a folder. Several processes may do so at once.
     pub fn copy_to(&self, folder: &Path) -> Result<(), Failure> {
-        for (copy, source) in self.files() {
-            let copy = folder.join(copy);
+        for (name, source) in self.files() {
+            let copy = folder.join(name);
             let unreadable = |e| Failure::unreadable(source, &e);
             let permissions = fs::metadata(source).map_err(unreadable)?.permissions();
             let content = fs::read(source).map_err(unreadable)?;
@@ -176,7 +177,9 @@ impl Inputs {
             let is_there = fs::metadata(&copy).is_ok_and(|there| there.permissions() == permissions)
                 && fs::read(&copy).is_ok_and(|there| there == content);
             if !is_there {
-                write_bytes(&copy, &content, Some(permissions))?;
+                OutputFile::within(folder, name)
+                    .replace(&content, Some(permissions))
+                    .map_err(|e| unwritable(folder, &e))?;
             }
         }
         Ok(())
@@ -205,7 +208,7 @@ mod tests {
     fn a_world_is_copied_without_its_neighbours_and_an_edit_changes_the_fingerprint() {
         let (source, copy) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         for name in ["Domain.PDDL", "robots/arm.pddl", "notes.txt", ".env"] {
-            write_bytes(&source.path().join(name), b"a", None).unwrap();
+            OutputFile::within(source.path(), name).write(b"a").unwrap();
         }
         let mut inputs = Inputs::default();
         inputs.add_world(source.path(), Path::new("w")).unwrap();

@@ -12,12 +12,14 @@ use lamma_team::error::Failure;
 use lamma_team::fault::grammar::Fault;
 use lamma_team::launch::{Launched, launch};
 use lamma_team::run::artefacts::Usage;
+use lamma_team::run::folder::claim;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
 use lamma_team::watch::Watcher;
 use serde::{Deserialize, Serialize};
 
 use super::orphans;
+use crate::result_log::unwritable;
 
 /// What a run has used, from the start of its processes to the end of the teardown.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -46,7 +48,7 @@ pub fn measured(
     folder: &Path,
     watcher: &mut dyn Watcher,
 ) -> Result<Measured, Failure> {
-    std::fs::create_dir_all(folder.join("logs")).map_err(|e| Failure::io("create", folder, &e))?;
+    claim(folder).map_err(|e| unwritable(folder, &e))?;
     // A run must not go on from the journals of an earlier attempt. As a rule there are none.
     let _ = std::fs::remove_dir_all(folder.join("journal"));
     let spec = without_stand_in(spec)?;

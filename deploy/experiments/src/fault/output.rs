@@ -72,6 +72,18 @@ impl Output<'_> {
         head
     }
 
+    /// What [`write`](Self::write) may write beside the files that all experiments have.
+    pub const FILES: [&'static str; 8] = [
+        "faults.jsonl",
+        "tables.txt",
+        "tables.md",
+        "tables.tex",
+        "robots.svg",
+        "loss.svg",
+        "makespan.svg",
+        "times.svg",
+    ];
+
     /// Writes all files.
     pub fn write(&self, place: &Workspace) -> Result<(), Failure> {
         let put = |name: &str, text: String| write_file(place.log.folder(), name, &text);

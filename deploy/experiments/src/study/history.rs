@@ -74,7 +74,7 @@ impl Stored {
                 Ok(Some(Stored { fingerprint, studies: vec![text], inputs: None }))
             }
             (Some(text), None) if text != design.file.text() => Err(refusal(folder, "a different study")),
-            (None, _) if has_outputs => {
+            _ if has_outputs => {
                 Err(refusal(folder, "other results, or files with the same names as a study's files"))
             }
             _ => Ok(None),

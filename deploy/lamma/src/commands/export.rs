@@ -1,13 +1,14 @@
 //! `lamma export`: a run in the formats of other tools.
 
 use std::io::Write;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use lamma_report::export;
 use lamma_report::export::ExportTo;
 use lamma_report::look::find;
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::run::output::OutputFile;
 
 use crate::cli::ExportArgs;
 use crate::out::say;
@@ -16,14 +17,6 @@ use crate::out::say;
 pub fn export(args: &ExportArgs) -> Result<u8, Failure> {
     let folder = find::folder(args.run.run.as_deref())?;
     let files = export::export(&folder, args.to)?;
-    let path = |name: &str| -> PathBuf {
-        match &args.out {
-            // Two files go into a folder of that name.
-            Some(out) if files.len() > 1 => out.join(name),
-            Some(out) => out.clone(),
-            None => folder.join("export").join(name),
-        }
-    };
     if args.out.as_deref() == Some(Path::new("-")) {
         let [file] = files.as_slice() else {
             return Err(Failure::bad_input("this format consists of two files: pass a folder with --out"));
@@ -32,22 +25,33 @@ pub fn export(args: &ExportArgs) -> Result<u8, Failure> {
         let _ = std::io::stdout().write_all(&file.bytes);
         return Ok(exit::SUCCESS);
     }
+    let mut paths = Vec::new();
     for file in &files {
-        let path = path(file.name);
-        write(&path, &file.bytes)?;
-        say(path.display());
+        paths.push(match &args.out {
+            // Two files go into a folder of that name.
+            Some(out) if files.len() > 1 => out.join(file.name),
+            Some(out) => out.clone(),
+            None => Path::new("export").join(file.name),
+        });
+    }
+    let output =
+        |path| if args.out.is_some() { OutputFile::at(path) } else { OutputFile::within(&folder, path) };
+    // A domain without its problem is of no use.
+    paths.iter().try_for_each(|path| output(path.as_path()).check())?;
+    for (file, path) in files.iter().zip(&paths) {
+        let shown = if args.out.is_some() { path.clone() } else { folder.join(path) };
+        create_parent(&shown)?;
+        output(path.as_path()).write(&file.bytes)?;
+        say(shown.display());
     }
     eprintln!("{}", hint(args.to));
     Ok(exit::SUCCESS)
 }
 
-fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
-    let cannot = |e: std::io::Error| {
+fn create_parent(path: &Path) -> Result<(), Failure> {
+    path.parent().map_or(Ok(()), std::fs::create_dir_all).map_err(|e| {
         Failure::bad_input(format!("cannot write {}: {e}; choose another path with --out", path.display()))
-    };
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
-    folder.map_or(Ok(()), std::fs::create_dir_all).map_err(cannot)?;
-    std::fs::write(path, bytes).map_err(cannot)
+    })
 }
 
 /// What to do with it.

@@ -27,6 +27,7 @@ use lamma_team::error::Failure;
 use lamma_team::exit;
 use lamma_team::pddl_task::read_written;
 use lamma_team::preferences::{LONGEST_CHOICE, choose, share_of};
+use lamma_team::run::output::OutputFile;
 
 use self::answer::Answer;
 use self::found::Found;
@@ -75,6 +76,7 @@ impl Search {
 pub fn plan(args: &PlanArgs) -> Result<u8, Failure> {
     let started = Instant::now();
     let search = Search::named(&args.search)?;
+    args.plan_file.as_deref().map(OutputFile::at).map_or(Ok(()), OutputFile::check)?;
     let memory_bytes = args.memory_limit.map(|mib| mib as usize * (1 << 20));
     let allowance = Allowance {
         deadline: args.time_limit.and_then(|s| started.checked_add(Duration::from_secs_f64(s * PUNCTUALITY))),

@@ -10,6 +10,7 @@ use lamma_report::internal::LiveReport;
 use lamma_report::look::find;
 use lamma_report::report::{newest, write};
 use lamma_team::error::Failure;
+use lamma_team::run::output::OutputFile;
 use lamma_team::{exit, record};
 
 use crate::cli::ReportArgs;
@@ -44,8 +45,7 @@ fn page_of_study(folder: &Path, out: Option<&Path>) -> Result<Option<PathBuf>, F
     }
     let Some(out) = out else { return Ok(Some(page)) };
     let html = std::fs::read(&page).map_err(|e| Failure::unreadable(&page, &e))?;
-    std::fs::write(out, html)
-        .map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", out.display())))?;
+    OutputFile::at(out).write(&html)?;
     Ok(Some(out.into()))
 }
 

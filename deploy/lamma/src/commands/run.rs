@@ -14,6 +14,7 @@ use lamma_team::json;
 use lamma_team::standing::internal::{clock_note, seating_advice};
 
 use lamma_team::run::events;
+use lamma_team::run::output::OutputFile;
 use lamma_team::run::plan_file::plan_text;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::vehicles::check_vehicles;
@@ -31,6 +32,8 @@ use crate::request::run::{in_folder, spec_of};
 
 /// Runs the instruction (or, for `solve_only`, stops at the plan) and prints the outcome.
 pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
+    let plan_file = args.plan_file.as_deref().map(OutputFile::at);
+    plan_file.map_or(Ok(()), OutputFile::check)?;
     let mut spec = spec_of(args)?;
     spec.solve_only = solve_only;
     let world = Arc::new(spec.world()?);
@@ -66,9 +69,8 @@ pub fn run(args: &RunArgs, solve_only: bool) -> Result<u8, Failure> {
         Format::Text => say_fitted(&ending(&launched, service, solve_only)),
         Format::Json => say(serde_json::to_string(&json).map_err(Failure::fault)?),
     }
-    if let Some(file) = &args.plan_file {
-        let written = std::fs::write(file, plan_text(&source, seed, &launched.result)?);
-        written.map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", file.display())))?;
+    if let Some(file) = plan_file {
+        file.write(plan_text(&source, seed, &launched.result)?.as_bytes())?;
     }
     if args.report && !is_brief {
         let file = report::write(&launched.folder, None)?;

@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 
 use lamma_team::error::Failure;
 use lamma_team::record;
+use lamma_team::run::output::OutputFile;
 
 use self::data::Data;
 use self::html::Page;
@@ -34,6 +35,8 @@ pub fn newest() -> Option<PathBuf> {
 /// reports of its runs beside it. For a run, a file that ends in `.svg` gets its map as an animated image.
 pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
     let file = out.map_or_else(|| folder.join(FILE), Path::to_path_buf);
+    let output = out.map_or(OutputFile::within(folder, FILE), OutputFile::at);
+    output.check()?;
     let html = if folder.join(record::FILE).is_file() {
         of_run(&Replay::open(folder)?, &file)?
     } else if folder.join(suite::FILE).is_file() {
@@ -50,13 +53,14 @@ pub fn write(folder: &Path, out: Option<&Path>) -> Result<PathBuf, Failure> {
              (written by `lamma bench --out` or `lamma fault --out`)"
         )));
     };
-    save(file, &html)
+    output.write(html.as_bytes()).map(|()| file)
 }
 
 impl Replay {
     /// Writes the report into the run's folder, and gives the file.
     pub fn write_report(&self) -> Result<PathBuf, Failure> {
-        save(self.folder.join(FILE), &Page::Run.of(&Data::of(self, None))?)
+        let html = Page::Run.of(&Data::of(self, None))?;
+        OutputFile::within(&self.folder, FILE).write(html.as_bytes()).map(|()| self.folder.join(FILE))
     }
 }
 
@@ -67,10 +71,4 @@ fn of_run(replay: &Replay, file: &Path) -> Result<String, Failure> {
     animation::svg(&replay.run).ok_or_else(|| {
         Failure::bad_input("this run has no map to animate: write the report to an .html file instead")
     })
-}
-
-fn save(file: PathBuf, text: &str) -> Result<PathBuf, Failure> {
-    std::fs::write(&file, text)
-        .map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", file.display())))?;
-    Ok(file)
 }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use lamma_team::error::Failure;
 use lamma_team::record;
+use lamma_team::run::output::OutputFile;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -408,8 +409,8 @@ impl Reports {
         let name = format!("{}.html", id.chars().take(100).map(plain).collect::<String>());
         // A run whose record cannot be read has no link, and the table is shown all the same.
         let html = Page::Run.of(&Data::of(&Replay::open(run).ok()?, None)).ok()?;
-        std::fs::create_dir_all(&self.folder).ok()?;
-        std::fs::write(self.folder.join(&name), html).ok()?;
-        Some(format!("{}/{name}", self.folder.file_name()?.to_str()?))
+        let link = format!("{}/{name}", self.folder.file_name()?.to_str()?);
+        let written = OutputFile::within(self.folder.parent()?, &link).write(html.as_bytes());
+        written.inspect_err(|failure| eprintln!("warning: {failure}")).ok().map(|()| link)
     }
 }

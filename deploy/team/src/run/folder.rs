@@ -11,12 +11,41 @@ use thiserror::Error;
 
 use crate::error::Failure;
 use crate::manifest::is_standing;
+use crate::run::output::OutputFile;
 
 /// Where runs go when nobody says otherwise, below the current folder.
 pub const RUNS: &str = ".lamma/runs";
 
 /// The file that exists, and is locked, while a standing team is written into the folder.
 const CREATING: &str = "creating.lock";
+
+const SETTINGS: &str = "run.json";
+
+/// The subfolders that a run or a standing team may write into, or remove.
+const SUBFOLDERS: [&str; 9] =
+    ["faults", "journal", "ledgers", "logs", "missions", "modules", "planners", "robots", "stored-world"];
+
+/// How the names of a run's JSON files begin.
+const JSON_FILES: [&str; 12] = [
+    "bridge-rules.",
+    "http.",
+    "mission.",
+    "model.",
+    "outcome.",
+    "record.",
+    "result.",
+    "roster.",
+    "run.",
+    "schedule-",
+    "standing",
+    "usage-",
+];
+
+const OTHER_FILES: [&str; 5] =
+    ["control.new", "control.sock", "coordinator.count", "memory.txt", "simulator.count"];
+
+/// A world would take a run's `robots` folder for its own.
+const WORLD_FILES: [&str; 3] = ["domain.pddl", "problem.pddl", "world.toml"];
 
 /// Names that are tried before giving up: two runs in the same second with the same random digits are
 /// already unlikely.
@@ -40,16 +69,18 @@ pub struct RunDir {
 }
 
 impl RunDir {
-    /// Makes the folder: the one `given`, or a new one below the current folder.
+    /// Makes the folder: the one `given`, or a new one below the current folder. The caller decides about a folder that
+    /// holds a run already.
     pub fn create(given: Option<&Path>) -> Result<RunDir, RunDirError> {
         let run = match given {
             Some(path) => RunDir { id: fresh_id(), path: path.into() },
             None => RunDir::fresh(Path::new(RUNS))?,
         };
-        let logs = run.path.join("logs");
-        std::fs::create_dir_all(&logs).map_err(|e| error(&logs, &e))?;
         let path = std::path::absolute(&run.path).map_err(|e| error(&run.path, &e))?;
         discard_unfinished_team(&path).map_err(|e| error(&path, &e))?;
+        if !path.join(SETTINGS).exists() {
+            claim(&path).map_err(|e| error(&run.path, &e))?;
+        }
         Ok(RunDir { path, ..run })
     }
 
@@ -88,6 +119,39 @@ impl RunDir {
     }
 }
 
+/// Makes a folder ready for a run. Refuses one in which the run would replace or change files that lamma did not write.
+pub fn claim(folder: &Path) -> std::io::Result<()> {
+    let refuse = |why: String| Err(std::io::Error::new(ErrorKind::AlreadyExists, why));
+    if let Some(name) = WORLD_FILES.iter().find(|name| folder.join(name).exists()) {
+        return refuse(format!("it has {name}, so the run's files would become part of a world"));
+    }
+    std::fs::create_dir_all(folder)?;
+    if !is_claimed(folder) {
+        for entry in folder.read_dir()? {
+            let entry = entry?;
+            let name = entry.file_name().to_string_lossy().into_owned();
+            let is_empty = entry.path().read_dir().is_ok_and(|mut entries| entries.next().is_none());
+            if is_written_by_runs(&name) && !is_empty {
+                return refuse(format!("a run would overwrite its `{name}`, which lamma did not write"));
+            }
+        }
+        // A full disk is reported by the run itself, as a deviation.
+        let _ = OutputFile::within(folder, SETTINGS).reserve();
+    }
+    std::fs::create_dir_all(folder.join("logs"))
+}
+
+/// Whether a run has had this folder. Releases up to 0.1.9 reserved nothing.
+pub fn is_claimed(folder: &Path) -> bool {
+    OutputFile::within(folder, SETTINGS).is_reserved()
+        || folder.join(SETTINGS).is_file() && folder.join("logs").is_dir()
+}
+
+fn is_written_by_runs(name: &str) -> bool {
+    let is_json = name.contains(".json") && JSON_FILES.iter().any(|start| name.starts_with(start));
+    is_json || SUBFOLDERS.contains(&name) || OTHER_FILES.contains(&name)
+}
+
 /// Removes the settings of a team that was never completely written, which would make the folder look used.
 fn discard_unfinished_team(folder: &Path) -> std::io::Result<()> {
     let path = folder.join(CREATING);
@@ -96,7 +160,7 @@ fn discard_unfinished_team(folder: &Path) -> std::io::Result<()> {
         return Ok(());
     }
     // The marker goes last, so that this can be interrupted too.
-    [folder.join("run.json"), path].iter().try_for_each(|file| match std::fs::remove_file(file) {
+    [folder.join(SETTINGS), path].iter().try_for_each(|file| match std::fs::remove_file(file) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
         removed => removed,
     })

@@ -12,6 +12,7 @@ pub mod folder;
 pub mod given_plan;
 mod last_world;
 pub mod members;
+pub mod output;
 pub mod plan_file;
 pub(crate) mod reading;
 pub mod spec;

@@ -85,9 +85,10 @@ fn answer(order: Order, resolve: Resolve) -> Result<Value, Failure> {
                 limit: BARRIER_LIMIT,
                 recorded: false,
             };
-            let folder = tempfile::tempdir().map_err(Failure::fault)?;
-            fresh_run_folder(folder.path())?;
-            json!(scale::run(&sizes, folder.path())?.barrier_us)
+            let scratch = tempfile::tempdir().map_err(Failure::fault)?;
+            let folder = scratch.path().join("run");
+            fresh_run_folder(&folder)?;
+            json!(scale::run(&sizes, &folder)?.barrier_us)
         }
     })
 }

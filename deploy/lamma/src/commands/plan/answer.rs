@@ -1,7 +1,7 @@
 //! The one answer of `lamma plan`, whoever gives it: the search when it is done, or the guard when a limit is
 //! reached.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Instant;
 
 use lamma_planner::validate::CostKind;
@@ -9,6 +9,7 @@ use lamma_protocol::internal::counted;
 use lamma_team::constrained_task::WrittenTask;
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::run::output::OutputFile;
 use serde_json::{Value, json};
 
 use super::found::Found;
@@ -93,8 +94,7 @@ impl Answer {
             );
         }
         if let Some(path) = &self.plan_file {
-            replace(path, &plan.text(self.kind))
-                .map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", path.display())))?;
+            OutputFile::at(path).write(plan.text(self.kind).as_bytes())?;
         }
         self.best = Some(plan);
         Ok(())
@@ -168,16 +168,4 @@ impl Answer {
             }
         }
     }
-}
-
-/// Writes a file whole or not at all, so that a reader never sees half a plan.
-fn replace(path: &Path, text: &str) -> std::io::Result<()> {
-    // A pipe or a terminal is written to as it is.
-    if path.metadata().is_ok_and(|metadata| !metadata.is_file()) {
-        return std::fs::write(path, text);
-    }
-    let mut partial = path.as_os_str().to_owned();
-    partial.push(".part");
-    std::fs::write(&partial, text)?;
-    std::fs::rename(&partial, path)
 }
