@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import hashlib
-import inspect
 import json
 import math
 import selectors
@@ -44,16 +43,6 @@ def _send(stream: TextIO, message: object) -> None:
         print(json.dumps(message), file=stream, flush=True)
 
 
-def _fingerprint(function: Callable[..., object]) -> str:
-    """Changes with the function's code, so that a study does not mix the results of two versions."""
-    try:
-        code = inspect.getsource(function)
-    except (OSError, TypeError):
-        compiled = getattr(function, "__code__", None)
-        code = compiled.co_code.hex() if compiled else type(function).__qualname__
-    return hashlib.sha256(code.encode()).hexdigest()[:8]
-
-
 class Callbacks:
     """The functions that one command may call. The socket lies in a folder that only this user can enter."""
 
@@ -64,16 +53,16 @@ class Callbacks:
         self._resources = contextlib.ExitStack()
         self._resources.callback(self._selector.close)
 
-    def allocator(self, function: Allocator, name: str = "") -> str:
-        """The value of `--allocator` that calls the function."""
-        key = hashlib.sha256(name.encode()).hexdigest()[:8] + _fingerprint(function)
+    def allocator(self, function: Allocator, name: str = "", version: str = "") -> str:
+        """The value of `--allocator` that calls the function. A study tells its functions apart by `version`."""
+        key = hashlib.sha256(name.encode()).hexdigest()[:8] + version
         self._allocators[key] = function
         return f"command:{_RELAY} allocator {key}"
 
-    def generator(self, function: Callable[..., object], write: Callable[[list[str]], None]) -> str:
+    def generator(self, write: Callable[[list[str]], None], version: str) -> str:
         """The start of a command that calls `write` with the command's further words."""
         self._write_site = write
-        return f"{_RELAY} site {_fingerprint(function)}"
+        return f"{_RELAY} site {version}"
 
     def readable(self, message: str) -> str:
         """lamma's message, with each allocator's name in place of the command that calls it."""

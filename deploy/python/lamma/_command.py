@@ -8,11 +8,13 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 import sysconfig
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any
 
+from . import _watchdog
 from ._callbacks import Callbacks
 from ._progress import Follower
 from ._socket import LammaError
@@ -45,6 +47,7 @@ def execute(
         except OSError as error:
             raise not_installed() from error
         try:
+            stack.enter_context(_tied_to_this_process(process))
             is_running = True
             while is_running:
                 callbacks.serve(_POLL)
@@ -58,6 +61,17 @@ def execute(
         out.seek(0)
         err.seek(0)
         return subprocess.CompletedProcess(process.args, process.returncode, out.read(), err.read())
+
+
+@contextlib.contextmanager
+def _tied_to_this_process(process: subprocess.Popen[bytes]) -> Iterator[None]:
+    line = [sys.executable, "-I", "-S", _watchdog.__file__, str(os.getpid()), str(process.pid)]
+    # In a session of its own, it is spared the terminal's Ctrl-C.
+    with subprocess.Popen(line, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, start_new_session=True) as watchdog:
+        try:
+            yield
+        finally:
+            watchdog.kill()
 
 
 def _stop(process: subprocess.Popen[bytes]) -> None:

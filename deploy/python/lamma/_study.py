@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import csv
 import inspect
 import json
@@ -18,6 +19,7 @@ from typing import Any
 from ._callbacks import Callbacks
 from ._command import execute, failure, output
 from ._display import inline
+from ._fingerprint import Versions
 from ._progress import Event, Follower, Progress
 from ._run import new_folder
 from ._site import PathLike, World, is_scene, is_site, write_world
@@ -62,16 +64,17 @@ def study(
     that are among its parameters. Each method maps options of `lamma run` to their values, such as
     `{"allocator": function}` or `{"recovery": "replan"}`. The first method is the baseline.
 
-    A study that was interrupted is resumed by the same call with the same `out`.
+    A study that was interrupted is resumed by the same call with the same `out`. That is refused if one of the
+    functions has changed, or a variable or function that it uses.
     """
     folder = Path(new_folder("studies") if out is None else out).absolute()
     levels = {name: _levels(value) for name, value in (factors or {}).items()}
     callbacks = Callbacks()
-    with tempfile.TemporaryDirectory(prefix="lamma-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="lamma-") as scratch, contextlib.closing(Versions(folder)) as versions:
         tables: dict[str, Mapping[str, Any]] = {
-            "task": _task(world, levels, callbacks, Path(scratch)),
+            "task": _task(world, levels, callbacks, versions, Path(scratch)),
             "factors": levels,
-            "methods": {name: _options(name, method, callbacks) for name, method in (methods or {"lamma": {}}).items()},
+            "methods": {name: _options(name, method, callbacks, versions) for name, method in (methods or {"lamma": {}}).items()},
         }
         lines = ["version = 1", f"seeds = {_toml(seeds if isinstance(seeds, numbers.Integral) else _levels(seeds))}"]
         for title, table in tables.items():
@@ -84,6 +87,8 @@ def study(
     if "answer" not in printed or printed.get("partial"):
         error = failure(ended)
         error.args = (re.sub(rf"{re.escape(str(file))}(: line \d+)?: ", "", str(error)),)
+        if "a different study" in str(error) and versions.unknown:
+            error.args = (f"{error}. The code or the variables of {', '.join(versions.unknown)} differ from those of the stored runs",)
         raise error
     for text in printed.get("warnings", []):
         warnings.warn(text, stacklevel=2)
@@ -99,10 +104,10 @@ def _levels(value: Any) -> list[Any]:
 
 
 def _task(
-    world: World | Callable[..., World], levels: Mapping[str, list[Any]], callbacks: Callbacks, scratch: Path
+    world: World | Callable[..., World], levels: Mapping[str, list[Any]], callbacks: Callbacks, versions: Versions, scratch: Path
 ) -> dict[str, str]:
     if callable(world):
-        return {"generator": _generator(world, levels, callbacks)}
+        return {"generator": _generator(world, levels, callbacks, versions.of(world))}
     if isinstance(world, Mapping):
         return {"world": str(write_world(world, scratch / "site"))}
     if is_scene(world):
@@ -110,7 +115,7 @@ def _task(
     return {"site" if is_site(world) else "world": os.path.abspath(world)}
 
 
-def _generator(make_site: Callable[..., World], levels: Mapping[str, list[Any]], callbacks: Callbacks) -> str:
+def _generator(make_site: Callable[..., World], levels: Mapping[str, list[Any]], callbacks: Callbacks, version: str) -> str:
     names = [name for name in list(inspect.signature(make_site).parameters)[1:] if name in levels]
 
     def write(words: list[str]) -> None:
@@ -122,7 +127,7 @@ def _generator(make_site: Callable[..., World], levels: Mapping[str, list[Any]],
         write_world(site, folder)
 
     # The command runs in the study's folder, so its path is made absolute there.
-    return " ".join([callbacks.generator(make_site, write), '"$PWD"/{folder}', "{seed}", *(f"{{{name}}}" for name in names)])
+    return " ".join([callbacks.generator(write, version), '"$PWD"/{folder}', "{seed}", *(f"{{{name}}}" for name in names)])
 
 
 def _level(levels: list[Any], label: str) -> Any:
@@ -137,7 +142,7 @@ def _level(levels: list[Any], label: str) -> Any:
     raise ValueError(f"the factor has no level {label!r}: use numbers, booleans or strings as its levels")
 
 
-def _options(name: str, method: Method, callbacks: Callbacks) -> list[str]:
+def _options(name: str, method: Method, callbacks: Callbacks, versions: Versions) -> list[str]:
     if isinstance(method, str) or callable(method):
         raise TypeError(f'the method {name!r} must map options to values, such as {{"allocator": function}}')
     if not isinstance(method, Mapping):
@@ -146,7 +151,7 @@ def _options(name: str, method: Method, callbacks: Callbacks) -> list[str]:
     for key, value in method.items():
         flag = "--" + ("fault" if key == "faults" else key.lstrip("-").replace("_", "-"))
         if key == "allocator" and callable(value):
-            words += [flag, callbacks.allocator(value, name)]
+            words += [flag, callbacks.allocator(value, name, versions.of(value))]
         elif value is True:
             words.append(flag)
         elif value is not None and value is not False:

@@ -19,6 +19,7 @@ const PACKAGE: &[(&str, &str)] = package![
     "_command.py",
     "_display.py",
     "_executor.py",
+    "_fingerprint.py",
     "_http.py",
     "_ledger.py",
     "_progress.py",
@@ -27,7 +28,8 @@ const PACKAGE: &[(&str, &str)] = package![
     "_site.py",
     "_socket.py",
     "_study.py",
-    "_team.py"
+    "_team.py",
+    "_watchdog.py"
 ];
 
 const EXAMPLES: [(&str, &str); 2] = [
@@ -52,7 +54,7 @@ pub fn check_python() -> Result<(), Failure> {
 
 /// Writes the Python package into a folder. Python looks beside a script first, so no other version is imported there.
 pub fn write_package(folder: &Path) -> Result<(), Failure> {
-    PACKAGE.iter().try_for_each(|(file, text)| write_file(&folder.join("lamma"), file, text))
+    PACKAGE.iter().try_for_each(|(file, text)| write_file(folder, &format!("lamma/{file}"), text))
 }
 
 /// Writes the examples into a folder, and gives the name and the script of each.
