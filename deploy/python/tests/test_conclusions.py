@@ -83,12 +83,15 @@ class Programs(Experimenting):
         write("lab/mylab.py", "CUT = 2")
         self.enterContext(mock.patch.dict(os.environ, PYTHONPATH=str(Path("lab").absolute())))
 
-    def test_an_edited_module_shows_when_the_study_grows_and_is_not_forgotten(self):
+    def test_an_edited_module_shows_at_once_and_is_not_forgotten_if_the_study_has_grown(self):
         for seeds in (1, 2):
             self.assertNotIn("different programs", self.study(in_rooms(seeds, mine=""))["answer"])
         write("lab/mylab.py", "CUT = 4")
-        self.assertNotIn("different programs", self.study(in_rooms(2, mine=""))["answer"], "no run was added")
         says = "The runs of “mine” may come from different programs: when the run with seed 0, method = mine was repeated, its makespan was 8"
+        self.assertIn(says, self.study(in_rooms(2, mine=""))["answer"])
+        write("lab/mylab.py", "CUT = 2")
+        self.assertNotIn("different programs", self.study(in_rooms(2, mine=""))["answer"], "no run was added")
+        write("lab/mylab.py", "CUT = 4")
         self.assertIn(says, self.study(in_rooms(3, mine=""))["answer"])
         write("lab/mylab.py", "CUT = 2")
         self.assertIn(says, self.study(in_rooms(4, mine=""))["answer"])

@@ -1,12 +1,13 @@
 //! What came of one task of a suite.
 
-use lamma_coordinator::result::{Deviation, RunResult};
+use lamma_coordinator::result::{Deviation, OutcomeKind, RunResult};
 use lamma_team::run::account::Account;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::bench::compat::Compat;
 use crate::engine::deviations::{RunRecord, in_json};
+use crate::engine::method::{Repeatable, figures_of, is_logical};
 
 /// One finished task.
 #[derive(Serialize, Deserialize)]
@@ -27,5 +28,12 @@ pub struct Finished {
 impl RunRecord for Finished {
     fn deviations(&self) -> Vec<Deviation> {
         in_json(&self.json)
+    }
+}
+
+impl Repeatable for Finished {
+    fn figures(&self) -> Option<String> {
+        let is_solved = self.result.outcome == OutcomeKind::Success;
+        is_logical(&self.deviations()).then(|| figures_of(is_solved.then_some(self.result.plan.makespan)))
     }
 }

@@ -1,5 +1,10 @@
 //! Finds and replaces the names of files in options and shell commands.
 
+use std::path::PathBuf;
+
+/// A word with such an ending is taken for a script.
+pub const SCRIPT_ENDINGS: [&str; 2] = [".py", ".sh"];
+
 const QUOTES: [char; 2] = ['\'', '"'];
 
 /// The words of an option or a command that may name files. A quoted text is one word if `is_path` accepts it.
@@ -22,6 +27,14 @@ pub fn path_words(text: &str, is_path: impl Fn(&str) -> bool) -> Vec<&str> {
         }
     }
     words
+}
+
+/// The file that a shell would run for this name.
+pub fn on_path(program: &str) -> Option<PathBuf> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&path)
+        .map(|folder| folder.join(program))
+        .find(|file| file.is_absolute() && file.is_file())
 }
 
 /// The text with some of its [`path_words`] replaced. A replacement that starts with a quote is a word for a shell, and is

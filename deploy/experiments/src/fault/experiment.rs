@@ -30,6 +30,7 @@ use super::response::Response;
 use super::trial::{NoTwin, Trial, Twin, clean};
 use super::verdict::Verdict;
 use crate::engine::deviations::RunRecord;
+use crate::engine::method::{is_worth_repeating, repeat_stored};
 use crate::engine::runner::{self, Batch};
 use crate::result_log::{ResultLog, world_fingerprint};
 
@@ -220,13 +221,14 @@ impl Plan {
         let all: Vec<(usize, u64)> =
             (0..self.subjects.len()).flat_map(|s| self.seeds.iter().map(move |seed| (s, *seed))).collect();
         let names: Vec<String> = all.iter().map(|(s, seed)| self.name_of(*s, *seed)).collect();
-        let run = |i: usize| {
-            clean(
-                &self.spec(all[i].0, all[i].1, Recovery::default()),
-                self.bus,
-                &place.runs.join(format!("clean-{}", i + 1)),
-            )
+        let run_in = |i: usize, runs: &Path| {
+            let spec = self.spec(all[i].0, all[i].1, Recovery::default());
+            clean(&spec, self.bus, &runs.join(format!("clean-{}", i + 1)))
         };
+        if self.subjects.iter().all(|subject| is_worth_repeating(&subject.spec)) {
+            repeat_stored(&place.log, "clean", &names, run_in)?;
+        }
+        let run = |i: usize| run_in(i, &place.runs);
         let Batch { done, interrupted } =
             runner::each(&place.log, "clean", &names, place.jobs, run, |i, twin| match twin {
                 Ok(twin) => format!(

@@ -34,6 +34,7 @@ use super::replay::Replay;
 use super::response::{Faults, Response};
 use crate::engine::deviations::{ATTEMPTS, RunRecord};
 use crate::engine::launch::{Cost, Measured, measured, result_of};
+use crate::engine::method::{Repeatable, figures_of};
 use crate::result_log::fresh_run_folder;
 
 /// A run without faults that reached its goal.
@@ -120,6 +121,17 @@ pub fn clean(spec: &RunSpec, bus: Transport, folder: &Path) -> Result<Result<Twi
         }),
         None => Ok(trial.as_twin()),
     })
+}
+
+impl Repeatable for Result<Twin, NoTwin> {
+    fn figures(&self) -> Option<String> {
+        match self {
+            Ok(twin) => {
+                Some(format!("{} with {} steps", figures_of(Some(twin.makespan)), twin.course.of("the team")))
+            }
+            Err(failure) => (failure.code != exit::FAULT).then(|| figures_of(None)),
+        }
+    }
 }
 
 impl RunRecord for Trial {

@@ -25,6 +25,7 @@ use super::measure::proportional_kib;
 use crate::engine::deviation_counts::DeviationCounts;
 use crate::engine::deviations::{self, RunRecord};
 use crate::engine::launch::{Measured, measured, result_of};
+use crate::engine::method::{Repeatable, figures_of, is_logical};
 use crate::engine::runs::{Measure, Run, RunTable, Unit};
 use crate::result_log::world_fingerprint;
 use crate::statistics::Mean;
@@ -61,6 +62,12 @@ pub struct Sample {
 impl RunRecord for Sample {
     fn deviations(&self) -> Vec<Deviation> {
         self.deviations.clone()
+    }
+}
+
+impl Repeatable for Sample {
+    fn figures(&self) -> Option<String> {
+        is_logical(&self.deviations).then(|| figures_of(self.makespan))
     }
 }
 

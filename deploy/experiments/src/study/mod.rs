@@ -19,6 +19,6 @@ mod worker;
 
 pub use design::{Design, RunOption};
 pub use results::Summary;
-pub use schedule::{Shard, carry_out, check};
+pub use schedule::{Shard, carry_out, dry_run};
 pub use worker::order::with_first_robots;
 pub use worker::serve_order;

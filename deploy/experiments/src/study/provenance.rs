@@ -6,14 +6,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
+use lamma_team::run::output::checksum;
 use serde::{Deserialize, Serialize};
 
-use super::design::paths::{SCRIPT_ENDINGS, on_path};
-use crate::engine::path_words::path_words;
-
-/// The environment variables that change results. None holds a secret or names a host.
-const VARIABLES: [&str; 4] =
-    ["LAMMA_LM_MODEL", "LAMMA_LM_PROFILE", "LAMMA_LM_REASONING_EFFORT", "LAMMA_WITHOUT"];
+use crate::engine::method::VARIABLES;
+use crate::engine::path_words::{SCRIPT_ENDINGS, on_path, path_words};
 
 /// The only release whose runs have no provenance.
 pub const FIRST_VERSION: &str = "0.1.6";
@@ -53,15 +50,8 @@ impl ProgramHashes {
             return Some(*hash);
         }
         let content = std::fs::read(&key.0).ok()?;
-        Some(*known.entry(key).or_insert(hash(&content)))
+        Some(*known.entry(key).or_insert(checksum(&content)))
     }
-}
-
-/// FNV-1a, which is the same on every host and in every version.
-fn hash(bytes: &[u8]) -> u64 {
-    bytes
-        .iter()
-        .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3))
 }
 
 impl Provenance {

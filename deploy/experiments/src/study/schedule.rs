@@ -9,11 +9,13 @@ use std::str::FromStr;
 use std::sync::Once;
 use std::sync::atomic::AtomicBool;
 
+use lamma_bus::process::monotonic_us;
 use lamma_coordinator::result::{Deviation, DeviationCode};
 use lamma_team::error::Failure;
 use lamma_team::text::plain;
 use lamma_team::{Transport, exit};
 
+use super::design::task::Source;
 use super::design::{Design, Planned, ToDraw};
 use super::folder;
 use super::history::History;
@@ -35,6 +37,9 @@ use crate::scale::Spread;
 /// So many runs of the first seed are checked beforehand, and beyond them those that change one level. Checking more would
 /// find more mistakes that need two levels to show, and delay the start.
 const CHECKED_RUNS: usize = 100;
+
+/// The variable through which the commands of `lamma.study` reach the functions of their caller.
+const PYTHON_RELAY: &str = "LAMMA_RELAY_PYTHON";
 
 /// One of several processes that share a study's runs.
 #[derive(Clone, Copy, Debug)]
@@ -69,12 +74,30 @@ fn subject(design: &Design, block: usize, number: usize) -> Subject {
     }
 }
 
+/// Checks the study without starting any program of the user's. Gives the generator commands, whose runs stay unchecked.
+pub fn dry_run(design: &Design) -> Result<Vec<String>, Failure> {
+    let (mut generators, mut runs) = (Vec::new(), Vec::new());
+    for (description, run) in runs_to_check(design) {
+        match &run.subject.task.source {
+            Source::Generator { command, .. } if generators.contains(command) => {}
+            Source::Generator { command, .. } => generators.push(command.clone()),
+            _ => runs.push((description, run)),
+        }
+    }
+    check(design, runs).map(|()| generators)
+}
+
 /// Finds the mistakes that only a world or the parser of options can show, without starting a run.
-pub fn check(design: &Design) -> Result<(), Failure> {
+fn check(design: &Design, runs: Vec<(String, RunOrder)>) -> Result<(), Failure> {
     let scratch =
         tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
     design.inputs.copy_to(scratch.path())?;
     folder::fill(design, scratch.path())?;
+    ask(&Order::Check(runs), scratch.path(), &AtomicBool::new(false))
+}
+
+/// Each with its description for messages.
+fn runs_to_check(design: &Design) -> Vec<(String, RunOrder)> {
     let (levels, _) = design.faults();
     let is_checked = |(index, run): &(usize, Planned)| {
         *index < CHECKED_RUNS || run.cell.iter().filter(|level| **level > 0).count() == 1
@@ -88,14 +111,20 @@ pub fn check(design: &Design) -> Result<(), Failure> {
         };
         (format!("{}: {}", design.file.path.display(), design.describe(&cell)), run)
     };
-    let runs = design.first_runs().enumerate().filter(is_checked).map(order).collect();
-    ask(&Order::Check(runs), scratch.path(), &AtomicBool::new(false))
+    design.first_runs().enumerate().filter(is_checked).map(order).collect()
 }
 
 /// Makes the runs that the folder lacks, or a shard's part of them. Only the whole study is summarised.
 pub fn carry_out(design: &Design, out: &Path, jobs: usize, shard: Option<Shard>) -> Result<Summary, Failure> {
+    // Without their caller, the functions would be stored as methods that fail.
+    if design.file.text().contains(PYTHON_RELAY) && std::env::var_os(PYTHON_RELAY).is_none() {
+        return Err(Failure::bad_input(format!(
+            "{} uses Python functions: repeat the call of `lamma.study` that wrote it",
+            design.file.path.display()
+        )));
+    }
     if History::read(design, out)?.is_new {
-        check(design)?;
+        check(design, runs_to_check(design))?;
     }
     let history = History::extend(design, out)?;
     let numbering = &history.numbering(design)?;
@@ -313,7 +342,7 @@ impl Schedule<'_> {
         stage.run_until_undisturbed(runs, &make, &line, Finished::disturbance)
     }
 
-    /// Repeats a kept run of each of the user's programs whose runs were not all made at once. True if interrupted.
+    /// Repeats a run of each of the user's programs that an earlier start has made. True if interrupted.
     fn repeat_kept_runs(&self, measurements: &mut Measurements) -> Result<bool, Failure> {
         let Measurements { runs, cases, .. } = &*measurements;
         let is_kept = |run: usize| self.log.has(&self.numbering.run_key(run));
@@ -322,9 +351,14 @@ impl Schedule<'_> {
             .filter(|(_, run)| run.provenance.as_ref().is_some_and(Provenance::is_of_this_version));
         let observations = of_this_version.map(|(number, run)| (*number, &run.observation));
         let mut due = Vec::new();
-        for program in repetition::programs(self.design, self.numbering, observations, &is_kept) {
+        for mut program in repetition::programs(self.design, self.numbering, observations, &is_kept) {
             match (self.log.has(&program.key), program.kept.is_empty()) {
-                (true, _) => {}
+                (true, true) => {}
+                // No run was added, so what the check finds holds for this start only.
+                (true, false) => {
+                    program.key = format!("reuse of {} at {}", program.name, monotonic_us());
+                    due.push(program);
+                }
                 (false, true) => self.log.put(&program.key, &Repetition::Same)?,
                 (false, false) => due.push(program),
             }
@@ -345,8 +379,13 @@ impl Schedule<'_> {
             name_of: &name_of,
         };
         let Batch { done, interrupted } = stage.run(Vec::from_iter(0..due.len()), &repeat, &line)?;
-        let earlier = self.log.under(repetition::KEY);
-        measurements.repetitions = earlier.chain(done.into_iter().map(|(_, it)| it)).collect();
+        let mut repetitions = Vec::from_iter(self.log.under(repetition::KEY));
+        for (piece, repetition) in done {
+            if due[piece].key.starts_with(repetition::KEY) || matches!(repetition, Repetition::Differs(_)) {
+                repetitions.push(repetition);
+            }
+        }
+        measurements.repetitions = repetitions;
         measurements.is_unchecked = interrupted;
         Ok(interrupted)
     }

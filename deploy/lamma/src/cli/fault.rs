@@ -153,7 +153,7 @@ pub struct CampaignArgs {
     /// Output folder for tables, plots and evidence. Use the same folder again to resume an interrupted experiment.
     #[arg(long, value_name = "DIR", required_unless_present = "dry_run")]
     pub out: Option<PathBuf>,
-    /// Print the number of runs, their estimated duration, and the faults that cannot take effect.
+    /// Check the campaign and print its size, without running anything.
     #[arg(long)]
     pub dry_run: bool,
     /// Number of parallel runs [default: one per processor, at most 4].

@@ -73,9 +73,9 @@ pub struct ScaleArgs {
     /// Do not write the event log (record.jsonl).
     #[arg(long)]
     pub no_record: bool,
-    /// Write the plot to this file.
-    #[arg(long, default_value = "scale.svg")]
-    pub plot: PathBuf,
+    /// Also write the plot to this file. The folder of the results always has it as scale.svg.
+    #[arg(long, value_name = "FILE")]
+    pub plot: Option<PathBuf>,
     /// Folder for results and logs. Use the same folder again to resume an interrupted measurement [default:
     /// .lamma/runs/<id>].
     #[arg(long, visible_alias = "out")]

@@ -19,7 +19,7 @@ pub struct StudyArgs {
     /// faults always run sequentially.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=64))]
     pub jobs: u16,
-    /// Check the study and count its runs without executing them.
+    /// Check the study and count its runs, without running anything. A generator command is only printed.
     #[arg(long)]
     pub dry_run: bool,
     /// Split the runs into N shards, and execute only shard I. Shards can share the output folder. Run the same command

@@ -18,7 +18,7 @@ use lamma_experiments::bench::suite::{Entry, Suite};
 use lamma_experiments::bench::table::{self, Row};
 use lamma_experiments::bench::variant::Configuration;
 use lamma_experiments::bench::{paper, published, references};
-use lamma_experiments::internal::{each_run, measured};
+use lamma_experiments::internal::{each_run, is_worth_repeating, measured, repeat_stored};
 use lamma_experiments::result_log::{ResultLog, partial};
 use lamma_protocol::internal::counted;
 use lamma_team::error::Failure;
@@ -116,6 +116,12 @@ fn run_all(
         Some(purse) => purse.share(|tokens| run(index, Some(tokens)), used),
         None => run(index, None),
     };
+    let first = suite.entries.first().and_then(|entry| request::bench::spec(args, entry).ok());
+    if first.is_some_and(|spec| is_worth_repeating(&spec)) {
+        repeat_stored(log, &variant.to_string(), &names, |index, scratch| {
+            Ok(run_one(args, variant, scratch, index, &suite.entries[index], None))
+        })?;
+    }
     each_run(
         log,
         &variant.to_string(),

@@ -11,7 +11,7 @@ use lamma_coordinator::result::{ActionResult, OutcomeKind, RunResult};
 use lamma_experiments::bench::codmap::finished::Finished;
 use lamma_experiments::bench::codmap::set::{Set, TaskFolder};
 use lamma_experiments::bench::codmap::{cpu, set, table};
-use lamma_experiments::internal::{adopt_orphans, each_run, measured};
+use lamma_experiments::internal::{adopt_orphans, each_run, is_worth_repeating, measured, repeat_stored};
 use lamma_experiments::result_log::{partial, write_file};
 use lamma_pddl::Name;
 use lamma_planner::GroundAct;
@@ -47,6 +47,10 @@ pub fn codmap(args: &BenchArgs, folder: &Path) -> Result<u8, Failure> {
     let work = |i: usize| Ok(one(args, runs.path(), &set.tasks[i]));
     if args.jobs == 1 {
         adopt_orphans()?;
+    }
+    let first = || set.tasks.iter().find_map(|task| task.source(args.privacy).ok());
+    if log.resumed() && first().is_some_and(|source| is_worth_repeating(&spec_from(&args.common, source))) {
+        repeat_stored(&log, "task", &names, |i, scratch| Ok(one(args, scratch, &set.tasks[i])))?;
     }
     let batch = each_run(&log, "task", &names, args.jobs, work, |i, f| line(&names[i], f))?;
     let seconds = start.elapsed().as_secs_f64();
@@ -152,13 +156,11 @@ fn classical_acts(result: &RunResult) -> Vec<GroundAct> {
     result.plan.actions.iter().map(act).collect()
 }
 
-/// A file for each plan, `DOMAIN/PROBLEM.plan`, as other validators read it.
-fn write_plans(folder: &Path, set: &Set, finished: &[Finished]) -> std::io::Result<()> {
+/// A file for each plan, `plans/DOMAIN/PROBLEM.plan`, as other validators read it.
+fn write_plans(folder: &Path, set: &Set, finished: &[Finished]) -> Result<(), Failure> {
     for (task, f) in set.tasks.iter().zip(finished).filter(|(_, f)| f.is_solved()) {
-        let path = folder.join(format!("{}.plan", task.id));
-        path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
         let lines = classical_acts(&f.result).into_iter().map(|act| format!("{act}\n"));
-        std::fs::write(path, lines.collect::<String>())?;
+        write_file(folder, &format!("plans/{}.plan", task.id), &lines.collect::<String>())?;
     }
     Ok(())
 }
@@ -201,10 +203,9 @@ fn report(
         value["planned"] = json!(planned);
     }
     if let Some(out) = &args.out {
-        let fail = |e: &std::io::Error| Failure::bad_input(format!("cannot write to {}: {e}", out.display()));
         write_file(out, "results.json", &serde_json::to_string_pretty(&value).map_err(Failure::fault)?)?;
         write_file(out, "results.csv", &table::csv(set, finished, partial.is_some()))?;
-        write_plans(&out.join("plans"), set, finished).map_err(|e| fail(&e))?;
+        write_plans(out, set, finished)?;
     }
     match args.common.format {
         Format::Json => say(serde_json::to_string(&value).map_err(Failure::fault)?),

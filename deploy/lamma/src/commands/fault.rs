@@ -4,7 +4,7 @@
 //! A `Program` is a campaign that is ready to run. A `Pair` is a task with a seed, and its *twin* is its clean run.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use lamma_experiments::fault::campaign::{Campaign, Program};
 use lamma_experiments::fault::experiment::{Experiment, Pair, Run, Workspace};
@@ -12,7 +12,7 @@ use lamma_experiments::fault::internal::store;
 use lamma_experiments::fault::output::Output;
 use lamma_experiments::fault::summary;
 use lamma_experiments::fault::verdict::Verdict;
-use lamma_experiments::internal::rounded;
+use lamma_experiments::internal::method_identity;
 use lamma_experiments::result_log::{Earlier, ResultLog, world_identity};
 use lamma_experiments::table::Table;
 use lamma_protocol::internal::{counted, shell_word};
@@ -70,7 +70,7 @@ fn read(file: &Path) -> Result<Program, Failure> {
 fn campaign(args: &CampaignArgs) -> Result<u8, Failure> {
     let program = read(&args.file)?;
     let options = Options { out: args.out.as_deref(), runs: None, jobs: args.jobs, format: args.format };
-    if args.dry_run { dry_run(program, &options) } else { carry_out(program, &options) }
+    if args.dry_run { dry_run(&program, args.format) } else { carry_out(program, &options) }
 }
 
 fn rank(args: &RankArgs) -> Result<u8, Failure> {
@@ -116,11 +116,9 @@ fn prepare(program: &Program, options: &Options<'_>) -> Result<Workspace, Failur
     for subject in &plan.subjects {
         identity += &world_identity(&subject.spec)?;
     }
-    let log = ResultLog::open(
-        options.out.or(options.runs),
-        &identity,
-        Earlier::Keep(&["clean-1", "runs/clean-1"]),
-    )?;
+    identity.extend(plan.subjects.first().map(|subject| method_identity(&subject.spec)));
+    let names = [&["clean-1", "runs/clean-1"], &Output::FILES[..]].concat();
+    let log = ResultLog::open(options.out.or(options.runs), &identity, Earlier::Keep(&names))?;
     let runs = match (options.out, options.runs) {
         (Some(_), Some(runs)) => std::path::absolute(runs).map_err(|e| Failure::unreadable(runs, &e))?,
         (Some(_), None) => log.folder().join("runs"),
@@ -254,56 +252,25 @@ fn listing(experiment: &Experiment) -> Table {
     }
 }
 
-/// Makes the clean runs only, and says what the campaign would be.
-fn dry_run(mut program: Program, options: &Options<'_>) -> Result<u8, Failure> {
-    let folder =
-        tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
-    let place = prepare(&program, &Options { out: None, runs: Some(folder.path()), ..*options })?;
-    let seeds = program.plan.seeds.clone();
-    // Tasks hardly differ in length between seeds, so one seed is enough for the estimate.
-    program.plan.seeds.truncate(1);
-    let plan = program.plan;
-    let Some(pairs) = plan.twins(&place)? else { return Ok(exit::GAVE_UP) };
-    let cases = Vec::from_iter(plan.scenarios(&pairs)?.into_iter().map(|scenario| scenario.case));
-    let never: Vec<String> = cases.iter().filter_map(|case| case.never.clone()).collect();
-    // A run with a fault is estimated at twice the clean run's time plus 300 ms, for the injection and the replanning.
-    let took = |pair: &Pair| pair.twin.as_ref().map_or(0.0, |twin| twin.took_ms);
-    let faulty: f64 =
-        cases.iter().filter(|c| c.never.is_none()).map(|c| 2.0 * took(&pairs[c.pair]) + 300.0).sum();
-    let clean: f64 = pairs.iter().map(took).sum();
-    let seconds =
-        (clean + faulty * plan.policies.len() as f64) * seeds.len() as f64 / 1e3 / place.jobs as f64;
-    let runs = (cases.len() - never.len()) * seeds.len() * plan.policies.len();
-    let failed: Vec<String> = pairs
-        .iter()
-        .filter_map(|pair| {
-            Some(format!("{}: {}", plan.subjects[pair.subject].name, pair.twin.as_ref().err()?.text))
-        })
-        .collect();
-    match options.format {
-        Format::Json => say(json!({
-            "runs": runs, "clean_runs": pairs.len() * seeds.len(), "seconds": seconds.ceil(),
-            "cannot_land": never, "without_success": failed,
-        })),
+/// Checks the campaign, and says how large it is.
+fn dry_run(program: &Program, format: Format) -> Result<u8, Failure> {
+    let plan = &program.plan;
+    plan.check()?;
+    let (clean, faults) = (plan.subjects.len() * plan.seeds.len(), plan.arms.len());
+    match format {
+        Format::Json => say(json!({ "clean_runs": clean, "faults": faults, "recovery": plan.policies })),
         Format::Text => {
-            say(format_args!(
-                "{} with faults and {}, estimated to take {} when \
-                 running {} at a time",
-                counted(runs, "run"),
-                counted(pairs.len() * seeds.len(), "fault-free run"),
-                rounded(Duration::from_secs_f64(seconds)),
-                place.jobs
+            let policies = Vec::from_iter(plan.policies.iter().map(ToString::to_string)).join(", ");
+            say_fitted(&format!(
+                "{}, each followed by the runs of {} (recovery: {policies}). A fault with `each` or `every` has a \
+                 run for each robot or step of the fault-free run",
+                counted(clean, "fault-free run"),
+                counted(faults, "fault")
             ));
-            never.iter().for_each(say);
-            failed.iter().for_each(|line| {
-                say(format_args!(
-                    "no faults will be injected into this task, because it fails even without \
-                    faults: {line}"
-                ))
-            });
+            program.unread.iter().for_each(say);
         }
     }
-    Ok(if never.is_empty() { exit::SUCCESS } else { exit::NOT_REACHED })
+    Ok(exit::SUCCESS)
 }
 
 /// One run of an experiment again.

@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use lamma_experiments::fault::experiment::Workspace;
 use lamma_experiments::fault::internal::{Contest, INPUTS, Ranking, check_python, store};
+use lamma_experiments::internal::method_identity;
 use lamma_experiments::result_log::{Earlier, ResultLog, world_identity};
 use lamma_team::error::Failure;
 use lamma_team::exit;
@@ -73,6 +74,9 @@ fn identity(contest: &Contest, campaign: &str) -> Result<String, Failure> {
     let mut identity = format!("ranking {campaign}{methods:?}{:?}", contest.deadline);
     for subject in &contest.plan.subjects {
         identity += &world_identity(&subject.spec)?;
+    }
+    for spec in contest.methods.iter().filter_map(|method| method.specs.first()) {
+        identity += &method_identity(spec);
     }
     Ok(identity)
 }

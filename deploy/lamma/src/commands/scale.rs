@@ -7,7 +7,9 @@ use std::time::Duration;
 
 use lamma_coordinator::result::OutcomeKind;
 use lamma_experiments::bench::batch;
-use lamma_experiments::internal::{RunRecord, adopt_orphans, each_run_with_disturbed};
+use lamma_experiments::internal::{
+    RunRecord, adopt_orphans, each_run_with_disturbed, is_worth_repeating, method_identity, repeat_stored,
+};
 use lamma_experiments::result_log::{
     Earlier, ResultLog, fresh_run_folder, partial, world_identity, write_file,
 };
@@ -18,6 +20,7 @@ use lamma_report::internal::Replay;
 use lamma_team::Transport;
 use lamma_team::error::Failure;
 use lamma_team::exit;
+use lamma_team::run::output::OutputFile;
 use serde_json::{Value, json};
 
 use super::fault::command_line;
@@ -56,6 +59,7 @@ pub fn scale(args: &ScaleArgs) -> Result<u8, Failure> {
         }
         Transport::Zenoh | Transport::Iceoryx2 => {}
     }
+    args.plot.as_deref().map(OutputFile::at).map_or(Ok(()), OutputFile::check)?;
     let folder = args.world.as_ref().map(|folder| folder.display().to_string());
     match args.scene.clone().or(folder).or(args.example.map(|example| example.to_string())) {
         Some(world) => missions(args, world),
@@ -84,14 +88,17 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
     let names: Vec<String> = runs.iter().map(|(size, seed)| run_name(*size, *seed)).collect();
     // Every size is checked before the first run starts.
     let mut identity = format!("{:?}", args.instruction);
+    let mut is_checked = false;
     for size in &sizes {
         let scratch =
             tempfile::tempdir().map_err(|e| Failure::io("create a folder in", &std::env::temp_dir(), &e))?;
-        identity += &world_identity(&request::scale::spec(args, *size, args.seed, scratch.path())?)?;
+        let spec = request::scale::spec(args, *size, args.seed, scratch.path())?;
+        identity += &(world_identity(&spec)? + &method_identity(&spec));
+        is_checked = is_worth_repeating(&spec);
     }
     let log = open_log(args, &identity, &names)?;
-    let work = |i: usize| {
-        let folder = log.folder().join(&names[i]);
+    let work_in = |i: usize, parent: &Path| {
+        let folder = parent.join(&names[i]);
         fresh_run_folder(&folder)?;
         mission::measure(
             request::scale::spec(args, runs[i].0, runs[i].1, &folder.join("world"))?,
@@ -100,6 +107,10 @@ fn missions(args: &ScaleArgs, world: String) -> Result<u8, Failure> {
         )
     };
     adopt_orphans()?;
+    if is_checked {
+        repeat_stored(&log, "run", &names, work_in)?;
+    }
+    let work = |i: usize| work_in(i, log.folder());
     let batch = each_run_with_disturbed(&log, "run", &names, 1, work, |i, run| {
         format!("{:<28} {} {}", names[i], run.outcome.name(), run.reason.as_deref().unwrap_or_default())
     })?;
@@ -218,19 +229,21 @@ fn finish(
     results["bus"] = json!(args.bus.name());
     results["seed"] = json!(args.seed);
     results["workers"] = json!(args.workers);
-    results["plot"] = json!(args.plot.to_string_lossy());
+    let plot_file = args.plot.clone().unwrap_or_else(|| log.folder().join("scale.svg"));
+    results["plot"] = json!(plot_file.to_string_lossy());
     results["run_dir"] = json!(log.folder().to_string_lossy());
     write_file(log.folder(), "scale.svg", plot)?;
     write_file(log.folder(), "results.json", &results.to_string())?;
-    std::fs::write(&args.plot, plot)
-        .map_err(|e| Failure::bad_input(format!("cannot write {}: {e}", args.plot.display())))?;
+    if let Some(file) = &args.plot {
+        OutputFile::at(file).write(plot.as_bytes())?;
+    }
     if results["partial"] == false {
         log.complete()?;
     }
     match args.format {
         Format::Text => {
             say(text.trim_end());
-            say_fitted(&format!("plot in {}; logs in {}", args.plot.display(), log.folder().display()));
+            say_fitted(&format!("plot in {}; logs in {}", plot_file.display(), log.folder().display()));
         }
         Format::Json => say(results),
     }

@@ -7,13 +7,14 @@ use lamma_domains::world::Rules;
 use lamma_experiments::bench::method::{MethodKind, Switch, Switches};
 use lamma_experiments::bench::suite::{Entry, Suite, generated, mat_thor, own};
 use lamma_experiments::bench::variant::Configuration;
+use lamma_experiments::internal::identity_of_parts;
 use lamma_experiments::result_log::{Earlier, ResultLog};
 use lamma_team::error::Failure;
 use lamma_team::run::folder::RunDir;
 use lamma_team::run::spec::{Allocator, RunSpec};
 use lamma_team::run::world::{Household, Task, WorldSource};
 
-use super::run::{script, spec_from};
+use super::run::{own_methods, script, spec_from};
 use crate::cli::{BenchArgs, CommonArgs, Format};
 
 /// Reads what the arguments name.
@@ -129,9 +130,11 @@ pub fn open_log(args: &BenchArgs, tasks: &str, files: &[&str]) -> Result<(Result
     let common = CommonArgs { format: Format::Text, ..args.common.clone() };
     let flags = (args.goals_given, args.fall_back, args.compat, args.factored, args.privacy);
     let (out, runs) = (args.out.as_deref(), args.common.run_dir.as_deref());
+    let paths = [&common.lexicon, &common.lm_prompts, &common.events];
+    let method = identity_of_parts(&own_methods(&common), &common.lm, &paths);
     let log = ResultLog::open(
         out.or(runs),
-        &format!("bench {common:?}{flags:?}{tasks}"),
+        &format!("bench {common:?}{flags:?}{tasks}{method}"),
         Earlier::MoveAside(files),
     )?;
     let runs =

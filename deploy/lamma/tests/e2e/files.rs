@@ -1,5 +1,7 @@
 //! Files and names as people save and type them.
 
+mod replacing;
+
 use serde_json::{Value, json};
 
 use crate::tools::{Folder, json, output};

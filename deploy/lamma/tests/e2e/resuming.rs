@@ -71,13 +71,16 @@ fn interrupted_output_is_marked_and_the_same_command_completes_it() {
         let results = if args[0] == "fault" { 2 } else { 1 };
         // After so many results the allocator does not answer, so the command cannot end before the signal.
         let is_early = format!(r#"[ "$(grep -c '^."result"' out/progress.jsonl)" -lt {results} ]"#);
-        folder.file("allocator.sh", &format!("{is_early} && exec python3 last.py; exec sleep 600"));
+        folder.file(
+            "allocator.sh",
+            &format!("[ -e resumed ] || {is_early} && exec python3 last.py; exec sleep 600"),
+        );
         let child = until_stored(&folder, &args, results);
         signal(child.id(), "INT");
         let (code, result) = json(&finish(child, LIMIT));
         assert_eq!((code, &result["partial"]), (11, &true.into()), "{line}: {result:#}");
         assert!(read(&folder, "out/results.csv").contains("partial"), "{line}");
-        folder.file("allocator.sh", "exec python3 last.py");
+        folder.file("resumed", "");
         let (code, result) = json(&output(&folder, &args));
         assert!(code == 0 && result["partial"] != true && stored(&folder) == 3, "{line}: {result:#}");
 

@@ -22,7 +22,7 @@ fn check_scale(folder: &Folder, more: &[&str], processes: u64) {
     assert_eq!(large["barriers"], 4, "between five entries of the lead lie four meetings");
     assert_eq!((&large["processes_left"], &large["files_left"]), (&0.into(), &0.into()));
     assert!(large["private_kib"]["p50"].as_f64().unwrap() > 0.0);
-    let plot = std::fs::read_to_string(folder.0.join("scale.svg")).unwrap();
+    let plot = std::fs::read_to_string(result["plot"].as_str().unwrap()).unwrap();
     assert!(plot.starts_with("<svg") && plot.ends_with("</svg>\n"));
     assert_eq!(processes_of(folder), []);
 }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::engine::deviations::{RunRecord, in_json};
+use crate::engine::method::{Repeatable, figures_of, is_logical};
 
 /// One finished task.
 #[derive(Serialize, Deserialize)]
@@ -32,5 +33,12 @@ impl Finished {
 impl RunRecord for Finished {
     fn deviations(&self) -> Vec<Deviation> {
         in_json(&self.json)
+    }
+}
+
+impl Repeatable for Finished {
+    fn figures(&self) -> Option<String> {
+        is_logical(&self.deviations())
+            .then(|| figures_of(self.is_solved().then_some(self.result.plan.makespan)))
     }
 }

@@ -17,6 +17,7 @@ use super::mark::Mark;
 use super::output::{LeftOut, Ranking, run_number};
 use super::standings::Round;
 use crate::engine::deviations::RunRecord;
+use crate::engine::method::{Repeatable, figures_of, is_logical, is_worth_repeating, repeat_stored};
 use crate::engine::runner;
 use crate::fault::experiment::{KEPT_FOLDERS, Pair, Plan, Scenario, Workspace, folder_of};
 use crate::fault::trial::Trial;
@@ -72,8 +73,13 @@ impl Contest {
             format!("{}: {}", self.plan.name_of(pair.subject, pair.seed), scenario.lines().join(" + "))
         };
         let names = Vec::from_iter(cases.iter().map(name));
+        let run_in =
+            |case: usize, runs: &Path| self.round(runs, &pairs[cases[case].case.pair], &cases[case], case);
+        if self.methods.iter().flat_map(|method| &method.specs).any(is_worth_repeating) {
+            repeat_stored(&place.log, "case", &names, run_in)?;
+        }
         let run = |case: usize| {
-            let round = self.round(place, &pairs[cases[case].case.pair], &cases[case], case)?;
+            let round = run_in(case, &place.runs)?;
             if cases.len() * self.methods.len() > KEPT_FOLDERS {
                 remove_completed(&place.runs, case, &round);
             }
@@ -101,13 +107,7 @@ impl Contest {
         Some(LeftOut { task: self.plan.subjects[pair.subject].name.clone(), seed: pair.seed, why })
     }
 
-    fn round(
-        &self,
-        place: &Workspace,
-        pair: &Pair,
-        scenario: &Scenario,
-        case: usize,
-    ) -> Result<Round, Failure> {
+    fn round(&self, runs: &Path, pair: &Pair, scenario: &Scenario, case: usize) -> Result<Round, Failure> {
         let twin = pair.twin.as_ref().map_err(|failure| Failure::fault(&failure.text))?;
         let mark = |spec: &RunSpec, faults: &[Fault], ongoing: &[Injection], folder: &Path| {
             let spec = RunSpec { seed: pair.seed, ..spec.clone() };
@@ -117,7 +117,7 @@ impl Contest {
         let (subject, faults) = (&self.plan.subjects[pair.subject], &scenario.case.faults);
         let (ongoing, slow) = (&scenario.ongoing, slowdowns(&scenario.lines()).map_err(Failure::bad_input)?);
         let reference = |spec, way: &str, faults, ongoing| {
-            let folder = place.runs.join(format!("clairvoyant-{}-{way}", case + 1));
+            let folder = runs.join(format!("clairvoyant-{}-{way}", case + 1));
             let mark = mark(spec, faults, ongoing, &folder)?;
             if !mark.is_broken() {
                 // What cannot be removed only takes space.
@@ -132,7 +132,7 @@ impl Contest {
         let deviations = [avoiding.deviations.as_slice(), &repairing.deviations].concat();
         let mut marks = Vec::new();
         for (index, method) in self.methods.iter().enumerate() {
-            let folder = folder_of(&place.runs, run_number(case, index, self.methods.len()));
+            let folder = folder_of(runs, run_number(case, index, self.methods.len()));
             marks.push(mark(&method.specs[pair.subject], faults, ongoing, &folder)?);
         }
         Ok(Round {
@@ -150,6 +150,13 @@ fn remove_completed(runs: &Path, case: usize, round: &Round) {
     for (method, _) in round.marks.iter().enumerate().filter(|(_, mark)| mark.makespan.is_some()) {
         // What cannot be removed only takes space.
         let _ = std::fs::remove_dir_all(folder_of(runs, run_number(case, method, round.marks.len())));
+    }
+}
+
+impl Repeatable for Round {
+    fn figures(&self) -> Option<String> {
+        let figures = Vec::from_iter(self.marks.iter().map(|mark| figures_of(mark.makespan)));
+        is_logical(&self.deviations()).then(|| figures.join(", "))
     }
 }
 

@@ -11,7 +11,7 @@ use toml::Value;
 
 use super::file::{Entry, StudyFile, items, label};
 use crate::engine::inputs::{Inputs, below, is_same_file, is_secret, last_name};
-use crate::engine::path_words::{path_words, replace_words};
+use crate::engine::path_words::{SCRIPT_ENDINGS, on_path, path_words, replace_words};
 
 /// What a study writes into its folder.
 pub const OUTPUTS: [&str; 14] = [
@@ -33,9 +33,6 @@ pub const OUTPUTS: [&str; 14] = [
 
 /// The keys of a task whose values are paths.
 const PATH_KEYS: [&str; 4] = ["world", "map", "site", "tasks"];
-
-/// A word with such an ending is taken for a script, which must exist.
-pub const SCRIPT_ENDINGS: [&str; 2] = [".py", ".sh"];
 
 /// The task's keys whose values are sentences, formulas or names rather than commands or paths.
 const PLAIN_KEYS: [&str; 9] =
@@ -231,14 +228,6 @@ fn check_words(text: &str, folder: &Path, inputs: &Inputs) -> Result<(), String>
         }
     }
     Ok(())
-}
-
-/// The file that a shell would run for this name.
-pub fn on_path(program: &str) -> Option<PathBuf> {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    std::env::split_paths(&path)
-        .map(|folder| folder.join(program))
-        .find(|file| file.is_absolute() && file.is_file())
 }
 
 /// Refuses a folder in which the copies would replace other files.
