@@ -56,6 +56,20 @@ fn a_plan_in_one_answer_is_carried_out_and_can_be_replayed() {
     assert_eq!(replayed["tasks"][0]["plan"], task["plan"], "{replayed:#}");
 }
 
+#[test]
+#[ignore = "long"]
+fn executors_get_a_written_plan_only_if_confirmation_is_waived() {
+    let folder = Folder::new("cot-executor");
+    folder.file("executor.sh", include_str!("../cases/executor.sh"));
+    let url = model(|_, _| plan_of(&good_plan()));
+    let options = ["--method=cot", "--lm=openai", "--executor=sh executor.sh ok"];
+    let (_, result) = bench(&folder, &url, &options);
+    assert!(result["tasks"][0].to_string().contains("--no-confirm"), "{result:#}");
+    assert!(!folder.0.join("robot1.log").exists());
+    let (_, result) = bench(&folder, &url, &[&options[..], &["--no-confirm"]].concat());
+    assert_eq!(result["tasks"][0]["outcome"], "success", "{result:#}");
+}
+
 /// As in the simulators of these methods: what fails is left out and the rest is tried.
 #[test]
 #[ignore = "long"]

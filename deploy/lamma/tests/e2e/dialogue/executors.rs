@@ -47,7 +47,6 @@ fn a_run_asks_before_executors_act_on_a_guess() {
     assert_eq!(in_kitchen("Slice the tomato, then switch off the light", &[]), 0);
 
     let (url, _) = chat(|_| answer("(stands crate2 berth2)", &json!([])));
-    assert_eq!(in_kitchen("Slice the tomato", &["--method=cot", "--lm-url", &url, "--lm-model=tiny"]), 11);
     let by_chat = ["the second one over yonder", "--world=quay", "--lm-url", &url, "--lm-model=tiny"];
     for (command, task, expected) in [
         ("run", &["Bring tote1 to bay3", "--world=warehouse", "--assume"][..], 0),
