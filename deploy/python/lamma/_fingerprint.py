@@ -10,6 +10,7 @@ import itertools
 import os
 import sys
 import sysconfig
+import warnings
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from types import BuiltinFunctionType, CodeType, FunctionType, MethodType, ModuleType
@@ -38,8 +39,12 @@ class Versions:
         candidates = [now, _BEFORE_CALLS.get(now, now), _stored_by_0_1_9(function)]
         # A function that ran in another study must still be found when a new process resumes this one.
         version = next((it for it in candidates if it in self._stored), candidates[1])
+        name = getattr(function, "__name__", type(function).__name__)
         if version not in self._stored:
-            self.unknown.append(getattr(function, "__name__", type(function).__name__))
+            self.unknown.append(name)
+        elif version == candidates[2]:
+            text = f"this study has no record of the variables of `{name}`: choose a new `out` if they have changed"
+            warnings.warn(text, stacklevel=2)
         self._used.append((function, now))
         return version
 

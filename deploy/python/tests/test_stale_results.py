@@ -186,7 +186,8 @@ def test_a_study_with_a_function_of_release_0_1_9_is_extended(tmp_path, monkeypa
     with monkeypatch.context() as earlier:
         earlier.setattr("lamma._fingerprint.fingerprint", _stored_by_0_1_9)
         lamma.study(SITE, seeds=1, **design)
-    assert len(lamma.study(SITE, seeds=2, **design).runs) == 2
+    with pytest.warns(UserWarning, match="no record of the variables"):
+        assert len(lamma.study(SITE, seeds=2, **design).runs) == 2
 
 
 class Caller(Experimenting):

@@ -33,10 +33,14 @@ pub fn rank(
     let (mut contest, campaign) = request.contest()?;
     contest.check()?;
     // A finished ranking is never reused: the program behind an allocator's command may have changed.
-    let mut own = [&Ranking::FILES[..], &[RUNS]].concat();
+    let mut own = [&Ranking::FILES[..], &[RUNS, EXAMPLES]].concat();
     // A stored campaign that is ranked again needs its inputs where they are.
     if !campaign.contains(INPUTS) {
         own.push(INPUTS);
+    }
+    let stored = out.and_then(|out| std::fs::read_to_string(out.join(CAMPAIGN)).ok());
+    if stored.is_some_and(|stored| stored != campaign) {
+        own.push(CAMPAIGN);
     }
     let log = ResultLog::open(out, &identity(&contest, &campaign)?, Earlier::MoveAside(&own))?;
     let folder = log.folder().to_path_buf();

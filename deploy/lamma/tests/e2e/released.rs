@@ -350,6 +350,8 @@ fn a_site_file_its_generated_world_and_a_ranking_run_again() {
     };
     assert_same_shape(&read("ranking/ranking.json"), &read("again/ranking.json"), "ranking");
     assert_same_shape(&read("scale/results.json"), &read("larger/results.json"), "scale");
+    let in_place = inside("fault rank ranking/ranked-campaign.toml --deadline 12 --out ranking");
+    assert!(in_place.status.success(), "{in_place:?}");
 }
 
 #[test]

@@ -41,8 +41,8 @@ const JSON_FILES: [&str; 12] = [
     "usage-",
 ];
 
-const OTHER_FILES: [&str; 5] =
-    ["control.new", "control.sock", "coordinator.count", "memory.txt", "simulator.count"];
+const OTHER_FILES: [&str; 6] =
+    ["control.new", "control.sock", "coordinator.count", "lamma-live.html", "memory.txt", "simulator.count"];
 
 /// A world would take a run's `robots` folder for its own.
 const WORLD_FILES: [&str; 3] = ["domain.pddl", "problem.pddl", "world.toml"];
