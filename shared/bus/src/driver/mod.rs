@@ -14,7 +14,7 @@ use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use lamma_protocol::internal::{Input, Output, Packet};
 use lamma_protocol::record::Entry;
-use lamma_protocol::{Machine, Node, Revision, Tick};
+use lamma_protocol::{Machine, Node, Revision, Tick, Topic};
 use thiserror::Error;
 
 use crate::journal::{Journal, JournalError};
@@ -252,14 +252,31 @@ where
         }
     }
 
+    /// Feeds what has arrived on the bus. A command, such as the news of a death, follows all that was sent before it:
+    /// otherwise a run could end on a state that lacks the dead robot's last steps.
+    fn receive(&mut self) -> bool {
+        let (crowd, mut commands, mut count) = (&mut self.crowd, Vec::new(), 0);
+        loop {
+            let held = commands.len();
+            count += self.bus.receive_typed(&mut |received| match received {
+                Arrival::Message(Topic::Command, packet) => commands.push(packet),
+                Arrival::Message(topic, packet) => crowd.message(topic, packet),
+                Arrival::Frame(frame) => crowd.frame(frame),
+                Arrival::PeerHint(agent) => crowd.hint(agent),
+            });
+            if commands.len() == held {
+                break;
+            }
+        }
+        for packet in commands {
+            crowd.message(Topic::Command, packet);
+        }
+        count > 0
+    }
+
     /// Feeds whatever is there; false if nothing was.
     fn feed_all(&mut self) -> Result<bool, DriverError> {
-        let crowd = &mut self.crowd;
-        let mut some = self.bus.receive_typed(&mut |received| match received {
-            Arrival::Message(topic, packet) => crowd.message(topic, packet),
-            Arrival::Frame(frame) => crowd.frame(frame),
-            Arrival::PeerHint(agent) => crowd.hint(agent),
-        }) > 0;
+        let mut some = self.receive();
         for ((machine, job), answer) in self.jobs.take_answers() {
             match answer {
                 Ok(done) => self.crowd.handle(machine, Input::Done(job, done)),
