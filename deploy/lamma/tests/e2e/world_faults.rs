@@ -95,7 +95,9 @@ fn steps_that_fail_at_the_same_time_all_count_whoever_reports_first() {
     let fail = |step: &&Value| format!("--fault=fail {} at time 0", step["robot"].as_str().unwrap());
     let faults: Vec<String> = first.iter().map(fail).chain(["--recovery=none".into()]).collect();
     let (_, result) = in_world(&folder, "run", &faults.iter().map(String::as_str).collect::<Vec<_>>());
-    assert_eq!(result["goal"]["reached"], 8 - first.len(), "{result}");
+    let is_spared = |step: &&Value| first.iter().all(|failed| failed["robot"] != step["robot"]);
+    let delivered = steps.iter().filter(is_spared).filter(|step| step["action"] == "unload").count();
+    assert_eq!(result["goal"]["reached"], delivered, "{result}");
 }
 
 #[test]
