@@ -3,6 +3,7 @@
 //! Both produce a [`Meaning`] through [`LanguageModel::interpret`](crate::LanguageModel::interpret).
 
 pub(crate) mod built_in;
+mod busy_marks;
 pub(crate) mod chat;
 pub(crate) mod completeness;
 pub(crate) mod dialogue;

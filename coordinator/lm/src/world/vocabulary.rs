@@ -49,7 +49,7 @@ impl Vocabulary {
     /// From the union of the robots' domains, in which the actor is each action's first parameter.
     pub fn new(domain: &Domain, objects: &[TypedName], robots: &[Name]) -> Self {
         Self {
-            domain: super::effects::without_busy_marks(domain),
+            domain: super::busy_marks::without_busy_marks(domain),
             roles: Roles::of(domain),
             objects: Objects::new(&domain.types, objects.iter().chain(&domain.constants)),
             robots: robots.iter().cloned().collect(),
