@@ -1,4 +1,4 @@
-//! Which steps of one robot may overlap: only those of which one needs the other to be running.
+//! Which actions can need each other to be running. Whether two of their steps do is for `occupancy` to say.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use lamma_pddl::{DurativeAction, Name, Timing};
 
 /// The pairs of actions that one robot may do at the same time.
 #[derive(Debug)]
-pub struct Overlaps {
+pub(crate) struct Overlaps {
     /// Each action with one that it needs to be running, directly or through others.
     needs: BTreeSet<(Name, Name)>,
     /// The actions in these pairs.
@@ -35,6 +35,18 @@ impl Overlaps {
                     if needy.needs(needed) && needs.insert((Name::clone(name), Name::clone(other))) {
                         open.push(needed);
                     }
+                }
+            }
+        }
+        let made = Vec::from_iter(profiles.iter().flat_map(|(_, profile)| &profile.makes).copied());
+        // What an action can restore is no reason to overlap, and steps must not spend the same amount twice.
+        let is_final = |change: &Change<'_>| {
+            !change.reversed().is_among(&made) && domain.predicates.iter().any(|it| it.name == *change.symbol)
+        };
+        for (name, profile) in &profiles {
+            for (other, rival) in &profiles {
+                if profile.shuts_out(rival, name == other, &is_final) {
+                    needs.insert((Name::clone(name), Name::clone(other)));
                 }
             }
         }
@@ -136,6 +148,19 @@ impl<'a> Profile<'a> {
         last.retain(|want| !first.contains(want) && !during.contains(want) && !self.at_start.contains(want));
         self.wants.extend(first.iter().chain(&during).chain(&last));
         (self.wants_during, self.wants_at_end) = (during, last);
+    }
+
+    /// Whether each action destroys a condition of the other for good, but this one only at its end.
+    fn shuts_out(&self, other: &Profile<'_>, is_same: bool, is_final: &dyn Fn(&Change<'_>) -> bool) -> bool {
+        let spoils = |change: &Change<'_>, victim: &Profile<'_>| {
+            change.reversed().is_among(&victim.wants) && is_final(change)
+        };
+        // Two steps of one action that spoil the same fact must differ in what they achieve.
+        let differs = |spoilt: &Change<'_>| {
+            self.makes.iter().flat_map(|change| change.args).any(|arg| !spoilt.args.contains(arg))
+        };
+        self.at_end.iter().any(|change| spoils(change, other) && (!is_same || differs(change)))
+            && other.makes.iter().any(|change| spoils(change, self))
     }
 
     /// Whether a step of this action can be impossible both before and after one of the other.

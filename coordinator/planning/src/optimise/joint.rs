@@ -57,7 +57,7 @@ impl Optimiser for JointSearch {
             cheapest(space).and_then(|found| space.candidate(&found.acts, plan))
         } else {
             let expansions = space.task.request.extra_time().is_none().then_some(TIMED_EXPANSIONS);
-            let found = temporal::search(space.task, space.countdown, expansions).ok();
+            let found = temporal::alternative(space.task, space.countdown, expansions);
             found.map(|found| Plan { origin: plan.origin.max(Origin::Improved), ..found })
         };
         Proposal { plan: better, bound: 0 }

@@ -3,17 +3,14 @@
 //! It builds the whole team's PDDL task, runs the temporal planner on it, and divides the resulting steps among the
 //! robots.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use lamma_pddl::multi_agent::is_solo;
-use lamma_pddl::{Name, Timing};
+use lamma_pddl::Timing;
 use lamma_planner::internal::Improving;
 use lamma_planner::plan::TimedStep;
 use lamma_planner::timed::{Constraints, TemporalOutcome, TemporalPlanner};
 use lamma_planner::{Countdown, GroundAct, Limits};
-use lamma_structure::Overlaps;
-use lamma_structure::actions::needs_no_robot;
+use lamma_structure::{ALLOW_OVERLAPS, Occupancy};
 
 use super::time_limit::{self, part_of};
 use crate::mission::result::Origin;
@@ -50,6 +47,24 @@ pub(super) fn search(
     countdown: Countdown,
     expansions: Option<u64>,
 ) -> Result<Plan, NoAllocation> {
+    plan(task, countdown, expansions, true)
+}
+
+/// [`search`] for a task that has a plan already, so that no work goes into explaining a failure.
+pub(super) fn alternative(
+    task: &DecomposedTask<'_>,
+    countdown: Countdown,
+    expansions: Option<u64>,
+) -> Option<Plan> {
+    plan(task, countdown, expansions, false).ok()
+}
+
+fn plan(
+    task: &DecomposedTask<'_>,
+    countdown: Countdown,
+    expansions: Option<u64>,
+    advises: bool,
+) -> Result<Plan, NoAllocation> {
     let model = task.model;
     let timed = TimedTask::of(task).map_err(gave_up)?;
     let actors = |act: &GroundAct| timed.actors(act);
@@ -59,23 +74,35 @@ pub(super) fn search(
             steps(task, &timed, constraints, &Limits { time, memory_bytes: Some(MEMORY), expansions }, None)
         })
     };
-    let occupancy = Occupancy::of(&timed, &model.timing);
+    let problem = joint_problem(timed.team, &timed.start.facts, &[], &task.final_goal().goal);
+    let robots = timed.team.members.iter().map(|member| &member.name);
+    let occupancy =
+        Occupancy::new(&timed.team.domain, &problem, &model.timing, robots).starting(&timed.start, timed.now);
     let locks = |act: &GroundAct| occupancy.locks(act);
     let may_overlap = timed.temporal && !occupancy.is_exclusive();
     let mut steps = attempt(one_at_a_time, if may_overlap { 2 } else { 1 }, expansions);
+    // A plan that only the rule forbids.
+    let mut refused = None;
     if may_overlap && matches!(steps, Err(NoAllocation::GaveUp(_))) {
-        steps = attempt(Constraints::default().actors(&locks), 1, expansions);
+        match attempt(Constraints::default().actors(&locks), 1, expansions) {
+            Ok(found) => match occupancy.separated(&found) {
+                Some(separated) => steps = Ok(separated),
+                None => refused = Some(found),
+            },
+            Err(failure) => steps = Err(failure),
+        }
     }
     if let Err(NoAllocation::GaveUp(why)) = &mut steps
-        && !model.timing.literals.is_empty()
+        && advises
+        && timed.temporal
         && !model.timing.overlapping_steps
-        && countdown.left().is_none_or(|left| !left.is_zero())
-        && attempt(Constraints::default(), 1, Some(ADVICE_EXPANSIONS)).is_ok()
     {
-        why.push_str(
-            "; a robot would have to do several steps at once: if it can, set `overlapping_steps = true` in \
-             world.toml",
-        );
+        if refused.is_none() && countdown.left().is_none_or(|left| !left.is_zero()) {
+            refused = attempt(Constraints::default(), 1, Some(ADVICE_EXPANSIONS)).ok();
+        }
+        if refused.is_some_and(|found| matches!(occupancy.forbidden(&found), Ok(Some(_)))) {
+            *why = format!("{why}; a robot would have to do several steps at once: {ALLOW_OVERLAPS}");
+        }
     }
     let (schedule, end) =
         dispatch(&timed, &steps?, &one_at_a_time, &task.final_goal().goal).map_err(gave_up)?;
@@ -85,36 +112,6 @@ pub(super) fn search(
     let acts = Vec::from_iter(schedule.timeline.iter().map(|step| ground_act(&step.act)));
     let draft = Draft::of(model, &acts).ok_or_else(|| gave_up("the joint plan is not valid"))?;
     Plan::new(task, draft, Origin::Joint).map_err(|invalid| gave_up(invalid.why))
-}
-
-/// What steps take from their robots, where they overlap as far as they may.
-struct Occupancy<'a> {
-    timed: &'a TimedTask<'a>,
-    /// `None` if the world allows any overlap.
-    overlaps: Option<Overlaps>,
-    /// The actions whose first argument only stands in for a robot.
-    robotless: BTreeSet<&'a Name>,
-}
-
-impl<'a> Occupancy<'a> {
-    fn of(timed: &'a TimedTask<'a>, timing: &Timing) -> Self {
-        let domain = &*timed.team.domain;
-        let robotless = domain.actions.iter().filter(|action| needs_no_robot(action) || is_solo(action));
-        let overlaps = (!timing.overlapping_steps).then(|| Overlaps::of(domain, timing));
-        Occupancy { timed, overlaps, robotless: robotless.map(|action| &action.name).collect() }
-    }
-
-    /// Whether no two steps of a member can overlap.
-    fn is_exclusive(&self) -> bool {
-        self.robotless.is_empty() && self.overlaps.as_ref().is_some_and(Overlaps::is_empty)
-    }
-
-    fn locks(&self, act: &GroundAct) -> Vec<Name> {
-        let Some(overlaps) = &self.overlaps else { return Vec::new() };
-        let args = act.args.iter().skip(usize::from(self.robotless.contains(&act.action)));
-        let robots = args.filter(|arg| self.timed.member(arg).is_some());
-        robots.flat_map(|robot| overlaps.locks(&act.action, robot)).collect()
-    }
 }
 
 pub(super) fn steps(

@@ -228,7 +228,7 @@ impl DecomposedTask<'_> {
     fn leave_out_missed(&mut self, end: &WorldState) {
         let missed = self.lasting().filter(|&lot| !self.lots[lot].holds(self.model, end));
         let why = |lot: usize| {
-            format!("{} is a preference, but its cost outweighs its benefit", self.lots[lot].goal)
+            format!("{} is a preference, but it does not fit or is not worth its cost", self.lots[lot].goal)
         };
         let missed = BTreeMap::from_iter(missed.map(|lot| (lot, LeftOut { why: why(lot), proved: false })));
         self.left_out.extend(missed);

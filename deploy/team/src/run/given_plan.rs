@@ -7,13 +7,12 @@ use std::path::Path;
 use lamma_coordinator::internal::{GivenPlan, PlanFile};
 use lamma_coordinator::{Steps, house};
 use lamma_pddl::ast::TypedName;
-use lamma_pddl::durative::Moment;
 use lamma_pddl::multi_agent::{TeamAgent, TeamTask};
 use lamma_pddl::{Name, Source};
 use lamma_planner::internal::{Judgement, PlanSteps, Snapshot, Validator, WrittenPlan, spaced_out};
-use lamma_planner::timed::{Constraints, SEPARATION, TimedInterpreter};
-use lamma_planner::{GroundAct, TimedStep, WorldState};
-use lamma_structure::Overlaps;
+use lamma_planner::timed::{SEPARATION, TimedInterpreter};
+use lamma_planner::{GroundAct, TimedStep};
+use lamma_structure::{ALLOW_OVERLAPS, Occupancy, Overlap};
 use lamma_world::parse_goal;
 
 use super::constraints::PreferredGoal;
@@ -99,7 +98,7 @@ fn read(
     let has_times = timed.is_some() && !task.written.timing.is_empty();
     if let Some(steps) = timed.as_deref().filter(|_| has_times) {
         let driven = BTreeSet::from_iter(spec.endpoints()?.into_keys().map(Name::new));
-        if let Some(overlap) = task.overlap(steps, validator.start().state, &driven)? {
+        if let Some(overlap) = task.overlap(steps, &driven)? {
             return Err(wrong_step(overlap));
         }
     }
@@ -195,43 +194,24 @@ impl GivenTask {
     fn overlap(
         &self,
         steps: &[TimedStep],
-        start: &WorldState,
         driven: &BTreeSet<Name>,
     ) -> Result<Option<(usize, String)>, Failure> {
         let WrittenTask { domain, problem, timing, .. } = &self.written;
-        let timed = TimedInterpreter::new(domain, &problem.objects, timing).map_err(Failure::bad_input)?;
-        let happenings =
-            timed.happenings(start, 0.0, steps, &Constraints::default()).map_err(Failure::bad_input)?;
-        let overlaps = Overlaps::of(domain, timing);
-        let robots = BTreeSet::from_iter(self.robots.iter().map(|robot| &robot.name));
-        let mut running: BTreeMap<&Name, BTreeSet<usize>> = BTreeMap::new();
-        for (at, moment) in happenings.iter().filter_map(|happening| happening.event.step()) {
-            let GroundAct { action, args } = &steps[at].act;
-            for robot in BTreeSet::from_iter(args.iter().filter(|arg| robots.contains(arg))) {
-                let own = running.entry(robot).or_default();
-                if moment == Moment::End {
-                    own.remove(&at);
-                    continue;
-                }
-                for &other in own.iter() {
-                    let why = if driven.contains(robot) {
-                        format!("the executor of {robot} runs only one step at a time")
-                    } else if timing.overlapping_steps || overlaps.allow(action, &steps[other].act.action) {
-                        continue;
-                    } else {
-                        format!(
-                            "{robot} does one step at a time: if it can do both at once, set \
-                             `overlapping_steps = true` in world.toml"
-                        )
-                    };
-                    return Ok(Some((at, format!("it starts during step {}, but {why}", other + 1))));
-                }
-                if timing.durative.iter().any(|durative| durative.name == *action) {
-                    own.insert(at);
-                }
-            }
+        let occupancy = Occupancy::new(domain, problem, timing, self.robots.iter().map(|robot| &robot.name));
+        let refusal = |overlap: &Overlap, why: String| {
+            (overlap.step, format!("it starts during step {}, but {why}", overlap.during + 1))
+        };
+        let all = occupancy.overlaps(steps).map_err(Failure::bad_input)?;
+        if let Some(overlap) = all.iter().find(|overlap| driven.contains(&overlap.robot)) {
+            let why = format!("the executor of {} runs only one step at a time", overlap.robot);
+            return Ok(Some(refusal(overlap, why)));
         }
-        Ok(None)
+        let Some(overlap) = occupancy.forbidden(steps).map_err(Failure::bad_input)? else { return Ok(None) };
+        let why = format!(
+            "{} does one step at a time, and would have to do both at once: {ALLOW_OVERLAPS}",
+            overlap.robot
+        );
+        Ok(Some(refusal(&overlap, why)))
     }
 
     /// The steps of a valid plan in the order of their starts, each with its robot first, and spelt as the task spells its
