@@ -11,6 +11,7 @@ use lamma_pddl::{Name, Timing};
 use lamma_planner::TimedStep;
 use lamma_planner::internal::{PlanSteps, Validator};
 use lamma_planner::interpreter::InterpretError;
+pub use lamma_structure::Occupancy;
 
 /// A task as the user wrote it.
 pub struct WrittenTask {
@@ -51,6 +52,8 @@ pub struct ConstrainedTask<'a> {
     pub validator: Validator<'a>,
     /// Those of its goal and its constraints. A choice has an entry for each, and then for each of those in actions.
     pub preferences: Vec<Preference>,
+    /// The objects that do one thing at a time. Only a team's task has any.
+    pub robots: Vec<Name>,
 }
 
 impl<'a> ConstrainedTask<'a> {
@@ -58,7 +61,7 @@ impl<'a> ConstrainedTask<'a> {
     pub fn new(task: &'a WrittenTask) -> Result<Self, InterpretError> {
         let validator = task.validator()?;
         let preferences = validator.monitors().preferences(validator.start());
-        Ok(ConstrainedTask { task, validator, preferences })
+        Ok(ConstrainedTask { task, validator, preferences, robots: Vec::new() })
     }
 
     /// For each entry of a choice, whether keeping it can pay.

@@ -12,7 +12,7 @@ use lamma_planner::internal::{PlanSteps, Snapshot, Valid};
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{GroundLimits, Limits, Outcome, SearchOptions, TimedStep, ground, solve, solve_anytime};
 
-use crate::constrained_task::{ConstrainedTask, SearchTask};
+use crate::constrained_task::{ConstrainedTask, Occupancy, SearchTask};
 
 /// Up to so many preferences every set is tried; each further preference would double their number. Beyond it, one
 /// preference at a time is added or dropped while that improves the metric.
@@ -142,10 +142,15 @@ impl Chooser<'_> {
         let expansions = EXPANSIONS.min(ONE_SEARCH / per_state);
         let limits = Limits { expansions: Some(expansions), ..limits.after(&grounding) };
         if !timing.is_empty() {
-            self.spend(expansions * per_state);
-            let accepts = |steps: &[TimedStep]| self.task.accepts(steps);
-            let outcome =
-                TemporalPlanner::new(&domain, &problem, &timing).accepting(&accepts).plan(&limits, &cancel);
+            let task = self.task;
+            let accepts = |steps: &[TimedStep]| task.accepts(steps);
+            let began = Instant::now();
+            let outcome = Occupancy::new(&domain, &problem, &timing, &task.robots).search(|constraints| {
+                self.spend(expansions * per_state);
+                let time = limits.time.map(|time| time.saturating_sub(began.elapsed()));
+                let planner = TemporalPlanner::new(&domain, &problem, &timing).constraints(constraints);
+                planner.accepting(&accepts).plan(&Limits { time, ..limits }, &cancel)
+            });
             if matches!(
                 outcome,
                 Ok(TemporalOutcome::Found(_) | TemporalOutcome::Unsolvable(_) | TemporalOutcome::NotFound)

@@ -16,6 +16,7 @@ use lamma_pddl::internal::{self as pddl3, Clock, Constraint, Hints, Phase, Track
 use lamma_pddl::{Name, Timing};
 use lamma_planner::timed::{TemporalOutcome, TemporalPlanner};
 use lamma_planner::{GroundLimits, Interpreter, Limits, Outcome, SearchOptions};
+use lamma_team::constrained_task::Occupancy;
 use lamma_team::error::Failure;
 use lamma_team::run::spec::RunSpec;
 use lamma_team::run::world::World;
@@ -185,7 +186,8 @@ impl Remaining {
             action.agent = None;
         }
 
-        let timing = Timing::unpack(&mut domain, &mut literals);
+        let mut timing = Timing::unpack(&mut domain, &mut literals);
+        timing.overlapping_steps = survivors.timing.overlapping_steps;
 
         let mut objects = team.objects.clone();
         if !mission.bans.is_empty()
@@ -368,7 +370,7 @@ impl Remaining {
             return Answer::Impossible("it has passed".into());
         }
         let search = |hints| match self.task(from, goal, deadlines, hints) {
-            Ok(task) => (task.search(), task.loses_plans),
+            Ok(task) => (task.search(&self.survivors.team), task.loses_plans),
             Err(why) => (Answer::Open(why), false),
         };
         match search(Hints::All) {
@@ -400,14 +402,18 @@ impl Remaining {
 }
 
 impl Task {
-    fn search(&self) -> Answer {
+    fn search(&self, team: &Team) -> Answer {
         let Task { domain, problem, timing, .. } = self;
         let cancel = AtomicBool::new(false);
         let possible =
             |steps: usize| Answer::Possible(format!("a plan of {steps} steps was still available"));
         if !timing.is_empty() {
             let limits = Limits { expansions: Some(TEMPORAL_EXPANSIONS), ..Limits::default() };
-            return match TemporalPlanner::new(domain, problem, timing).plan(&limits, &cancel) {
+            let robots = team.members.iter().map(|member| &member.name);
+            let outcome = Occupancy::new(domain, problem, timing, robots).search(|constraints| {
+                TemporalPlanner::new(domain, problem, timing).constraints(constraints).plan(&limits, &cancel)
+            });
+            return match outcome {
                 Ok(TemporalOutcome::Found(plan)) => {
                     possible(plan.steps.iter().filter(|step| !step.act.args.is_empty()).count())
                 }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::tools::{Folder, output};
+use crate::tools::{Folder, json, output};
 use crate::worlds::in_world;
 
 /// A site as release 0.1.9 generated it: nothing in the actions keeps a robot from washing all panels at once.
@@ -113,6 +113,137 @@ fn a_step_may_refill_what_a_running_one_uses_up() {
     let folder = world(DIG_AND_REFUEL, "(dug panel1)", 300, "");
     let (code, message) = execute(&folder, "0: (dig husky panel1) [10]\n2: (refuel husky) [2]\n");
     assert_eq!(code, Some(0), "{message}");
+}
+
+/// Washing uses a little of the fuel that filling adds.
+const FUEL: &str = "
+  (:durative-action wash :parameters (?r - robot ?x - target) :duration (= ?duration 60)
+    :condition (and (over all (may ?x)) (over all (>= (fuel ?r) 0)))
+    :effect (and (at start (decrease (fuel ?r) 1)) (at end (washed ?x))))
+  (:durative-action fill :parameters (?r - robot ?x - target) :duration (= ?duration 60)
+    :condition (over all (may ?x)) :effect (and (at end (increase (fuel ?r) 5)) (at end (done ?x))))";
+const TORCH: &str = "
+  (:durative-action wash :parameters (?r - robot ?x - target) :duration (= ?duration 60)
+    :condition (and (over all (may ?x)) (over all (lit ?x))) :effect (at end (washed ?x)))
+  (:durative-action shine :parameters (?r - robot ?x - target) :duration (= ?duration 70)
+    :condition (over all (may ?x))
+    :effect (and (at start (lit ?x)) (at end (not (lit ?x))) (at end (done ?x))))";
+const WASH: &str = "
+  (:durative-action wash :parameters (?r - robot ?x - target) :duration (= ?duration 60)
+    :condition (over all (may ?x)) :effect (at end (washed ?x)))";
+/// One match burns for less than two washes.
+const MATCH: &str = "
+  (:durative-action burn :parameters (?r - robot) :duration (= ?duration 100)
+    :condition (at start (fresh ?r))
+    :effect (and (at start (not (fresh ?r))) (at start (lit ?r)) (at end (not (lit ?r)))))
+  (:durative-action wash :parameters (?r - robot ?x - target) :duration (= ?duration 60)
+    :condition (over all (lit ?r)) :effect (at end (washed ?x)))";
+const DUE: &str = "(at 100 (not (may a))) (at 100 (not (may b)))";
+const ADVICE: &str = "pass --world with a folder whose world.toml has `overlapping_steps = true`";
+
+/// A world without places. `goal` is the rest of the problem.
+fn yard(actions: &str, robots: &str, init: &str, goal: &str) -> Folder {
+    let folder = world("", "(and)", 0, "");
+    folder.file(
+        "w/domain.pddl",
+        &format!(
+            "(define (domain yard)
+               (:requirements :typing :durative-actions :fluents :timed-initial-literals :preferences)
+               (:types robot target) (:predicates (may ?x) (washed ?x) (done ?x) (lit ?x) (fresh ?x))
+               (:functions (fuel ?r - robot)) {actions})"
+        ),
+    );
+    folder.file(
+        "w/problem.pddl",
+        &format!(
+            "(define (problem p) (:domain yard) (:objects {robots} - robot a b - target)
+               (:init (= (fuel husky) 50) (may a) (may b) {init}) {goal})"
+        ),
+    );
+    folder
+}
+
+fn allow_overlaps(folder: &Folder) {
+    folder.file("w/world.toml", "agent_types = [\"robot\"]\noverlapping_steps = true");
+}
+
+fn assert_advised((code, result): (i32, Value)) {
+    assert!(code == 11 && result["reason"].as_str().unwrap().contains(ADVICE), "{result}");
+}
+
+#[test]
+#[ignore = "long"]
+fn steps_do_not_overlap_because_their_actions_could_need_each_other() {
+    for (actions, other) in [(FUEL, "(fill husky b) [60]"), (TORCH, "(shine husky b) [70]")] {
+        let folder = yard(actions, "husky", &format!("(lit a) {DUE}"), "(:goal (and (washed a) (done b)))");
+        assert_advised(run(&folder, &[]));
+        let (code, message) = execute(&folder, &format!("0: (wash husky a) [60]\n1: {other}\n"));
+        assert!(code == Some(20) && message.contains("husky does one step at a time"), "{message}");
+    }
+}
+
+#[test]
+#[ignore = "long"]
+fn a_necessary_overlap_brings_no_other_with_it() {
+    let folder = yard(TORCH, "husky", "(lit a)", "(:goal (and (washed a) (washed b)))");
+    let (code, result) = run(&folder, &[]);
+    assert_eq!((code, overlaps(&result).len()), (0, 1), "{result}");
+    let folder = yard(TORCH, "husky", DUE, "(:goal (washed b))");
+    assert_eq!(execute(&folder, "0: (shine husky b) [70]\n1: (wash husky b) [60]\n").0, Some(0));
+}
+
+#[test]
+#[ignore = "long"]
+fn steps_overlap_if_the_end_of_each_rules_out_the_other() {
+    let mut actions = String::new();
+    for (action, result) in [("wash", "washed"), ("saw", "done")] {
+        actions += &format!(
+            "(:durative-action {action} :parameters (?r - robot ?x - target) :duration (= ?duration 6)
+               :condition (at start (fresh ?x)) :effect (and (at end (not (fresh ?x))) (at end ({result} ?x))))"
+        );
+    }
+    let folder =
+        yard(&actions, "husky", "(fresh a) (fresh b)", "(:goal (and (washed a) (done a) (washed b)))");
+    let (code, result) = run(&folder, &[]);
+    assert_eq!((code, overlaps(&result).len()), (0, 1), "{result}");
+}
+
+#[test]
+#[ignore = "long"]
+fn the_setting_is_named_without_a_deadline_and_without_a_world() {
+    let folder = yard(MATCH, "husky", "(fresh husky)", "(:goal (and (washed a) (washed b)))");
+    assert_advised(run(&folder, &[]));
+    let domain = std::fs::read_to_string(folder.0.join("w/domain.pddl")).unwrap();
+    let domain = domain.replace(":parameters (?r - robot", ":agent ?r - robot :parameters (");
+    folder.file("w/domain.pddl", &domain.replace(":typing", ":typing :multi-agent"));
+    let files = ["run", "--pddl", "w/domain.pddl", "w/problem.pddl", "--bus", "inproc", "--format", "json"];
+    assert_advised(json(&output(&folder, &files)));
+    allow_overlaps(&folder);
+    assert_eq!(run(&folder, &[]).0, 0);
+}
+
+#[test]
+#[ignore = "long"]
+fn only_preferences_that_fit_are_kept() {
+    let goal = "(:goal (and (washed a) (preference pb (washed b)))) (:metric minimize (is-violated pb))";
+    let folder = yard(WASH, "husky", DUE, goal);
+    let says = |line: &str| {
+        let out = output(&folder, &["run", "--world", "w", "--bus", "inproc", "--effort", "quick"]);
+        let text = String::from_utf8_lossy(&[out.stdout, out.stderr].concat()).into_owned();
+        assert!(out.status.success() && text.contains(line), "{text}");
+    };
+    says("preference pb, left out");
+    allow_overlaps(&folder);
+    says("preference pb, kept");
+}
+
+#[test]
+#[ignore = "long"]
+fn the_fault_judge_keeps_the_rule() {
+    let folder = yard(WASH, "husky ivy", DUE, "(:goal (and (washed a) (washed b)))");
+    let (_, result) = in_world(&folder, "fault", &["--fault", "kill ivy at time 0"]);
+    let text = result.to_string();
+    assert!(text.contains(r#""verdict":"undecided""#) && !text.contains("still available"), "{text}");
 }
 
 fn site(deadline: u32) -> Folder {

@@ -59,7 +59,9 @@ fn joint_task(task: &TeamTask, timing: &Timing, constraints: &TaskConstraints) -
     timing.pack(&mut packed, &mut literals);
     let everybody = Vec::from_iter(0..team.members.len());
     let (mut domain, skills) = Team { domain: Arc::new(packed), ..team }.joint(&everybody);
-    let timing = Timing::unpack(&mut domain, &mut literals);
+    let overlapping_steps = timing.overlapping_steps;
+    let mut timing = Timing::unpack(&mut domain, &mut literals);
+    timing.overlapping_steps = overlapping_steps;
     let problem = Problem {
         name: domain.name.clone(),
         domain: domain.name.clone(),
@@ -81,7 +83,8 @@ pub(super) fn preferred_goal(
 ) -> Result<Option<String>, Failure> {
     let Some(time) = time.filter(|_| constraints.has_preferences()) else { return Ok(None) };
     let written = joint_task(task, timing, constraints);
-    let joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
+    let mut joint = ConstrainedTask::new(&written).map_err(Failure::bad_input)?;
+    joint.robots = task.agents.iter().map(|agent| agent.name.clone()).collect();
     // The team's own search weighs preferences about the last state. Central searches do so better only for a few robots.
     let are_goals = joint.preferences.iter().all(|preference| preference.formula.as_goal().is_some());
     let kept =
