@@ -169,7 +169,7 @@ class Times(Experimenting):
 
     def test_an_executor_gets_no_two_steps_at_once(self):
         write("plan", TIMED + "10.5: (visit r1 a)")
-        write("w/world.toml", "overlapping_steps = true")
+        write("w/world.toml", 'overlapping_steps = true\ntime_unit = "1s"')
         self.assertEqual(len(Run("w", GIVEN).steps()), 5)
         done = lamma("run", "--world=w", GIVEN, "--executor=r1=true")
         self.assertEqual(done.returncode, 20)

@@ -1,22 +1,23 @@
 //! The rule that a robot does one thing at a time, for everything that searches for a team's timed plan or checks one.
 //!
 //! Two steps of a robot may overlap if their actions can need each other (`overlaps`), and the plan fails with the two in
-//! turn however far its deadlines are put off (`in_turn`).
+//! turn however far its deadlines are put off (`in_turn`), for lack of something that one of them changes.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use lamma_pddl::ast::{Decimal, Domain, Init, Problem};
+use lamma_pddl::ast::{Decimal, Domain, Effect, Init, Problem};
 use lamma_pddl::durative::Moment;
 use lamma_pddl::multi_agent::is_solo;
 use lamma_pddl::{Name, Timing};
+use lamma_planner::interpreter::Unmet;
 use lamma_planner::timed::{
-    Constraints, Happening, SEPARATION, TemporalOutcome, TimedInterpreter, TimedVerdict,
+    Constraints, Fault, Happening, SEPARATION, TemporalOutcome, TimedInterpreter, TimedVerdict,
 };
-use lamma_planner::{GroundAct, TimedStep, WorldState};
+use lamma_planner::{GroundAct, Literal, TimedStep, WorldState};
 
 use crate::actions::needs_no_robot;
-use crate::in_turn::{Delay, delays};
+use crate::in_turn::delays;
 use crate::overlaps::Overlaps;
 
 /// How to lift the rule. A task that is given as PDDL files has no `world.toml` yet.
@@ -156,20 +157,42 @@ impl<'a> Occupancy<'a> {
         // In the order of the interpreter, to which the happenings refer.
         literals.sort_by(|a, b| a.time.total_cmp(&b.time));
         let mut timing = Timing::clone(&self.timing);
-        let mut is_valid = |delay: &Delay| {
-            timing.literals = delay.literals(&literals, &happenings);
-            self.value(&timing, &delay.steps(steps)).is_some()
+        let mut are_needed = |pair: [usize; 2]| {
+            let mut is_their_doing = false;
+            for delay in delays(&happenings, pair[0], pair[1]) {
+                timing.literals = delay.literals(&literals, &happenings);
+                match self.verdict(&timing, &delay.steps(steps)) {
+                    Some(TimedVerdict::Valid { .. }) => return false,
+                    // Another robot's step that ends too soon is only a deadline.
+                    Some(TimedVerdict::Impossible { fault: Fault::Unmet(_, unmet), .. }) => {
+                        let acts = pair.map(|step| &steps[step].act);
+                        is_their_doing |=
+                            unmet.iter().any(|it| acts.iter().any(|act| self.may_cause(act, it)));
+                    }
+                    _ => is_their_doing = true,
+                }
+            }
+            is_their_doing
         };
         for overlap @ Overlap { step, during, .. } in self.overlaps_in(steps, &happenings) {
             if needed.insert((step, during))
-                && (!overlaps.allow(&steps[step].act.action, &steps[during].act.action)
-                    || delays(&happenings, step, during).iter().any(&mut is_valid))
+                && !(overlaps.allow(&steps[step].act.action, &steps[during].act.action)
+                    && are_needed([step, during]))
             {
                 needed.remove(&(step, during));
                 return Ok(Some(overlap));
             }
         }
         Ok(None)
+    }
+
+    /// Whether a step's effects can have a part in a condition that does not hold.
+    fn may_cause(&self, act: &GroundAct, unmet: &Unmet) -> bool {
+        let Unmet::Literal(Literal { atom: fact, .. }) = unmet else { return true };
+        let changes = |effect: &Effect| matches!(effect, Effect::Add(atom) | Effect::Delete(atom) if atom.predicate == fact.predicate);
+        let mut own = self.domain.actions.iter().filter(|action| action.name == act.action);
+        own.any(|action| action.effect.leaves().into_iter().any(changes))
+            || self.domain.axioms.iter().any(|axiom| axiom.head.name == fact.predicate)
     }
 
     fn overlaps_in(&self, steps: &[TimedStep], happenings: &[Happening]) -> Vec<Overlap> {
@@ -209,10 +232,14 @@ impl<'a> Occupancy<'a> {
 
     /// The cost and the makespan of a plan, if it is valid.
     fn value(&self, timing: &Timing, steps: &[TimedStep]) -> Option<(f64, f64)> {
-        let timed = TimedInterpreter::new(self.domain, &self.problem.objects, timing).ok()?;
-        match timed.validate(&self.problem, steps, SEPARATION).ok()?.verdict {
+        match self.verdict(timing, steps)? {
             TimedVerdict::Valid { cost, makespan, .. } => Some((cost, makespan)),
             _ => None,
         }
+    }
+
+    fn verdict(&self, timing: &Timing, steps: &[TimedStep]) -> Option<TimedVerdict> {
+        let timed = TimedInterpreter::new(self.domain, &self.problem.objects, timing).ok()?;
+        Some(timed.validate(&self.problem, steps, SEPARATION).ok()?.verdict)
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use lamma_pddl::ast::{ArithmeticOp, AssignOp, Comparison, Condition, Domain, Effect, NumericExpr, Term};
 use lamma_pddl::durative::{Around, Moment};
-use lamma_pddl::{DurativeAction, Name, Timing};
+use lamma_pddl::{DurativeAction, Name, TimedLiteral, Timing};
 
 /// The pairs of actions that one robot may do at the same time.
 #[derive(Debug)]
@@ -39,13 +39,17 @@ impl Overlaps {
             }
         }
         let made = Vec::from_iter(profiles.iter().flat_map(|(_, profile)| &profile.makes).copied());
-        // What an action can restore is no reason to overlap, and steps must not spend the same amount twice.
+        // What can be restored is no reason to overlap, and steps must not spend the same amount or fact twice.
         let is_final = |change: &Change<'_>| {
-            !change.reversed().is_among(&made) && domain.predicates.iter().any(|it| it.name == *change.symbol)
+            let restores =
+                |it: &TimedLiteral| it.atom.predicate == *change.symbol && it.holds != change.rises;
+            !change.reversed().is_among(&made)
+                && !timing.literals.iter().any(restores)
+                && domain.predicates.iter().any(|it| it.name == *change.symbol)
         };
         for (name, profile) in &profiles {
             for (other, rival) in &profiles {
-                if profile.shuts_out(rival, name == other, &is_final) {
+                if name != other && profile.shuts_out(rival, &is_final) {
                     needs.insert((Name::clone(name), Name::clone(other)));
                 }
             }
@@ -151,15 +155,11 @@ impl<'a> Profile<'a> {
     }
 
     /// Whether each action destroys a condition of the other for good, but this one only at its end.
-    fn shuts_out(&self, other: &Profile<'_>, is_same: bool, is_final: &dyn Fn(&Change<'_>) -> bool) -> bool {
+    fn shuts_out(&self, other: &Profile<'_>, is_final: &dyn Fn(&Change<'_>) -> bool) -> bool {
         let spoils = |change: &Change<'_>, victim: &Profile<'_>| {
             change.reversed().is_among(&victim.wants) && is_final(change)
         };
-        // Two steps of one action that spoil the same fact must differ in what they achieve.
-        let differs = |spoilt: &Change<'_>| {
-            self.makes.iter().flat_map(|change| change.args).any(|arg| !spoilt.args.contains(arg))
-        };
-        self.at_end.iter().any(|change| spoils(change, other) && (!is_same || differs(change)))
+        self.at_end.iter().any(|change| spoils(change, other))
             && other.makes.iter().any(|change| spoils(change, self))
     }
 

@@ -184,6 +184,25 @@ fn steps_do_not_overlap_because_their_actions_could_need_each_other() {
 
 #[test]
 #[ignore = "long"]
+fn neither_another_robots_step_nor_a_single_use_is_a_reason_to_overlap() {
+    let lamp = "(:durative-action burn :parameters (?r - robot ?x - target) :duration (= ?duration 100)
+      :condition (at start (fresh ?r))
+      :effect (and (at start (not (fresh ?r))) (at start (lit ?x)) (at end (not (lit ?x)))))";
+    let actions = FUEL.replace("(may ?x)", "(lit ?x)") + lamp;
+    let folder = yard(&actions, "husky ivy", "(fresh ivy)", "(:goal (and (washed a) (done a)))");
+    let lit = execute(&folder, "0: (burn ivy a) [100]\n1: (wash husky a) [60]\n2: (fill husky a) [60]\n");
+
+    let once = "(:durative-action wash :parameters (?r - robot ?x - target) :duration (= ?duration 60)
+      :condition (at start (fresh ?r)) :effect (and (at end (not (fresh ?r))) (at end (washed ?x))))";
+    let folder = yard(once, "husky", "(fresh husky)", "(:goal (and (washed a) (washed b)))");
+    let spent = execute(&folder, "0: (wash husky a) [60]\n1: (wash husky b) [60]\n");
+    for (code, message) in [lit, spent] {
+        assert!(code == Some(20) && message.contains("husky does one step at a time"), "{message}");
+    }
+}
+
+#[test]
+#[ignore = "long"]
 fn a_necessary_overlap_brings_no_other_with_it() {
     let folder = yard(TORCH, "husky", "(lit a)", "(:goal (and (washed a) (washed b)))");
     let (code, result) = run(&folder, &[]);
