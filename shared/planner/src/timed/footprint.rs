@@ -67,6 +67,14 @@ impl Target {
 /// What a happening uses.
 pub type Footprint = BTreeSet<(Target, Use)>;
 
+fn has_disjunction(condition: &GroundCondition) -> bool {
+    match condition {
+        GroundCondition::And(parts) => parts.iter().any(has_disjunction),
+        GroundCondition::Or(parts) => parts.len() > 1 || parts.iter().any(has_disjunction),
+        GroundCondition::Literal(_) | GroundCondition::Compare(..) => false,
+    }
+}
+
 /// Whether the order of two steps matters.
 pub fn clash(a: &Footprint, b: &Footprint) -> bool {
     // Both are sorted by target.
@@ -137,7 +145,11 @@ impl TimedInterpreter {
     /// the very moment of the action's start or end, but their values make no difference to it.
     pub(super) fn moot_reads(&self, state: &WorldState, action: &TimedAction) -> Footprint {
         let (mut mentioned, mut needed) = (Footprint::new(), Footprint::new());
-        for half in [Moment::Start, Moment::End].into_iter().filter_map(|at| action.half(at)) {
+        let halves = [Moment::Start, Moment::End].into_iter().filter_map(|at| action.half(at));
+        if !halves.clone().any(|half| has_disjunction(&half.precondition)) {
+            return mentioned;
+        }
+        for half in halves {
             reads(&half.precondition, Use::Reads, &mut mentioned);
             self.depends_on(Some(state), &half.precondition, Use::Reads, &mut needed);
             half.effects.iter().for_each(|effect| reads(&effect.condition, Use::Reads, &mut needed));

@@ -1,5 +1,6 @@
 //! Earliest start times for a sequential plan. Happenings that use the same fact or number keep their order, except
-//! that steps may borrow from one number together; all others may overlap.
+//! that steps may borrow from one number together, and that a moot read only avoids the very moment of a write. All
+//! others may overlap.
 //! One pass over the plan is enough, because each step depends only on those before it.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -138,7 +139,6 @@ impl TimedInterpreter {
             let (loan, uses) = (Loan::of(self, state, &action), self.running_footprints(state, &action));
             scheduler.book(loan, uses, constraints.occupied(&step.act).collect(), step.ticks());
         }
-        scheduler.running = std::mem::take(&mut scheduler.releases);
         let predecessors = constraints.predecessors(plan.len());
         let (mut steps, mut ends) = (Vec::with_capacity(plan.len()), Vec::<Ticks>::with_capacity(plan.len()));
         for (step, (act, chosen)) in plan.iter().enumerate() {
@@ -146,14 +146,14 @@ impl TimedInterpreter {
             let action = self.action(act).map_err(|error| fault(Fault::NoSuchAction(error)))?;
             let length = scheduler.length(&action, *chosen, rounded_down.contains(&step)).map_err(fault)?;
             let actors: Footprint = constraints.occupied(act).collect();
-            if !constraints.running.is_empty() {
-                scheduler.moot = self.moot_reads(state, &action);
-            }
+            scheduler.moot = self.moot_reads(state, &action);
             let after = predecessors[step].iter().filter_map(|&before| ends.get(before)).map(|end| end + 1);
             let after = after.chain(constraints.running_before(step).map(|(_, free)| free));
             let earliest = after.fold(ticks_above(now).max(scheduler.earliest(&actors, None)), Ticks::max);
             let loan = Loan::of(self, &scheduler.state, &action);
-            let (start, uses) = scheduler.place(&action, loan.as_ref(), earliest, length).map_err(fault)?;
+            let (start, mut uses) =
+                scheduler.place(&action, loan.as_ref(), earliest, length).map_err(fault)?;
+            scheduler.mark_moments(&mut uses, [start, start + length]);
             let delay = if action.is_durative() { 0 } else { constraints.delay() };
             scheduler.book(loan, uses, actors, [start + delay, start + length + delay]);
             ends.push(start + length + delay);
@@ -170,9 +170,10 @@ struct Scheduler<'a> {
     state: WorldState,
     /// Loans are recorded in `pools` instead.
     releases: BTreeMap<Target, Release>,
-    /// The releases by running steps, and the reads of the step at hand that do not wait for them.
-    running: BTreeMap<Target, Release>,
+    /// The reads of the step at hand whose values make no difference to it.
     moot: Footprint,
+    /// What the steps so far write at each moment, and what they read there without needing it.
+    moments: BTreeMap<Ticks, Footprint>,
     pools: Pools,
     /// The indices of the timed literals that write each target.
     literals: BTreeMap<Target, Vec<usize>>,
@@ -192,8 +193,8 @@ impl<'a> Scheduler<'a> {
             timed,
             state: state.clone(),
             releases: BTreeMap::new(),
-            running: BTreeMap::new(),
             moot: Footprint::new(),
+            moments: BTreeMap::new(),
             pools: Pools::new(),
             literals,
             written: BTreeMap::new(),
@@ -215,14 +216,34 @@ impl<'a> Scheduler<'a> {
     }
 
     fn earliest(&self, uses: &Footprint, loan: Option<&Loan<'_>>) -> Ticks {
-        let wait = |used @ (target, how): &(Target, Use)| {
+        let wait = |(target, how): &(Target, Use)| {
             let pool =
                 self.pools.get(target.atom()).filter(|_| loan.is_none_or(|loan| loan.pool != target.atom()));
             let releases = self.releases.get(target).into_iter().chain(pool.map(|pool| &pool.release));
-            let running = self.running.get(target).filter(|_| !self.moot.contains(used));
-            releases.chain(running).map(|release| release.earliest(*how)).max()
+            releases.map(|release| release.earliest(*how)).max()
         };
-        uses.iter().filter_map(wait).fold(0, Ticks::max)
+        uses.difference(&self.moot).filter_map(wait).fold(0, Ticks::max)
+    }
+
+    /// Whether a happening at this time would read what another writes then, or the reverse.
+    fn collides(&self, uses: &Footprint, time: Ticks) -> bool {
+        let Some(others) = self.moments.get(&time) else { return false };
+        uses.iter().any(|(target, how)| match how {
+            Use::Reads => {
+                [Use::Adds, Use::Deletes].into_iter().any(|it| others.contains(&(target.clone(), it)))
+            }
+            Use::Adds | Use::Deletes => others.contains(&(target.clone(), Use::Reads)),
+            Use::Holds | Use::Shifts | Use::Sets => false,
+        })
+    }
+
+    /// Enters a step's start and end among the moments. Its moot reads leave its footprints, so that nothing waits for them.
+    fn mark_moments(&mut self, uses: &mut [Footprint; 2], times: [Ticks; 2]) {
+        for (uses, time) in uses.iter_mut().zip(times) {
+            let marked = uses.iter().filter(|used| used.1.writes() || self.moot.contains(used));
+            self.moments.entry(time).or_default().extend(marked.cloned());
+            uses.retain(|used| !self.moot.contains(used));
+        }
     }
 
     /// Makes later steps wait for the start and the end of one.
@@ -286,7 +307,11 @@ impl<'a> Scheduler<'a> {
                     let earliest =
                         start.max(self.earliest(&uses[0], loan)).max(self.earliest(&uses[1], loan) - length);
                     let pool = loan.and_then(|loan| self.pools.get(loan.pool));
-                    let earliest = pool.map_or(earliest, |pool| pool.clear_of_ends(earliest));
+                    let clear = |time| pool.map_or(time, |pool| pool.clear_of_ends(time));
+                    let mut earliest = clear(earliest);
+                    while self.collides(&uses[0], earliest) || self.collides(&uses[1], earliest + length) {
+                        earliest = clear(earliest + 1);
+                    }
                     let coincides = coincides(&uses[0], start, &literals)
                         || coincides(&uses[1], start + length, &literals);
                     if literals.is_empty() || (earliest == start && !coincides) {
