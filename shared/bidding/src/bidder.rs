@@ -16,6 +16,7 @@ use lamma_protocol::internal::Answer;
 use lamma_protocol::message::{Act, PlanResult};
 
 use crate::call::{Call, Terms};
+use crate::guards::{keep_guards_of, mentioned_in};
 use crate::prices::price;
 use crate::rebid::Rebid;
 use crate::reserve::{until_done, with_refill};
@@ -165,6 +166,10 @@ pub(crate) fn under(terms: &Terms, domain: &Domain, problem: &mut Problem) -> Do
             action.effect =
                 Effect::And(action.effect.conjuncts().into_iter().chain(added).cloned().collect());
         }
+    }
+    // A call with an outline shows only the objects that matter, and the coordinator replays its bid.
+    if !terms.outline.without.is_empty() {
+        keep_guards_of(&mut domain, &mentioned_in(problem));
     }
     let declared = |name: &Name, arity: usize| {
         let params =

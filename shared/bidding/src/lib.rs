@@ -18,6 +18,7 @@
 mod bidder;
 mod call;
 mod classical;
+mod guards;
 mod outline;
 mod own_planner;
 mod prices;
@@ -32,6 +33,7 @@ pub use call::{Call, CallError, Terms};
 /// Shared among lamma's crates, and no interface.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::guards::{guard_of, keep_guards_of};
     pub use crate::outline::{Outline, Way};
     pub use crate::own_planner::{Solve, actor_of, bid_with};
     pub use crate::prices::price;
