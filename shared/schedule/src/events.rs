@@ -17,6 +17,8 @@ pub enum Kind {
     Operation(OperationId),
     /// A ride, by the `id` of its [`Passage`](crate::Passage).
     Ride(usize),
+    /// A step of a [`Changeover`](crate::Changeover), by the caller's number for it.
+    Setup(usize),
     /// A stay at a charger.
     Recharge {
         /// An index into [`Network::chargers`](crate::Network::chargers).

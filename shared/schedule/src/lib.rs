@@ -1,24 +1,26 @@
 //! Assigns jobs to robots and sequences their operations. Internal to lamma, and no interface.
 //!
-//! The scheduler knows nothing of PDDL. It first builds routes by ruin and recreate, as if robots never waited for each
-//! other. Where they share resources or hand work over, simulated annealing then improves the routes and the order on
-//! each resource together. Effort is counted and the random numbers have a fixed seed, so a problem always gives the same
-//! schedule. Tasks that need several robots at once go to [`crews`] instead.
+//! The scheduler knows nothing of PDDL. Jobs that have an order, a crew or a set-up form a *project*, whose search prices
+//! waiting. For other jobs, ruin and recreate builds routes as if robots never waited for each other. Where they share
+//! resources or hand work over, simulated annealing then improves the routes and the order on each resource together.
+//!
+//! Effort is counted and the random numbers have a fixed seed, so a problem always gives the same schedule.
 #![doc(hidden)]
 
 mod annealing;
 mod classes;
 mod concern;
 mod construction;
-pub mod crews;
 mod edit;
 mod effort;
 mod events;
 mod ids;
 mod insertion;
+mod matching;
 mod model;
 mod neighbourhood;
 mod problem;
+mod project;
 mod recharging;
 mod route;
 mod route_cache;
@@ -32,6 +34,7 @@ pub use effort::Effort;
 pub use events::Kind;
 pub use ids::{ANYWHERE, JobId, RobotId, Site};
 use lamma_roadmap::Random;
+pub use matching::Matching;
 pub use problem::*;
 pub use schedule::{Activity, ActivityId, NoSchedule, Schedule};
 
@@ -39,6 +42,9 @@ use model::Model;
 
 /// The best schedule that is found, with the jobs that fit nowhere left out.
 pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
+    if project::is_project(problem) {
+        return project::solve(problem, effort);
+    }
     let model = Model::new(problem);
     let mut random = Random::new(effort.seed);
     let mut routes = ruin_recreate::search(&model, effort, &mut random).ok_or(NoSchedule::ImpossibleRoute)?;
@@ -49,5 +55,6 @@ pub fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedu
         sequencing = annealing::search(&model, sequencing, effort, &mut random);
     }
     let sequencing = construction::without_late_jobs(&model, sequencing).ok_or(NoSchedule::Late)?;
-    Ok(Schedule::of(&model, &sequencing))
+    let schedule = Schedule::of(&model, &sequencing);
+    Ok(project::polished(problem, &schedule, effort).unwrap_or(schedule))
 }

@@ -187,7 +187,7 @@ impl<'a> Model<'a> {
 
 /// The index at which other work may be inserted into a mode: after the operations at its first site, and those tied to
 /// them.
-fn split(operations: &[Operation]) -> usize {
+pub(crate) fn split(operations: &[Operation]) -> usize {
     let apart = |pair: &[Operation]| !pair[0].tied && pair[1].site != pair[0].exit;
     operations.windows(2).position(apart).map_or(operations.len(), |at| at + 1)
 }

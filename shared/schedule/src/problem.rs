@@ -1,6 +1,6 @@
 //! The scheduler's input: robots, jobs and their operations, travel, and shared resources.
 
-use crate::ids::{JobId, RobotId, Site};
+use crate::ids::{ANYWHERE, JobId, RobotId, Site};
 
 /// A point in time or a duration, in ticks.
 pub type Time = i64;
@@ -61,12 +61,19 @@ pub struct Problem {
     pub networks: Vec<Network>,
     /// What one robot uses at a time.
     pub resources: Vec<Resource>,
+    /// One for each set of robots that are set up in the same way.
+    pub setups: Vec<Setups>,
+    /// The operations of all initial routes, in the order of their starts.
+    pub initial_order: Vec<OperationId>,
     /// The cost of one tick of makespan. It must be positive.
     pub makespan_weight: f64,
     /// Whether new work comes after a robot's initial route, instead of anywhere in it.
     pub initial_first: bool,
     /// Whether the jobs of the initial routes may be moved, as far as that makes room for the other jobs.
     pub moves_initial: bool,
+    /// Whether a schedule of independent jobs is then changed for less travel and earlier ends, at the same makespan. That
+    /// is always done for a project.
+    pub is_polished: bool,
 }
 
 /// A member of the team.
@@ -94,6 +101,50 @@ pub struct Robot {
     pub final_charge: f64,
     /// Operations that stay with this robot, in this order.
     pub initial: Vec<OperationId>,
+    /// An index into [`Problem::setups`], if there are any, and the robot's state there.
+    pub setups: usize,
+    /// See [`Robot::setups`].
+    pub state: usize,
+}
+
+impl Robot {
+    /// A robot without a load, a battery or a final place, which is available at all times.
+    pub fn at(network: usize, start: Site) -> Self {
+        Robot {
+            network,
+            start,
+            end: ANYWHERE,
+            ready: 0,
+            horizon: NEVER,
+            load: Load::default(),
+            charge: f64::INFINITY,
+            keeps_reserve: false,
+            spare: 0.0,
+            final_charge: 0.0,
+            initial: Vec::new(),
+            setups: 0,
+            state: 0,
+        }
+    }
+}
+
+/// How some robots change a state that operations need, such as their tool.
+#[derive(Clone, Debug, Default)]
+pub struct Setups {
+    /// The network of these robots.
+    pub network: usize,
+    /// By state and [need](Operation::setup): the alternative ways to meet the need. One without steps says that the state
+    /// meets it already.
+    pub changeovers: Vec<Vec<Vec<Changeover>>>,
+}
+
+/// Steps that change a robot's state.
+#[derive(Clone, Debug, Default)]
+pub struct Changeover {
+    /// Each with the caller's number for it.
+    pub steps: Vec<(usize, Operation)>,
+    /// The state afterwards.
+    pub state: usize,
 }
 
 /// A goal, with the alternative ways to reach it.
@@ -101,6 +152,8 @@ pub struct Robot {
 pub struct Job {
     /// Exactly one is carried out.
     pub recipes: Vec<Recipe>,
+    /// The jobs that end before it starts. It is left out if one of them is.
+    pub after: Vec<JobId>,
 }
 
 /// One way to do a job.
@@ -108,6 +161,9 @@ pub struct Job {
 pub struct Recipe {
     /// All are carried out. They are in the order of their first operations.
     pub subjobs: Vec<Subjob>,
+    /// Whether the subjobs are the seats of a crew. Each then has one operation and a robot of its own. They start
+    /// together, and end when the longest does.
+    pub is_crew: bool,
 }
 
 /// The part of a job that one robot does: operations, in order.
@@ -170,6 +226,8 @@ pub struct Operation {
     pub gives: Vec<usize>,
     /// Whether the subjob's next operation must be the robot's next.
     pub tied: bool,
+    /// What it needs of the robot's state: an index into each state's list in [`Setups::changeovers`].
+    pub setup: Option<usize>,
 }
 
 impl Operation {
@@ -190,6 +248,7 @@ impl Operation {
             takes: Vec::new(),
             gives: Vec::new(),
             tied: false,
+            setup: None,
         }
     }
 }
@@ -208,7 +267,7 @@ pub struct OperationId {
 /// How some robots travel and recharge.
 #[derive(Clone, Debug, Default)]
 pub struct Network {
-    /// The number of sites, [`ANYWHERE`](crate::ANYWHERE) included.
+    /// The number of sites, [`ANYWHERE`] included.
     pub sites: usize,
     /// The best way from each site to each, by origin. They obey the triangle inequality.
     pub legs: Vec<Leg>,

@@ -8,7 +8,7 @@
 
 use crate::ids::{RobotId, Site};
 use crate::model::{Model, Outcome, Planned, Recharge, resolve};
-use crate::problem::{Charger, NEVER, Network, Operation, Time};
+use crate::problem::{Charger, NEVER, Network, Operation, Problem, Time};
 
 /// The most labels that are kept at each operation. More can find better recharging, and slow each evaluation of a
 /// route.
@@ -71,9 +71,10 @@ impl Label {
 }
 
 /// The energy that a robot keeps at the end of its route.
-pub(crate) fn reserve(model: &Model<'_>, robot: RobotId, at: Site) -> f64 {
-    let spec = &model.problem.robots[robot];
-    let way = if spec.keeps_reserve { to_charger(model.network(robot), at) + spec.spare } else { 0.0 };
+pub(crate) fn reserve(problem: &Problem, robot: RobotId, at: Site) -> f64 {
+    let spec = &problem.robots[robot];
+    let network = &problem.networks[spec.network];
+    let way = if spec.keeps_reserve { to_charger(network, at) + spec.spare } else { 0.0 };
     way.max(spec.final_charge)
 }
 
@@ -86,21 +87,25 @@ fn to_charger(network: &Network, at: Site) -> f64 {
 
 /// The best recharging for a route, with at most two chargers between two operations.
 pub(crate) fn plan(model: &Model<'_>, robot: RobotId, operations: &[usize]) -> Planned {
-    model
-        .recharging
-        .borrow_mut()
-        .get_or_insert_with(robot, operations, || label_route(model, robot, operations))
+    let specs = operations.iter().map(|&number| &model.operations[number].spec);
+    let label = || label_route(model.problem, robot, specs);
+    model.recharging.borrow_mut().get_or_insert_with(robot, operations, label)
 }
 
-fn label_route(model: &Model<'_>, robot: RobotId, operations: &[usize]) -> Planned {
-    let network = model.network(robot);
-    let spec = &model.problem.robots[robot];
-    let value = |label: &Label| label.cost + model.problem.makespan_weight * label.time as f64;
+/// [`plan`] without a cache.
+pub(crate) fn label_route<'a>(
+    problem: &Problem,
+    robot: RobotId,
+    mut operations: impl ExactSizeIterator<Item = &'a Operation>,
+) -> Planned {
+    let (spec, count) = (&problem.robots[robot], operations.len());
+    let network = &problem.networks[spec.network];
+    let value = |label: &Label| label.cost + problem.makespan_weight * label.time as f64;
     let end = Operation { latest: spec.horizon, ..Operation::at(spec.end, 0) };
     let first_spare = spec.spare.min(spec.charge - to_charger(network, spec.start));
     let mut search = Search {
         network,
-        history: Vec::with_capacity(USUAL_RECHARGES * (operations.len() + 1)),
+        history: Vec::with_capacity(USUAL_RECHARGES * (count + 1)),
         spare: spec.spare,
         first_spare,
         leg: None,
@@ -109,12 +114,12 @@ fn label_route(model: &Model<'_>, robot: RobotId, operations: &[usize]) -> Plann
     let mut labels: Vec<Label> = Vec::with_capacity(MOST_LABELS + USUAL_RECHARGES);
     let mut next: Vec<Label> = Vec::with_capacity(MOST_LABELS + USUAL_RECHARGES);
     labels.push(Label { at: spec.start, time: spec.ready, cost: 0.0, charge: spec.charge, last: None });
-    for before in 0..=operations.len() {
-        let operation = operations.get(before).map_or(&end, |&number| &model.operations[number].spec);
+    for before in 0..=count {
+        let operation = operations.next().unwrap_or(&end);
         let arrives = |label: &Label| {
             let done = label.visit(network, operation)?;
-            let is_last = before == operations.len();
-            (!is_last || done.charge.max(0.0) + TOLERANCE >= reserve(model, robot, done.at)).then_some(done)
+            let is_last = before == count;
+            (!is_last || done.charge.max(0.0) + TOLERANCE >= reserve(problem, robot, done.at)).then_some(done)
         };
         let direct = labels.len();
         let mut ready = labels;

@@ -76,7 +76,7 @@ pub(crate) fn evaluate(
         return None;
     }
     if spec.charge.is_infinite()
-        || needed.max(progress.energy + recharging::reserve(model, robot, progress.at)) <= spec.charge
+        || needed.max(progress.energy + recharging::reserve(model.problem, robot, progress.at)) <= spec.charge
     {
         return Some((Outcome { end: progress.time, cost: progress.cost }, Vec::new()));
     }

@@ -28,7 +28,8 @@ pub struct Activity {
     pub start: Time,
     /// With the set-up of a vehicle.
     pub duration: Time,
-    /// The activities of other robots that end before it starts.
+    /// The activities of other robots that end before it starts. It is empty in the schedule of a project, which is not
+    /// routed through traffic.
     pub after: Vec<ActivityId>,
 }
 
@@ -87,11 +88,19 @@ pub enum NoSchedule {
     Deadlock,
     /// Waiting for shared resources makes a robot late, and leaving jobs out does not help.
     Late,
+    /// Jobs with an order, a crew or a set-up meet a feature that their search lacks.
+    Unsupported(&'static str),
 }
 
 impl std::fmt::Display for NoSchedule {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
+            NoSchedule::Unsupported(feature) => {
+                return write!(
+                    f,
+                    "ordered jobs, crews and tools cannot be scheduled together with {feature}"
+                );
+            }
             NoSchedule::ImpossibleRoute => {
                 "a robot has too little time or charge to reach its destination or finish its retained steps"
             }

@@ -4,7 +4,7 @@ use lamma_tiers::{Tier, in_both_tiers};
 
 use super::*;
 
-fn line(sites: usize) -> Network {
+pub(crate) fn line(sites: usize) -> Network {
     let leg = |at: usize| {
         let from = at / sites;
         let to = at % sites;
@@ -14,23 +14,11 @@ fn line(sites: usize) -> Network {
     Network { sites, legs: (0..sites * sites).map(leg).collect(), ..Network::default() }
 }
 
-fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
-    let robot = Robot {
-        network: 0,
-        start: Site(1),
-        end: ANYWHERE,
-        ready: 0,
-        horizon: NEVER,
-        load: Load::default(),
-        charge: f64::INFINITY,
-        keeps_reserve: false,
-        spare: 0.0,
-        final_charge: 0.0,
-        initial: Vec::new(),
-    };
+pub(crate) fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
+    let robot = Robot::at(0, Site(1));
     let job = |operations| {
         let subjob = Subjob { modes: vec![Mode { group: 0, operations }], ..Subjob::default() };
-        Job { recipes: vec![Recipe { subjobs: vec![subjob] }] }
+        Job { recipes: vec![Recipe { subjobs: vec![subjob], is_crew: false }], after: Vec::new() }
     };
     Problem {
         robots: vec![robot; robots],
@@ -42,13 +30,13 @@ fn problem(robots: usize, sites: usize, jobs: Vec<Vec<Operation>>) -> Problem {
     }
 }
 
-fn delivery(from: usize, to: usize, capacity: f64) -> Vec<Operation> {
+pub(crate) fn delivery(from: usize, to: usize, capacity: f64) -> Vec<Operation> {
     let load = |amount| Load([amount, 0.0, 0.0, 0.0]);
     let pick = Operation { load: load(1.0), most_load: load(capacity - 1.0), ..Operation::at(Site(from), 1) };
     vec![pick, Operation { load: load(-1.0), ..Operation::at(Site(to), 1) }]
 }
 
-fn solved(problem: &Problem) -> Schedule {
+pub(crate) fn solved(problem: &Problem) -> Schedule {
     solve(problem, Effort { factor: 1.0, seed: 0, stop: &|| false }).unwrap()
 }
 
@@ -182,7 +170,7 @@ fn random_schedules_respect_travel_loads_windows_and_resources(tier: Tier) {
 }
 
 /// Each robot's jobs, in the order of their starts.
-fn jobs_by_robot(schedule: &Schedule) -> Vec<Vec<usize>> {
+pub(crate) fn jobs_by_robot(schedule: &Schedule) -> Vec<Vec<usize>> {
     let first = |activity: &Activity| match activity.kind {
         Kind::Operation(id) if id.index == 0 => Some(id.job.0),
         _ => None,

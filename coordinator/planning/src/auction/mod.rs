@@ -13,6 +13,7 @@ mod given;
 pub mod inspect;
 mod offers;
 mod pipeline;
+mod project;
 pub mod reach;
 mod sequential;
 mod stages;

@@ -21,9 +21,10 @@ use lamma_structure::{Finding, JobId, RobotId};
 
 use super::bidding::exchange::Stage;
 use super::bidding::market::{BidRecord, Market};
+use super::project::{Project, is_unrouted, project};
 use crate::operations::{
-    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Unfit,
-    Whereabouts, crews, solve, tolerated_states, unplanned_setup,
+    Analysis, Budget, Catalogue, Chain, Confirmation, Excerpt, Frame, Goal, Reserves, Solution, Tooling,
+    Unfit, Whereabouts, crew_actions, crews, solve, tolerated_states, unplanned_setup,
 };
 use crate::plan::draft::Draft;
 use crate::plan::keep::kept_plan;
@@ -91,23 +92,45 @@ pub(super) async fn hold(
     kept: &[KeptStep],
     countdown: Countdown,
 ) -> Result<(), Unfit> {
-    let request = market.request;
-    let model = market.model;
     let state = market.draft.state.clone();
-    let analysis = Analysis::new(request, model, &state, &market.task.lots)?;
+    let mut analysis = Analysis::new(market.request, market.model, &state, &market.task.lots)?;
     let (lots, goals) = jobs(market, &analysis, lots);
-    let setup = unplanned_setup(&analysis, &goals).filter(|_| !request.is_frozen);
+    let mut failure = None;
+    if let Some(Project { lots, goals, tooling }) = project(market, &analysis, &lots, &goals) {
+        (analysis.is_project, analysis.tooling) = (true, tooling);
+        match Box::pin(award(market, &analysis, (&lots, &goals), ending, kept, countdown)).await {
+            // Whole bids may still serve, as where a job is handed over.
+            Err(unfit) => failure = Some(unfit),
+            done => return done,
+        }
+        (analysis.is_project, analysis.tooling) = (false, Tooling::default());
+    }
+    let awarded = Box::pin(award(market, &analysis, (&lots, &goals), ending, kept, countdown)).await;
+    awarded.map_err(|unfit| failure.unwrap_or(unfit))
+}
+
+/// [`hold`] for these jobs, each with its lot. The market stays as it is if this fails.
+async fn award(
+    market: &mut Market<'_>,
+    analysis: &Analysis<'_>,
+    (lots, goals): (&[usize], &[Goal]),
+    ending: &[usize],
+    kept: &[KeptStep],
+    countdown: Countdown,
+) -> Result<(), Unfit> {
+    let (request, model) = (market.request, market.model);
+    let setup = unplanned_setup(analysis, goals).filter(|_| !request.is_frozen);
     // The user's allocator must get a bid from every robot that can do a job, whatever its state.
     if let Some(setup) = setup.clone().filter(|_| request.allocator.is_some()) {
         return Err(setup);
     }
-    let mut tender = Tender::new(market, &analysis, &goals);
+    let mut tender = Tender::new(market, analysis, goals);
     tender.collect(kept).await?;
     // The scheduler only estimates the wait for a shared vehicle, such as a lift.
     let has_only_plain_jobs =
         setup.is_none() && analysis.map.vehicles.is_empty() && tender.catalogue.has_only_plain_jobs();
-    let mut frame = tender.frame(&lots, ending);
-    tender.market.assign_jobs(&mut tender.catalogue, &lots, &frame.deadlines);
+    let mut frame = tender.frame(lots, ending)?;
+    tender.market.assign_jobs(&mut tender.catalogue, lots, &frame.deadlines);
     frame.turns =
         lots.iter().map(|&lot| market.turn(lot).zip(analysis.robot_of(market.assignee(lot)?))).collect();
     market.exchange.enter(Stage::Planning).await;
@@ -123,10 +146,21 @@ pub(super) async fn hold(
         !goals[*job].lot.holds(model, &trial.state) && tender.market.withheld(lots[job.0]).is_none()
     };
     let unscheduled = tender.unscheduled(&Vec::from_iter(JobId::all(goals.len()).filter(is_open)));
-    for (&lot, record) in lots.iter().zip(tender.awarded(&solution)) {
+    let mut records: BTreeMap<usize, BidRecord> = BTreeMap::new();
+    // The last job of a lot completes it, and so stands for the others.
+    for (&lot, mut record) in lots.iter().zip(tender.awarded(&solution)) {
+        if let Some(earlier) = records.remove(&lot) {
+            record.winners.extend(earlier.winners);
+            (record.is_kept, record.has_crew) =
+                (record.is_kept && earlier.is_kept, record.has_crew || earlier.has_crew);
+        }
+        records.insert(lot, record);
+    }
+    for (lot, record) in records {
+        market.joint |= record.has_crew;
         market.bid_records[lot] = record;
     }
-    market.leave_out_withheld(&lots);
+    market.leave_out_withheld(lots);
     if request.scope == Scope::BestEffort && !model.timing.literals.is_empty() {
         for lot in solution.left_out.iter().map(|&job| lots[job]) {
             let text = market.task.text(&market.task.lots[lot]);
@@ -136,6 +170,7 @@ pub(super) async fn hold(
     }
     market.unscheduled = market.unscheduled.take().or(unscheduled);
     market.has_only_plain_jobs = has_only_plain_jobs && market.unscheduled.is_none();
+    market.is_project = analysis.is_project && market.unscheduled.is_none();
     market.has_traffic = analysis.map.has_traffic();
     market.joint |= !is_confirmed;
     market.is_scheduled = true;
@@ -169,21 +204,34 @@ pub(super) struct Preview {
 /// Calls for the bids, and schedules nothing.
 pub(super) async fn preview(market: &Market<'_>, lots: &[usize]) -> Preview {
     let analysis = Analysis::new(market.request, market.model, &market.draft.state, &market.task.lots);
-    if let Some(crews) = crews::finding(&market.task) {
+    if let Some(crews) = crews::finding(&market.task).filter(|_| crew_actions(market.model).is_empty()) {
         let findings = analysis.iter().flat_map(|analysis| analysis.findings(&analysis.world));
         return Preview { findings: findings.chain([crews]).collect(), unfit: Vec::new(), unscheduled: None };
     }
-    let analysis = match analysis {
+    let mut analysis = match analysis {
         Ok(analysis) => analysis,
         Err(unfit) => {
             return Preview { findings: Vec::new(), unfit: vec![unfit.clone()], unscheduled: Some(unfit) };
         }
     };
-    let (_, goals) = jobs(market, &analysis, lots);
-    let mut tender = Tender::new(market, &analysis, &goals);
+    let (lots, goals) = jobs(market, &analysis, lots);
+    if let Some(Project { goals, tooling, .. }) = project(market, &analysis, &lots, &goals) {
+        (analysis.is_project, analysis.tooling) = (true, tooling);
+        let preview = Box::pin(preview_of(market, &analysis, &goals)).await;
+        if matches!(preview.unscheduled, None | Some(Unfit::SomeJobs { .. })) {
+            return preview;
+        }
+        (analysis.is_project, analysis.tooling) = (false, Tooling::default());
+    }
+    Box::pin(preview_of(market, &analysis, &goals)).await
+}
+
+async fn preview_of(market: &Market<'_>, analysis: &Analysis<'_>, goals: &[Goal]) -> Preview {
+    let mut tender = Tender::new(market, analysis, goals);
     let unscheduled =
         tender.collect(&[]).await.err().or_else(|| tender.unscheduled(&tender.without_recipe()));
-    let tolerated = tolerated_states(&analysis, &goals);
+    let mut tolerated = tolerated_states(analysis, goals);
+    tolerated.extend(analysis.tooling.predicates.keys().cloned());
     let is_scheduled = |unfit: &&lamma_structure::Unfit| matches!(unfit, lamma_structure::Unfit::SecondState { predicate, .. } if tolerated.contains(predicate));
     let actions = analysis.map.roles.unfit.iter().filter(|it| !is_scheduled(it)).cloned().map(Unfit::Action);
     Preview {
@@ -301,16 +349,12 @@ impl<'a, 'm> Tender<'a, 'm> {
     /// The jobs' records with their winners. A job that another includes is won with it.
     fn awarded(self, solution: &Solution) -> Vec<BidRecord> {
         let mut bid_records = self.bid_records;
-        let included_in = &self.catalogue.included_in;
         for (id, robot) in &solution.subjobs {
             let record = &mut bid_records[id.job];
             record.winners.extend((!record.is_kept).then_some(self.catalogue.analysis.members[*robot]));
         }
         for job in JobId::all(bid_records.len()) {
-            let whole = std::iter::successors(included_in[job], |&other| included_in[other])
-                .take(bid_records.len())
-                .last();
-            bid_records[job].winners = bid_records[whole.unwrap_or(job)].winners.clone();
+            bid_records[job].winners = bid_records[self.catalogue.doer(job)].winners.clone();
         }
         bid_records
     }
@@ -323,7 +367,13 @@ impl<'a, 'm> Tender<'a, 'm> {
         if self.skips_held_loads {
             others.retain(|&job| !self.catalogue.has_absent_carrier(job, &self.market.request.available));
         }
-        for mut jobs in [carried, others] {
+        for jobs in [carried, others] {
+            let (for_crews, mut jobs): (Vec<JobId>, Vec<JobId>) =
+                jobs.into_iter().partition(|&job| self.catalogue.needs_crew(job));
+            for job in for_crews {
+                let is_kept = self.catalogue.add_crews(job, chains.get(&job))?;
+                self.bid_records[job] = BidRecord { is_kept, has_crew: true, ..BidRecord::default() };
+            }
             for &job in &jobs {
                 let Some(chain) = chains.remove(&job) else { continue };
                 let last = chain.acts().last().cloned();
@@ -381,6 +431,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         let Market { request, model, task, .. } = self.market;
         let still_works = || kept_plan(request, model, &task.lots, &BTreeSet::new());
         !request.is_frozen
+            && !self.catalogue.analysis.is_project
             && request.uncertainty.is_none()
             && !self.catalogue.analysis.map.has_traffic()
             && self.still_works.get_or_init(still_works).acts().any(|other| other == act)
@@ -547,7 +598,7 @@ impl<'a, 'm> Tender<'a, 'm> {
         }
     }
 
-    fn frame(&mut self, lots: &[usize], ending: &[usize]) -> Frame {
+    fn frame(&mut self, lots: &[usize], ending: &[usize]) -> Result<Frame, Unfit> {
         let market = self.market;
         let analysis = self.catalogue.analysis;
         let mut ends = vec![None; analysis.members.len()];
@@ -570,7 +621,11 @@ impl<'a, 'm> Tender<'a, 'm> {
             let running = market.request.busy_for.get(member).copied().unwrap_or(0.0);
             analysis.map.clock.ticks(market.draft.free(*member).max(running))
         };
-        Frame {
+        Ok(Frame {
+            is_final: is_unrouted(request, analysis) && !request.is_provisional(),
+            order: self.catalogue.order(),
+            is_implied: self.catalogue.goals.iter().map(|goal| goal.is_implied).collect(),
+            changeovers: self.catalogue.changeovers()?,
             reserves: Reserves::new(analysis, &mut self.catalogue.paths, &ending, request),
             ready: analysis.members.iter().map(ready).collect(),
             ends,
@@ -578,7 +633,7 @@ impl<'a, 'm> Tender<'a, 'm> {
             kept_first: market.request.scope == Scope::Everything,
             is_assigned: request.allocator.is_some(),
             turns: Vec::new(),
-        }
+        })
     }
 
     /// Asks the winners to plan their own parts: each subjob of a centrally planned job, and the first subjob or

@@ -13,10 +13,12 @@ use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Condition, Effect, GroundAtom};
 use lamma_planner::{GroundAct, GroundAction, GroundCondition, Literal, WorldState};
 use lamma_structure::{
-    Clock, Map, Place, Robot, RobotId, Structure, Time, Windows, World, anonymous, requirements, symbols,
+    Clock, JobId, Map, Place, Robot, RobotId, Structure, Time, Windows, World, anonymous, requirements,
+    symbols,
 };
 
 use super::survey::Survey;
+use super::tooling::Tooling;
 use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
@@ -57,6 +59,10 @@ pub(crate) struct Analysis<'a> {
     pub has_hidden_state: bool,
     /// What the lots ask of the robots' postures in the end.
     pub final_postures: Vec<Literal>,
+    /// Whether the jobs form a project: each bid covers only its own job, and the scheduler plans the order, the crews and
+    /// the set-ups in `tooling`.
+    pub is_project: bool,
+    pub tooling: Tooling<'a>,
 }
 
 pub fn conjuncts(condition: &GroundCondition) -> Vec<&GroundCondition> {
@@ -79,6 +85,11 @@ pub(crate) struct Goal {
     pub eligible: Eligible,
     /// The action that adds its facts, if only one does, for a message.
     pub action: Option<Name>,
+    /// In a project: the jobs that end before it starts, and their literals, which its bidders take as given.
+    pub after: Vec<JobId>,
+    pub given: BTreeSet<Literal>,
+    /// Whether it is wanted only for the sake of other jobs.
+    pub is_implied: bool,
 }
 
 /// A model's world in one state, still without robots.
@@ -120,6 +131,11 @@ fn recognise(request: &Request, model: &Model, world: &World<'_>) -> Result<(Str
 }
 
 impl Goal {
+    /// One that waits for no other.
+    pub fn new(lot: Lot, things: BTreeSet<Name>, eligible: Eligible, action: Option<Name>) -> Self {
+        Goal { lot, things, eligible, action, after: Vec::new(), given: BTreeSet::new(), is_implied: false }
+    }
+
     /// In PDDL and with its action, for a message.
     pub fn text(&self) -> String {
         let by = self
@@ -228,6 +244,8 @@ impl<'a> Analysis<'a> {
             delays: &request.delays,
             routed: &request.routed,
             has_arrivals: !request.arrived.is_empty(),
+            is_project: false,
+            tooling: Tooling::default(),
         };
         analysis.find_relevant(lots);
         analysis.find_owners(lots);
@@ -297,6 +315,11 @@ impl<'a> Analysis<'a> {
     /// Whether a step is left to whoever finds the routes, although a bid may need it to do its work.
     pub fn is_turn(&self, act: &GroundAct) -> bool {
         self.map.roles.postures.turns.contains(&act.action)
+    }
+
+    /// Whether a step of a bid is no part of its job, since it depends on the robot's other jobs.
+    pub fn is_on_the_way(&self, act: &GroundAct) -> bool {
+        self.is_turn(act) || self.tooling.is_setup(&act.action)
     }
 
     /// Whether a lot asks for a robot's posture, which no job brings about.
@@ -454,7 +477,7 @@ impl<'a> Analysis<'a> {
         let mut adding =
             self.world.domain.actions.iter().filter(|it| it.effect.leaves().iter().any(is_wanted));
         let action = adding.next().filter(|_| adding.next().is_none()).map(|it| it.name.clone());
-        (!lot.goal.leaves().iter().any(reads_battery)).then_some(Goal { lot, things, eligible, action })
+        (!lot.goal.leaves().iter().any(reads_battery)).then(|| Goal::new(lot, things, eligible, action))
     }
 
     /// Whether a part of a goal says that a robot does not carry a load, and already holds. Such a part is dropped: a
@@ -479,7 +502,9 @@ impl<'a> Analysis<'a> {
             numbers.chain(&self.model.objective.prices).map(|(function, value)| (function, value.to_bits()));
         let mut traits = vec![Vec::new(); self.members.len()];
         for (atom, value) in facts.map(|fact| (fact, 0)).chain(numbers).filter(|(atom, _)| {
-            self.relevant.contains(&atom.predicate) && !roles.postures.has(&atom.predicate)
+            self.relevant.contains(&atom.predicate)
+                && !roles.postures.has(&atom.predicate)
+                && !self.tooling.has(&atom.predicate)
         }) {
             for robot in atom.args.iter().filter_map(|arg| self.robot(arg)) {
                 traits[robot].push((anonymous(atom, self.name(robot)), value));

@@ -13,10 +13,12 @@ use lamma_structure::{JobId, Paths, Place, RobotId, fillers, requirements};
 
 use super::analysis::{Analysis, Goal};
 use super::chain::{Chain, Work};
+use super::changeovers::Changeovers;
 use super::demands::Capacities;
-use super::modes::{Builder, Partition, Recipe};
+use super::modes::{Builder, MOST_TRIALS, Partition, Recipe};
 use super::outline::{Excerpt, Index};
 use super::sandbox::Sandbox;
+use super::seats::{CrewAction, crew_actions, needs_crew};
 use super::unfit::Unfit;
 use crate::plan::lots::Lot;
 use crate::plan::request::KeptStep;
@@ -46,6 +48,8 @@ pub(crate) struct Catalogue<'a> {
     pub included_in: Vec<Option<JobId>>,
     /// The jobs by the first literal of their goals.
     wanting: BTreeMap<&'a Literal, Vec<JobId>>,
+    /// In a project, the actions that take several robots.
+    crews: Vec<CrewAction<'a>>,
 }
 
 /// A subjob that its robot is asked to plan itself.
@@ -67,6 +71,7 @@ impl<'a> Catalogue<'a> {
         Catalogue {
             included_in: vec![None; goals.len()],
             wanting,
+            crews: if analysis.is_project { crew_actions(analysis.model) } else { Vec::new() },
             recipes: goals.iter().map(|_| Vec::new()).collect(),
             paths: Paths::new(&analysis.map, &analysis.model.objective)
                 .preferring(&analysis.finds)
@@ -94,7 +99,9 @@ impl<'a> Catalogue<'a> {
     /// Whether each job is one robot's from start to end, and independent of the others.
     pub fn has_only_plain_jobs(&self) -> bool {
         let is_plain = |recipe: &Recipe| matches!(&recipe.subjobs[..], [only] if !only.is_divisible);
-        self.recipes.iter().flatten().all(is_plain) && self.included_in.iter().all(Option::is_none)
+        !self.analysis.is_project
+            && self.recipes.iter().flatten().all(is_plain)
+            && self.included_in.iter().all(Option::is_none)
     }
 
     /// The robots that share a fact with a job's objects.
@@ -139,7 +146,11 @@ impl<'a> Catalogue<'a> {
     /// What some robots are shown of a job.
     pub fn excerpt(&mut self, job: JobId, robots: &[RobotId], is_wide: bool) -> Excerpt {
         let placed: Vec<_> = robots.iter().map(|&robot| (robot, self.analysis.map.starts[robot])).collect();
-        self.index.excerpt(&self.sandbox, &mut self.paths, &self.goals[job], &placed, is_wide)
+        let start = self.sandbox.log.len();
+        self.sandbox.suppose(&self.goals[job].given);
+        let excerpt = self.index.excerpt(&self.sandbox, &mut self.paths, &self.goals[job], &placed, is_wide);
+        self.sandbox.roll_back(start);
+        excerpt
     }
 
     /// Whether a robot can get to where a job's objects are.
@@ -169,10 +180,43 @@ impl<'a> Catalogue<'a> {
         if self.included_in[job].is_some() || self.recipes[job].iter().any(covers) {
             return Ok(());
         }
-        let Catalogue { analysis, sandbox, paths, capacities, groups, partition, goals, .. } = self;
-        let mut builder =
-            Builder { analysis, sandbox, paths, capacities, groups, partition, goal: &goals[job] };
-        let recipe = builder.recipe(chain, self.carriers[job])?;
+        let carrier = self.carriers[job];
+        let recipe = self.build(job, |builder, _| builder.recipe(chain, carrier))?;
+        self.enter(job, recipe);
+        Ok(())
+    }
+
+    /// Whether only a crew can do a job of a project. Nobody bids for it then.
+    pub fn needs_crew(&self, job: JobId) -> bool {
+        needs_crew(self.analysis.model, &self.crews, &self.goals[job])
+    }
+
+    /// Adds the recipes for a job that needs a crew. Says whether the `kept` chain is among them.
+    pub fn add_crews(&mut self, job: JobId, kept: Option<&Chain>) -> Result<bool, Unfit> {
+        if self.included_in[job].is_some() {
+            return Ok(false);
+        }
+        for recipe in self.build(job, |builder, crews| builder.crew_recipes(crews, kept))? {
+            self.enter(job, recipe);
+        }
+        Ok(self.recipes[job].first().is_some_and(|recipe| !recipe.chain.kept.is_empty()))
+    }
+
+    /// Lets a builder work on a job, in the state in which the jobs before it are done.
+    fn build<T>(&mut self, job: JobId, work: impl FnOnce(&mut Builder<'a, '_>, &[CrewAction<'a>]) -> T) -> T {
+        let Catalogue { analysis, sandbox, paths, capacities, groups, partition, goals, crews, .. } = self;
+        let (goal, start) = (&goals[job], sandbox.log.len());
+        sandbox.suppose(&goal.given);
+        let trials_left = MOST_TRIALS;
+        let built = work(
+            &mut Builder { analysis, sandbox, paths, capacities, groups, partition, goal, trials_left },
+            crews,
+        );
+        sandbox.roll_back(start);
+        built
+    }
+
+    fn enter(&mut self, job: JobId, recipe: Recipe) {
         for &other in recipe.changes.iter().filter_map(|literal| self.wanting.get(literal)).flatten() {
             let is_reached = self.goals[other]
                 .lot
@@ -188,7 +232,29 @@ impl<'a> Catalogue<'a> {
             }
         }
         self.recipes[job].push(recipe);
-        Ok(())
+    }
+
+    /// The job whose steps reach the goal of this one.
+    pub fn doer(&self, job: JobId) -> JobId {
+        let including = std::iter::successors(Some(job), |&other| self.included_in[other]);
+        including.take(self.goals.len()).last().unwrap_or(job)
+    }
+
+    /// For each job that has steps of its own: those that end before it starts.
+    pub fn order(&self) -> Vec<Vec<JobId>> {
+        let mut order = vec![Vec::new(); self.goals.len()];
+        for (job, goal) in JobId::each(self.goals) {
+            let own = self.doer(job);
+            order[own].extend(
+                goal.after.iter().map(|&earlier| self.doer(earlier)).filter(|&earlier| earlier != own),
+            );
+        }
+        order
+    }
+
+    /// The set-ups that the recipes so far may need.
+    pub fn changeovers(&self) -> Result<Changeovers, Unfit> {
+        Changeovers::new(self.analysis, &self.recipes, &self.groups)
     }
 
     /// Lets the robots finish the jobs that they carry, so that all other jobs are planned for robots with free hands.
@@ -253,7 +319,7 @@ impl<'a> Catalogue<'a> {
             if analysis.map.roles.moves.contains(&act.action) {
                 last_moves.insert(step.member, act);
                 continue;
-            } else if analysis.omitted.contains(&act.action) || analysis.is_turn(&act) {
+            } else if analysis.omitted.contains(&act.action) || analysis.is_on_the_way(&act) {
                 continue;
             }
             let mut scores: BTreeMap<JobId, f64> = BTreeMap::new();
@@ -264,7 +330,13 @@ impl<'a> Catalogue<'a> {
                     *scores.entry(job).or_default() += weight;
                 }
             }
-            let Some((job, _)) = scores.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
+            let likeliest = scores.into_iter().max_by(|a, b| a.1.total_cmp(&b.1)).map(|(job, _)| job);
+            // The jobs of a project may be about the same object.
+            let achieved = || {
+                let action = analysis.world.instantiate(&act)?;
+                action.literal_effects().find_map(|(_, literal)| self.wanting.get(literal)?.first().copied())
+            };
+            let Some(job) = analysis.is_project.then(achieved).flatten().or(likeliest) else { continue };
             match analysis.robot_of(step.member) {
                 Some(robot) => {
                     let chain = chains.entry(job).or_default();
@@ -343,6 +415,7 @@ impl<'a> Catalogue<'a> {
             return None;
         }
         let start = self.sandbox.log.len();
+        self.sandbox.suppose(&goal.given);
         for (robot, work) in &chain.steps[..subjob.steps[0]] {
             super::chain::replay(analysis, &mut self.sandbox, *robot, work);
         }
@@ -362,7 +435,7 @@ impl<'a> Catalogue<'a> {
         let analysis = self.analysis;
         let atom = lamma_structure::personal(&analysis.map.places[place], analysis.name(robot));
         let lot = Lot::new(analysis.model, 0, GroundCondition::Literal(Literal { atom, holds: true }));
-        let goal = Goal { lot, things: BTreeSet::new(), eligible: [].into(), action: None };
+        let goal = Goal::new(lot, BTreeSet::new(), [].into(), None);
         let placed = [(robot, analysis.map.starts[robot])];
         Confirmation {
             robot,

@@ -92,8 +92,10 @@ impl Chain {
             let objective = &analysis.model.objective;
             let ticks = analysis.world.ticks(&action, analysis.world.state).unwrap_or(0);
             chain.cost += objective.cost(&action) + objective.time * analysis.map.clock.units(ticks);
-            let here = || reached.get(&robot).copied().or(analysis.map.starts[robot]);
-            chain.push(analysis, goal, robot, act.clone(), here);
+            if !analysis.is_on_the_way(act) {
+                let here = || reached.get(&robot).copied().or(analysis.map.starts[robot]);
+                chain.push(analysis, goal, robot, act.clone(), here);
+            }
         }
         Some(chain)
     }

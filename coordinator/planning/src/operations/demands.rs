@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
-use lamma_planner::{GroundAction, WorldState};
+use lamma_planner::{GroundAction, Literal, WorldState};
 use lamma_structure::{Interval, Place, RobotId, Time, anonymous, compared, margins, requirements, units};
 
 use super::analysis::{Analysis, Goal};
@@ -49,6 +49,8 @@ pub(super) struct Demands {
     pub gives: Vec<GroundAtom>,
     /// Shared numbers that have room for several steps like it at once, and for how many.
     pub pools: Vec<(GroundAtom, usize)>,
+    /// What it needs of the robot's set-up, as anonymous literals.
+    pub setup: Vec<Literal>,
 }
 
 impl Demands {
@@ -67,6 +69,7 @@ impl Demands {
             takes: Vec::new(),
             gives: Vec::new(),
             pools: Vec::new(),
+            setup: Vec::new(),
         }
     }
 }
@@ -125,6 +128,7 @@ impl Meter<'_> {
             energy,
             least_level,
             limits,
+            setup: analysis.tooling.needs(action, name),
             ..Demands::presence(place, exit)
         };
         Some(demands).filter(|demands| !demands.windows.is_empty())
@@ -214,6 +218,7 @@ impl Meter<'_> {
         let goal = self.goal;
         analysis.is_own(fact, self.robot)
             && !analysis.map.roles.is_monotone(&fact.predicate)
+            && !analysis.tooling.has(&fact.predicate)
             && !analysis.map.roles.locates(fact, analysis.name(self.robot))
             && !fact.args.iter().any(|arg| goal.things.contains(arg))
             && goal.lot.ground.literals().iter().all(|literal| literal.atom.predicate != fact.predicate)

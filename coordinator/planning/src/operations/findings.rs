@@ -1,4 +1,4 @@
-//! What the bids show of a world, in words: loads, stations and hand-overs.
+//! What the bids show of a world, in words: loads, stations, hand-overs, crews, order and set-ups.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,14 @@ use super::modes::Recipe;
 impl Catalogue<'_> {
     /// The patterns in the recipes so far.
     pub fn findings(&self) -> Vec<Finding> {
-        let all = [("loads", self.loads()), ("stations", self.stations()), ("hand-overs", self.hand_overs())];
+        let all = [
+            ("loads", self.loads()),
+            ("stations", self.stations()),
+            ("hand-overs", self.hand_overs()),
+            ("crews", self.crews()),
+            ("ordered jobs", self.ordered_jobs()),
+            ("set-ups", self.setups()),
+        ];
         all.into_iter().filter_map(|(kind, text)| Some(Finding { kind, text: text? })).collect()
     }
 
@@ -41,10 +48,28 @@ impl Catalogue<'_> {
     }
 
     fn hand_overs(&self) -> Option<String> {
-        let is_shared =
-            |recipe: &Recipe| recipe.subjobs.iter().any(|subjob| subjob.robot != recipe.subjobs[0].robot);
+        let is_shared = |recipe: &Recipe| {
+            !recipe.is_crew && recipe.subjobs.iter().any(|subjob| subjob.robot != recipe.subjobs[0].robot)
+        };
         let jobs = self.recipes.iter().filter(|recipes| recipes.iter().any(is_shared)).count();
         (jobs > 0).then(|| format!("in {jobs} of {}", count(self.recipes.len(), "job")))
+    }
+
+    fn crews(&self) -> Option<String> {
+        let crews = self.recipes.iter().filter_map(|recipes| recipes.first()).filter(|recipe| recipe.is_crew);
+        let largest = crews.clone().map(|recipe| recipe.subjobs.len()).max()?;
+        Some(format!("{} for up to {largest} robots each", count(crews.count(), "job")))
+    }
+
+    fn ordered_jobs(&self) -> Option<String> {
+        let precedences: usize = self.goals.iter().map(|goal| goal.after.len()).sum();
+        (precedences > 0).then(|| count(precedences, "precedence constraint"))
+    }
+
+    fn setups(&self) -> Option<String> {
+        let tooling = &self.analysis.tooling;
+        let actions = quoted(tooling.actions.iter().map(|action| &action.name))?;
+        Some(format!("{}, changed by {actions}", quoted(tooling.predicates.keys())?))
     }
 }
 

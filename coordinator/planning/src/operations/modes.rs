@@ -24,6 +24,8 @@ use super::unfit::Unfit;
 /// scheduler more choice, and take longer to replay and to schedule.
 const MOST_INSTANCES: usize = 12;
 const MOST_MODES: usize = 12;
+/// After so many steps have been tried for one recipe, only the bid's own are. The choices of a long bid multiply.
+pub(super) const MOST_TRIALS: usize = 2_000;
 
 /// One way to do a job.
 pub(super) struct Recipe {
@@ -31,6 +33,8 @@ pub(super) struct Recipe {
     pub subjobs: Vec<Subjob>,
     /// The facts that it changes for good.
     pub changes: BTreeSet<Literal>,
+    /// Whether its subjobs are the seats of one step.
+    pub is_crew: bool,
 }
 
 pub(super) struct Subjob {
@@ -52,6 +56,23 @@ pub(super) struct Subjob {
     pub is_joint: bool,
     /// See [`Part::is_divisible`].
     pub is_divisible: bool,
+}
+
+impl Subjob {
+    /// One without modes, which is tied to no other.
+    pub fn of(robot: RobotId, steps: Vec<usize>) -> Self {
+        Subjob {
+            robot,
+            steps,
+            modes: Vec::new(),
+            after: Vec::new(),
+            apart: Vec::new(),
+            outcome: Vec::new(),
+            is_loaded: false,
+            is_joint: false,
+            is_divisible: false,
+        }
+    }
 }
 
 #[derive(Clone)]
@@ -76,7 +97,7 @@ pub(super) struct Partition {
 }
 
 impl Partition {
-    fn parts(&mut self, eligible: &Eligible, groups: &[usize]) -> Vec<Arc<[RobotId]>> {
+    pub fn parts(&mut self, eligible: &Eligible, groups: &[usize]) -> Vec<Arc<[RobotId]>> {
         if !Arc::ptr_eq(&self.of, eligible) && self.of != *eligible {
             *self = Partition { of: eligible.clone(), parts: by_group(eligible.iter().copied(), groups) };
         }
@@ -102,6 +123,8 @@ pub(super) struct Builder<'a, 'b> {
     pub groups: &'b [usize],
     pub partition: &'b mut Partition,
     pub goal: &'b Goal,
+    /// See [`MOST_TRIALS`].
+    pub trials_left: usize,
 }
 
 /// A mode while its steps are tried.
@@ -117,12 +140,7 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
     pub fn recipe(&mut self, chain: Chain, carrier: Option<RobotId>) -> Result<Recipe, Unfit> {
         let start = self.sandbox.log.len();
         let steps = chain.replay(self.analysis, self.sandbox, self.goal);
-        let changed = self.sandbox.log[start..].iter().filter(|delta| !delta.is_number);
-        let now = |atom: &GroundAtom| Literal {
-            atom: atom.clone(),
-            holds: self.sandbox.state.facts.contains(atom),
-        };
-        let changes = changed.map(|delta| now(&delta.atom)).collect();
+        let changes = self.changes_since(start);
         self.sandbox.roll_back(start);
         let steps = steps.ok_or_else(|| Unfit::InvalidBid { goal: self.goal.text() });
         let subjobs = steps.and_then(|steps| self.subjobs(&chain, &steps, carrier));
@@ -130,7 +148,20 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         // If the chain uses an action that fits no recognised pattern, that action is reported as the root cause.
         let cause = |unfit| self.analysis.unfit_among(chain.acts().map(|act| &act.action)).unwrap_or(unfit);
         let subjobs = subjobs.map_err(cause)?;
-        Ok(Recipe { chain, subjobs, changes })
+        Ok(Recipe { chain, subjobs, changes, is_crew: false })
+    }
+
+    /// The facts that have changed since the sandbox's log had this length, as they are now.
+    pub fn changes_since(&self, start: usize) -> BTreeSet<Literal> {
+        let now = |atom: &GroundAtom| Literal {
+            atom: atom.clone(),
+            holds: self.sandbox.state.facts.contains(atom),
+        };
+        self.sandbox.log[start..]
+            .iter()
+            .filter(|delta| !delta.is_number)
+            .map(|delta| now(&delta.atom))
+            .collect()
     }
 
     fn subjobs(
@@ -367,8 +398,10 @@ impl<'a: 'b, 'b> Builder<'a, 'b> {
         // Choosing anew for each round of a loop, such as forty scoops from one heap, would take exponential time.
         let rounds =
             Vec::from_iter(done.iter().zip(&trial.operations).filter(|(earlier, _)| *earlier == next));
+        self.trials_left = self.trials_left.saturating_sub(1);
         let choices = match rounds[..] {
             [_, .., (_, last)] => Vec::from_iter(last.work.clone()),
+            _ if self.trials_left == 0 => self.alternatives(&trial, next).into_iter().take(1).collect(),
             _ => self.alternatives(&trial, next),
         };
         for choice in choices {

@@ -9,7 +9,7 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use lamma_bidding::internal::{Outline, Way};
+use lamma_bidding::internal::{Outline, Way, keep_guards_of};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Condition, Decimal, Domain, Effect, GroundAtom, Init, Problem, TypedName};
 use lamma_planner::Literal;
@@ -73,6 +73,8 @@ pub(super) struct Index<'a> {
     unplaced: Vec<&'a Name>,
     /// Whether some work takes robots along, and so needs the places on the way.
     has_carrying: bool,
+    /// The objects that the domain names, and that every excerpt shows.
+    named: BTreeSet<Name>,
 }
 
 impl<'a> Index<'a> {
@@ -90,6 +92,7 @@ impl<'a> Index<'a> {
             places: BTreeMap::new(),
             landmarks: BTreeMap::new(),
             search: RefCell::default(),
+            named: always_shown(analysis),
             unplaced: Vec::new(),
             has_carrying: moved.into_iter().any(|to| map.roles.positions.contains_key(&to.predicate)),
         };
@@ -226,7 +229,7 @@ impl<'a> Index<'a> {
         let breadth = if is_wide { WIDER } else { 1 };
         let mut view = View { index: self, sandbox, shown: BTreeSet::new(), followed: FOLLOWED * breadth };
         view.shown.extend(robots.iter().map(|&(robot, _)| analysis.name(robot)));
-        for object in goal.lot.objects.iter().chain(&analysis.model.named) {
+        for object in goal.lot.objects.iter().chain(&self.named) {
             view.show(object);
         }
         for &(robot, _) in robots {
@@ -252,6 +255,7 @@ impl<'a> Index<'a> {
             view.shown.extend(&analysis.places);
         }
         let places = view.places_for(goal.lot.objects.iter());
+        view.shown.extend(goal.given.iter().flat_map(|literal| &literal.atom.args));
         let mut ways = Vec::new();
         let mut origins_of_ways = Vec::new();
         let mut targets = Vec::new();
@@ -324,6 +328,21 @@ impl<'a> Index<'a> {
         });
         ways.collect()
     }
+}
+
+/// The objects that the domain names. In a project, constants are left out that only the conditions for single jobs name:
+/// there may be thousands, and a job's own are among its given facts.
+fn always_shown(analysis: &Analysis<'_>) -> BTreeSet<Name> {
+    let (model, mut named) = (analysis.model, analysis.model.named.clone());
+    if analysis.is_project {
+        let mut domain = Domain::clone(&model.team.domain);
+        keep_guards_of(&mut domain, &BTreeSet::new());
+        let general = BTreeSet::from_iter(domain.constants.iter().map(|constant| &constant.name));
+        for constant in model.team.domain.constants.iter().filter(|it| !general.contains(&it.name)) {
+            named.remove(&constant.name);
+        }
+    }
+    named
 }
 
 /// The objects of an excerpt while they are collected.

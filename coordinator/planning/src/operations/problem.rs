@@ -13,6 +13,7 @@ use lamma_structure::{Battery, Edge, Interval, JobId, Paths, Place, Refill, Robo
 
 use super::analysis::Analysis;
 use super::chain::Work;
+use super::changeovers::{Changeovers, Sequence, SetupStep};
 use super::demands::{Counter, Demands};
 use super::modes::{Mode, Recipe, Subjob};
 use super::reserve::Reserves;
@@ -55,6 +56,12 @@ pub(crate) struct Frame {
     /// For each job whose place in its robot's order is given: that place, and the robot.
     pub turns: Vec<Option<(usize, RobotId)>>,
     pub reserves: Reserves,
+    /// For each job: those that end before it starts, and whether only other jobs want it.
+    pub order: Vec<Vec<JobId>>,
+    pub is_implied: Vec<bool>,
+    pub changeovers: Changeovers,
+    /// Whether the schedule is carried out as it is, so that it is worth polishing.
+    pub is_final: bool,
 }
 
 /// A problem, and what its numbers stand for.
@@ -64,6 +71,8 @@ pub(super) struct Translation<'a> {
     modes: Vec<Vec<Vec<Vec<&'a Mode>>>>,
     /// The edge of each passage.
     pub passages: Vec<&'a Edge>,
+    /// The steps of the changeovers.
+    pub setups: Vec<SetupStep>,
 }
 
 impl<'a> Translation<'a> {
@@ -83,6 +92,7 @@ impl<'a> Translation<'a> {
 struct Translator<'a> {
     analysis: &'a Analysis<'a>,
     settings: Settings,
+    changeovers: &'a Changeovers,
     /// The site of each place. Sites count from 1, since 0 is `ANYWHERE`.
     sites: BTreeMap<Place, Site>,
     resources: Resources<'a>,
@@ -96,23 +106,28 @@ pub(super) fn translate<'a>(
     analysis: &'a Analysis<'a>,
     jobs: &'a [Vec<Recipe>],
     paths: &mut Paths<'_>,
-    frame: &Frame,
+    frame: &'a Frame,
     settings: Settings,
 ) -> Translation<'a> {
     let mut translator = Translator::new(analysis, jobs, frame, settings);
-    let mut translation =
-        Translation { problem: schedule::Problem::default(), modes: Vec::new(), passages: Vec::new() };
+    let mut translation = Translation {
+        problem: schedule::Problem::default(),
+        modes: Vec::new(),
+        passages: Vec::new(),
+        setups: frame.changeovers.steps.clone(),
+    };
     let per_tick = analysis.model.objective.per_tick(analysis.map.clock);
     let (makespan_weight, urgency) = time_weights(per_tick, analysis.model.minimises_service);
-    for (recipes, deadline) in jobs.iter().zip(&frame.deadlines) {
-        let mut job = schedule::Job::default();
+    for (id, (recipes, deadline)) in JobId::each(jobs.iter().zip(&frame.deadlines)) {
+        let mut job = schedule::Job { after: frame.order[id].clone(), recipes: Vec::new() };
+        let urgency = if frame.is_implied[id] { 0.0 } else { urgency };
         let mut modes = Vec::new();
         for recipe in recipes {
             let (mut subjobs, own): (Vec<_>, Vec<_>) =
                 recipe.subjobs.iter().map(|subjob| translator.subjob(subjob, *deadline)).unzip();
             let last_modes = subjobs.last_mut().into_iter().flat_map(|subjob| &mut subjob.modes);
             last_modes.filter_map(|mode| mode.operations.last_mut()).for_each(|last| last.urgency = urgency);
-            job.recipes.push(schedule::Recipe { subjobs });
+            job.recipes.push(schedule::Recipe { subjobs, is_crew: recipe.is_crew });
             modes.push(own);
         }
         translation.problem.jobs.push(job);
@@ -124,7 +139,7 @@ pub(super) fn translate<'a>(
     let mut robots: Vec<_> = analysis.all_robots().map(|robot| translator.robot(robot, frame)).collect();
     translator.start_with_loads(jobs, &mut robots);
     if settings.keeps_routes {
-        keep_routes(jobs, &translation, &mut robots);
+        translation.problem.initial_order = keep_routes(jobs, &translation, &mut robots);
     }
     keep_turns(frame, &translation, &mut robots);
     let vehicles = analysis.map.vehicles.iter().map(|vehicle| {
@@ -143,12 +158,14 @@ pub(super) fn translate<'a>(
     let others =
         translator.resources.ready_times().map(|ready| schedule::Resource { ready, ..Default::default() });
     problem.resources = vehicles.chain(others).collect();
+    problem.setups = translator.setups();
     problem.groups = vec![Vec::new(); translator.groups.len()];
     for (robots, group) in translator.groups {
         problem.groups[group] = robots.to_vec();
     }
     problem.makespan_weight = makespan_weight;
     problem.moves_initial = settings.moves_jobs;
+    problem.is_polished = frame.is_final;
     problem.robots = robots;
     problem.initial_first = frame.kept_first;
     translation
@@ -160,7 +177,12 @@ pub(crate) fn time_weights(per_tick: f64, minimises_service: bool) -> (f64, f64)
 }
 
 impl<'a> Translator<'a> {
-    fn new(analysis: &'a Analysis<'a>, jobs: &'a [Vec<Recipe>], frame: &Frame, settings: Settings) -> Self {
+    fn new(
+        analysis: &'a Analysis<'a>,
+        jobs: &'a [Vec<Recipe>],
+        frame: &'a Frame,
+        settings: Settings,
+    ) -> Self {
         let map = &analysis.map;
         let mobile = analysis.all_robots().filter(|&robot| map.is_mobile(robot));
         let mut places: BTreeSet<Place> =
@@ -182,6 +204,7 @@ impl<'a> Translator<'a> {
         {
             places.extend(refill.place.as_ref().and_then(|fact| map.place(fact)));
         }
+        places.extend(frame.changeovers.steps.iter().filter_map(|step| step.place));
         let mut dimensions: Vec<_> = limited.keys().copied().collect();
         dimensions.sort_by_key(|dimension| std::cmp::Reverse(limited[dimension]));
         let interleaves = settings.interleaves && dimensions.len() <= DIMENSIONS;
@@ -189,6 +212,7 @@ impl<'a> Translator<'a> {
         Translator {
             analysis,
             settings: Settings { interleaves, ..settings },
+            changeovers: &frame.changeovers,
             sites: places.into_iter().zip((1..).map(Site)).collect(),
             resources: Resources::new(analysis, jobs),
             dimensions,
@@ -198,6 +222,29 @@ impl<'a> Translator<'a> {
 
     fn site(&self, place: Option<Place>) -> Site {
         place.and_then(|place| self.sites.get(&place).copied()).unwrap_or(ANYWHERE)
+    }
+
+    fn setups(&self) -> Vec<schedule::Setups> {
+        let step = |&number: &usize| {
+            let SetupStep { place, duration, energy, .. } = self.changeovers.steps[number];
+            (number, schedule::Operation { energy, ..schedule::Operation::at(self.site(place), duration) })
+        };
+        let changeover = |(steps, state): &Sequence| schedule::Changeover {
+            steps: steps.iter().map(step).collect(),
+            state: *state,
+        };
+        let mut all = Vec::new();
+        for (robot, table) in &self.changeovers.tables {
+            let mut setups =
+                schedule::Setups { network: self.analysis.map.graph_of[*robot], changeovers: Vec::new() };
+            for by_need in table {
+                setups
+                    .changeovers
+                    .push(by_need.iter().map(|ways| ways.iter().map(changeover).collect()).collect());
+            }
+            all.push(setups);
+        }
+        all
     }
 
     fn load(&self, amount: impl Fn(&Counter) -> f64) -> Load {
@@ -257,7 +304,7 @@ impl<'a> Translator<'a> {
     }
 
     fn operation(&self, mode: &Mode, at: usize, choice: usize) -> schedule::Operation {
-        let Demands { duration, cost, energy, least_level, loads, limits, takes, gives, exit, .. } =
+        let Demands { duration, cost, energy, least_level, loads, limits, takes, gives, exit, setup, .. } =
             &mode.operations[at].demands;
         // A step that needs no place is done where the subjob's previous or next one is.
         let earlier = mode.operations[..at].iter().rev().filter_map(|operation| operation.demands.exit);
@@ -284,6 +331,7 @@ impl<'a> Translator<'a> {
             least_charge: (least_level - floor).max(0.0),
             takes,
             gives: self.resources.of(gives, choice),
+            setup: self.changeovers.needs.get(setup).copied(),
             ..schedule::Operation::at(self.site(place), *duration)
         }
     }
@@ -293,7 +341,8 @@ impl<'a> Translator<'a> {
         let (analysis, operation) = (self.analysis, &mode.operations[at]);
         let action = match &operation.work {
             Some(Work::Act(act)) if !pending(analysis.model).is_empty() => {
-                analysis.action(act, mode.robots[0])
+                // In a crew's step, this robot may have another seat.
+                analysis.action(act, mode.robots[0]).or_else(|| analysis.world.instantiate(act))
             }
             _ => None,
         };
@@ -395,6 +444,7 @@ impl<'a> Translator<'a> {
             .as_ref()
             .and_then(|battery| Some(battery.level(name, state)? - battery.floor));
         let reserve = frame.reserves.robots[robot];
+        let (setups, setup_state) = frame.changeovers.states.get(robot.0).copied().unwrap_or_default();
         schedule::Robot {
             network: map.graph_of[robot],
             start: self.site(map.starts[robot].filter(|_| map.is_mobile(robot))),
@@ -414,6 +464,8 @@ impl<'a> Translator<'a> {
             spare: if self.settings.keeps_reserve { reserve.spare } else { 0.0 },
             final_charge: reserve.final_charge,
             initial: Vec::new(),
+            setups,
+            state: setup_state,
         }
     }
 
@@ -449,8 +501,12 @@ fn keep_turns(frame: &Frame, translation: &Translation<'_>, robots: &mut [schedu
     }
 }
 
-/// Makes the kept steps the robots' initial routes.
-fn keep_routes(jobs: &[Vec<Recipe>], translation: &Translation<'_>, robots: &mut [schedule::Robot]) {
+/// Makes the kept steps the robots' initial routes. Returns their operations in the order of the last plan.
+fn keep_routes(
+    jobs: &[Vec<Recipe>],
+    translation: &Translation<'_>,
+    robots: &mut [schedule::Robot],
+) -> Vec<OperationId> {
     let mut kept: Vec<(usize, OperationId, RobotId)> = Vec::new();
     for (job, recipes) in JobId::each(jobs) {
         let Some(recipe) = recipes.first().filter(|recipe| !recipe.chain.kept.is_empty()) else { continue };
@@ -469,7 +525,8 @@ fn keep_routes(jobs: &[Vec<Recipe>], translation: &Translation<'_>, robots: &mut
         kept.extend(own.collect::<Option<Vec<_>>>().into_iter().flatten().flatten());
     }
     kept.sort_unstable();
-    for (_, id, robot) in kept {
+    for &(_, id, robot) in &kept {
         robots[robot].initial.push(id);
     }
+    kept.into_iter().map(|(_, id, _)| id).collect()
 }

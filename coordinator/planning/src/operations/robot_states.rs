@@ -6,11 +6,12 @@
 use std::collections::BTreeSet;
 
 use lamma_pddl::Name;
-use lamma_pddl::ast::{Action, Effect};
-use lamma_structure::actions::{atoms, has_actor};
+use lamma_pddl::ast::{Action, Atom, Condition, Effect, Term};
+use lamma_structure::actions::{atoms, conjuncts, has_actor};
 use lamma_structure::compared;
 
 use super::analysis::{Analysis, Goal};
+use super::tooling::Tooling;
 use super::unfit::Unfit;
 
 /// The actions that do nothing but change, and change back, facts of their robot that no goal asks for.
@@ -22,11 +23,18 @@ pub(super) fn setup_actions<'a>(
     let wanted = goals.iter().flat_map(|goal| goal.lot.ground.literals());
     let wanted = BTreeSet::from_iter(wanted.map(|literal| &literal.atom.predicate));
     let changes = |action: &'a Action| {
-        let own = action.effect.leaves().into_iter().filter_map(move |effect| match effect {
+        let all = Vec::from_iter(action.effect.leaves().into_iter().filter_map(|effect| match effect {
             Effect::Add(atom) => Some((atom, true)),
             Effect::Delete(atom) => Some((atom, false)),
             _ => None,
-        });
+        }));
+        // What a step takes from its robot and gives back, such as its being free, is no change.
+        let needed = conjuncts(&action.precondition);
+        let is_borrowed = |&(atom, holds): &(&Atom, bool)| {
+            let was_absent = || needed.contains(&&Condition::Not(Box::new(Condition::Atom(atom.clone()))));
+            has_actor(action, &atom.args) && (all.contains(&(atom, !holds)) || !holds && was_absent())
+        };
+        let own = Vec::from_iter(all.iter().copied().filter(|change| !is_borrowed(change))).into_iter();
         own.map(move |(atom, holds)| (&atom.predicate, holds, has_actor(action, &atom.args)))
     };
     let may_change = |(predicate, _, is_own): (&Name, bool, bool)| {
@@ -89,6 +97,31 @@ pub(crate) fn unplanned_setup(analysis: &Analysis<'_>, goals: &[Goal]) -> Option
         .find(|predicate| needed.contains(predicate) && !tolerated.contains(*predicate))?;
     let action = actions.into_iter().find(|action| adds(action, |added| added == predicate))?;
     Some(Unfit::RobotLeftChanged { action: action.name.clone(), predicate: predicate.clone() })
+}
+
+/// The set-ups that the scheduler of a project plans. There are none unless work needs them, or if a move does.
+pub(crate) fn planned_tooling<'a>(analysis: &Analysis<'a>, goals: &[Goal]) -> Tooling<'a> {
+    let (actions, predicates) = setup_actions(analysis, goals);
+    let mut restrictions =
+        analysis.map.graphs.iter().flat_map(|it| &it.edges).flat_map(|it| &it.restrictions);
+    if unplanned_setup(analysis, goals).is_none()
+        || restrictions.any(|it| predicates.contains(&it.atom.predicate))
+    {
+        return Tooling::default();
+    }
+    let mut tooling = Tooling { actions, ..Tooling::default() };
+    for action in &tooling.actions {
+        let actor = Term::Variable(action.params[0].name.clone());
+        for effect in action.effect.leaves() {
+            if let Effect::Add(atom) = effect
+                && predicates.contains(&atom.predicate)
+                && let Some(at) = atom.args.iter().position(|term| *term == actor)
+            {
+                tooling.predicates.insert(atom.predicate.clone(), at);
+            }
+        }
+    }
+    tooling
 }
 
 fn adds(action: &Action, is_meant: impl Fn(&Name) -> bool) -> bool {

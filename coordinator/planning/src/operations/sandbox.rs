@@ -1,5 +1,5 @@
-//! A state for trying work steps out: robots and their loads are wherever a step needs them, batteries are full, and changes
-//! can be undone.
+//! A state for trying work steps out: robots and their loads are wherever a step needs them, batteries are full, the set-ups
+//! of a project are made, and changes can be undone.
 //!
 //! Bids are replayed here without their travel, to learn what each step changes and which other robots, slots or
 //! stations could serve. An *act* is an action's name with its arguments, the actor first.
@@ -76,7 +76,11 @@ impl<'a> Sandbox<'a> {
         });
         let numbers: Vec<_> = numbers.collect();
         let roles = &analysis.map.roles;
-        let turned = analysis.map.has_poses().then(|| roles.postures.assumed_in(action));
+        let mut turned = analysis.map.has_poses().then(|| roles.postures.assumed_in(action));
+        if !analysis.tooling.actions.is_empty() {
+            let assumed = turned.get_or_insert_with(|| action.clone());
+            assumed.precondition = analysis.tooling.assumed_in(&assumed.precondition);
+        }
         let change =
             analysis.model.interpreter.apply(&mut self.state, turned.as_ref().unwrap_or(action)).ok();
         let mut deltas = Vec::new();
@@ -138,6 +142,15 @@ impl<'a> Sandbox<'a> {
                 self.redo(&Delta::of(Literal { atom, holds: false }));
             }
             self.redo(&Delta::of(Literal { atom: fact, holds: true }));
+        }
+    }
+
+    /// Makes these literals hold.
+    pub fn suppose<'l>(&mut self, literals: impl IntoIterator<Item = &'l Literal>) {
+        for literal in literals {
+            if self.state.facts.contains(&literal.atom) != literal.holds {
+                self.redo(&Delta::of(literal.clone()));
+            }
         }
     }
 
@@ -209,8 +222,9 @@ pub(super) fn instances(
     if !world.robots[robot].skills.contains(&act.action) {
         return Vec::new();
     }
-    let positions =
+    let mut positions =
         if analysis.map.is_mobile(robot) { analysis.map.roles.left_to_travel() } else { BTreeMap::new() };
+    positions.extend(analysis.tooling.predicates.clone());
     like(world, state, &own, &positions, |arg| fixed(arg) || analysis.model.member(arg).is_some())
 }
 

@@ -126,6 +126,11 @@ fn stop(
                 ..idle
             }
         }
+        Kind::Setup(number) => {
+            let step = &translation.setups[number];
+            let place = step.place.or(here);
+            Stop { place, exit: place, acts: vec![step.act.clone()], energy: step.energy, ..idle }
+        }
         Kind::Ride(passage) => {
             let edge = translation.passages[passage];
             Stop {

@@ -43,6 +43,9 @@ pub enum Unfit {
     /// Each job's steps include those of its predecessors, so a common predecessor would be scheduled twice.
     #[error("several jobs of different robots all depend on {goal}")]
     CommonPredecessor { goal: String },
+    /// Such as several tools at once, in any combination.
+    #[error("`{}` gives a robot too many different states", written(.action))]
+    TooManySetups { action: Name },
     /// The steps have no duration, or no time window, for any robot.
     #[error("no robot has a valid duration and time window for the steps that start with `{}`", written(.action))]
     NoMode { action: Name },
@@ -82,6 +85,7 @@ impl Unfit {
             Unfit::World(unfit) | Unfit::Action(unfit) => Some(unfit.action()),
             Unfit::BusyPartner { action }
             | Unfit::RobotLeftChanged { action, .. }
+            | Unfit::TooManySetups { action }
             | Unfit::NoMode { action }
             | Unfit::NoValue { action, .. }
             | Unfit::StepFails { action } => Some(action),

@@ -14,6 +14,7 @@ use lamma_planner::interpreter::InterpretError;
 use lamma_planner::partial_order::TeamStep;
 use lamma_planner::{GroundAct, GroundAction, Interpreter, WorldState};
 use lamma_roles::Roles;
+use lamma_structure::actions::needs_no_robot;
 use lamma_structure::{Objective, Statics, fillers};
 
 use super::availability::Pending;
@@ -191,6 +192,15 @@ impl Model {
     /// The members among these objects.
     pub fn members_in<'a>(&self, names: impl IntoIterator<Item = &'a Name>) -> impl Iterator<Item = usize> {
         names.into_iter().filter_map(|name| self.member(name))
+    }
+
+    /// The positions of an action's robots among its parameters. The equipment's actor is none of them.
+    pub(crate) fn seats(&self, action: &Action) -> Vec<usize> {
+        let is_robot = |&position: &usize| {
+            let objects = fillers(&self.interpreter, &action.params[position]);
+            position == 0 || !objects.is_empty() && objects.iter().all(|it| self.member(it).is_some())
+        };
+        (usize::from(needs_no_robot(action))..action.params.len()).filter(is_robot).collect()
     }
 
     /// The actions that a member can do.

@@ -1,199 +1,242 @@
-//! The parts of jobs that different robots can do, and their order, as a user's allocator is offered them.
+//! What must hold before a literal can be achieved.
 //!
-//! A *prerequisite* of a fact is another fact that every action which achieves it requires, as washing a panel requires
-//! its inspection. It becomes a lot of its own if it stays true and is not about a load: any robot can then go on.
+//! A *prerequisite* of a literal is another one that every action which achieves it requires and leaves true, as washing a
+//! panel requires its inspection.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lamma_bidding::internal::guard_of;
 use lamma_bidding::schema::{conjuncts, effects};
 use lamma_pddl::Name;
 use lamma_pddl::ast::{Action, Atom, Condition, Effect, GroundAtom, Term};
 use lamma_pddl::internal::substitute;
-use lamma_planner::{GroundCondition, Literal};
+use lamma_planner::{GroundCondition, Literal, WorldState};
+use lamma_roles::Role;
 use lamma_structure::requirements;
 
 use super::lots::Lot;
 use super::model::Model;
-use crate::mission::understand::Subgoal;
 
 /// How many conditions about the robot are followed backwards: putting a load down requires holding it, which requires
 /// picking it up.
 const DEPTH: usize = 2;
 
-/// For each lot, the lots that must be reached before it. Empty if there is no such order.
-pub(crate) type Order = Vec<BTreeSet<usize>>;
-
-/// The lots, divided into their parts, and the order among them.
-pub(crate) fn divided(model: &Model, subgoals: &[Subgoal], lots: Vec<Lot>) -> (Vec<Lot>, Order) {
-    let mut analysis = Prerequisites::new(model);
-    let wanted = BTreeSet::from_iter(lots.iter().flat_map(facts_of));
-    let (mut parts, mut added) = (Vec::new(), BTreeSet::new());
-    for lot in lots {
-        let own = facts_of(&lot);
-        let is_divisible = subgoals[lot.subgoal].meant_for.is_empty()
-            && own.len() == lot.goal.conjuncts().len()
-            && own.iter().all(|fact| analysis.can_be_handed_over(fact));
-        let mut open = if is_divisible { own.clone() } else { Vec::new() };
-        let (mut has_order, mut implied) = (false, Vec::new());
-        while let Some(fact) = open.pop() {
-            for earlier in analysis.of(&fact) {
-                has_order |= own.contains(&earlier);
-                if !wanted.contains(&earlier)
-                    && analysis.can_be_handed_over(&earlier)
-                    && added.insert(earlier.clone())
-                {
-                    implied.push(earlier.clone());
-                    open.push(earlier);
-                }
-            }
-        }
-        let part = |atom: GroundAtom| {
-            Lot::new(model, lot.subgoal, GroundCondition::Literal(Literal { atom, holds: true }))
-        };
-        parts.extend(implied.into_iter().rev().map(part));
-        if has_order {
-            parts.extend(own.into_iter().map(part));
-        } else {
-            parts.push(lot);
-        }
-    }
-    let mut lot_of = BTreeMap::new();
-    for (index, lot) in parts.iter().enumerate() {
-        lot_of.extend(facts_of(lot).into_iter().map(|fact| (fact, index)));
-    }
-    let mut order = Order::new();
-    for (index, lot) in parts.iter().enumerate() {
-        let earlier = facts_of(lot).into_iter().flat_map(|fact| analysis.of(&fact));
-        order.push(
-            earlier.filter_map(|fact| lot_of.get(&fact).copied()).filter(|&other| other != index).collect(),
-        );
-    }
-    if order.iter().all(BTreeSet::is_empty) {
-        order.clear();
-    }
-    (parts, order)
+/// The literals that a lot requires.
+pub(crate) fn literals_of(lot: &Lot) -> Vec<Literal> {
+    requirements(&lot.ground).into_iter().cloned().collect()
 }
 
-/// The facts that a lot requires.
-pub(crate) fn facts_of(lot: &Lot) -> Vec<GroundAtom> {
-    requirements(&lot.ground).into_iter().filter(|it| it.holds).map(|it| it.atom.clone()).collect()
+/// The atom that an effect adds or deletes, and whether it holds afterwards.
+fn outcome(effect: &Effect) -> Option<(&Atom, bool)> {
+    match effect {
+        Effect::Add(atom) => Some((atom, true)),
+        Effect::Delete(atom) => Some((atom, false)),
+        _ => None,
+    }
 }
 
 /// An atom's arguments as far as they are known.
 type Pattern = Vec<Option<Name>>;
 
-struct Prerequisites<'a> {
+/// The values of some variables of an action.
+type Bound<'a> = BTreeMap<&'a Name, Name>;
+
+pub(super) struct Prerequisites<'a> {
     model: &'a Model,
-    /// The predicates that some action deletes.
-    deleted: BTreeSet<&'a Name>,
+    state: &'a WorldState,
     /// The objects whose place or holder changes.
     loads: BTreeSet<&'a Name>,
-    known: BTreeMap<GroundAtom, BTreeSet<GroundAtom>>,
+    known: BTreeMap<Literal, BTreeSet<Literal>>,
 }
 
 impl<'a> Prerequisites<'a> {
-    fn new(model: &'a Model) -> Self {
-        let (mut added, mut deleted) = (BTreeSet::new(), BTreeSet::new());
-        for effect in model.team.domain.actions.iter().flat_map(|action| effects(&action.effect)) {
-            match effect {
-                Effect::Add(atom) => added.extend([&atom.predicate]),
-                Effect::Delete(atom) => deleted.extend([&atom.predicate]),
-                _ => {}
-            }
+    pub fn new(model: &'a Model, state: &'a WorldState) -> Self {
+        let mut all = Prerequisites { model, state, loads: BTreeSet::new(), known: BTreeMap::new() };
+        let moved = model.changing.iter().filter(|it| {
+            all.is_achieved(it, true) && all.is_achieved(it, false) && !model.roles.is_position(it)
+        });
+        let moved = BTreeSet::from_iter(moved);
+        let facts = state.facts.iter().filter(|fact| moved.contains(&fact.predicate));
+        all.loads = facts.flat_map(|fact| &fact.args).collect();
+        all
+    }
+
+    /// Whether one robot can achieve a literal and leave the next step to another.
+    pub fn can_be_handed_over(&self, Literal { atom, holds }: &Literal) -> bool {
+        !self.is_achieved(&atom.predicate, !holds)
+            && self.is_achieved(&atom.predicate, *holds)
+            && atom.args.iter().all(|arg| !self.loads.contains(arg) && self.model.member(arg).is_none())
+    }
+
+    /// Whether a prerequisite of a lot can be a job of its own. So can the delivery of a load that the lot is not about.
+    pub fn can_be_a_job(&self, literal: &Literal, lot: &Lot) -> bool {
+        let subject = self.model.roles.subject(&literal.atom.predicate, &Role::Lying);
+        let load = subject.filter(|_| literal.holds).and_then(|at| literal.atom.args.get(at));
+        self.can_be_handed_over(literal)
+            || load.is_some_and(|load| !lot.objects.contains(load) && self.model.member(load).is_none())
+    }
+
+    /// The prerequisites that do not hold yet. A literal that holds has none.
+    pub fn of(&mut self, literal: &Literal) -> BTreeSet<Literal> {
+        if !self.known.contains_key(literal) {
+            let pattern = Vec::from_iter(literal.atom.args.iter().cloned().map(Some));
+            let mut all = self.of_pattern((&literal.atom.predicate, literal.holds), &pattern, DEPTH);
+            all.remove(literal);
+            self.known.insert(literal.clone(), all);
         }
-        let is_moved = |fact: &&GroundAtom| {
-            let predicate = &fact.predicate;
-            added.contains(predicate) && deleted.contains(predicate) && !model.roles.is_position(predicate)
-        };
-        let loads = model.start.facts.iter().filter(is_moved).flat_map(|fact| &fact.args).collect();
-        Prerequisites { model, deleted, loads, known: BTreeMap::new() }
+        self.known[literal].clone()
     }
 
-    /// Whether one robot can achieve a fact and leave the next step to another.
-    fn can_be_handed_over(&self, fact: &GroundAtom) -> bool {
-        !self.deleted.contains(&fact.predicate)
-            && self.achievers(&fact.predicate).next().is_some()
-            && fact.args.iter().all(|arg| !self.loads.contains(arg) && self.model.member(arg).is_none())
+    fn is_achieved(&self, predicate: &Name, holds: bool) -> bool {
+        self.achievers(predicate, holds).next().is_some()
     }
 
-    /// The prerequisites that do not hold yet. A fact that holds has none.
-    fn of(&mut self, fact: &GroundAtom) -> BTreeSet<GroundAtom> {
-        if !self.known.contains_key(fact) {
-            let pattern = Vec::from_iter(fact.args.iter().cloned().map(Some));
-            let mut all = self.of_pattern(&fact.predicate, &pattern, DEPTH);
-            all.remove(fact);
-            self.known.insert(fact.clone(), all);
-        }
-        self.known[fact].clone()
-    }
-
-    fn achievers(&self, predicate: &Name) -> impl Iterator<Item = (&'a Action, &'a Atom)> {
+    fn achievers(&self, predicate: &Name, holds: bool) -> impl Iterator<Item = (&'a Action, &'a Atom)> {
         self.model.team.domain.actions.iter().flat_map(move |action| {
-            effects(&action.effect).into_iter().filter_map(move |effect| match effect {
-                Effect::Add(atom) if atom.predicate == *predicate => Some((action, atom)),
-                _ => None,
-            })
+            let outcomes = effects(&action.effect).into_iter().filter_map(outcome);
+            let own = outcomes.filter(move |it| it.0.predicate == *predicate && it.1 == holds);
+            own.map(move |(atom, _)| (action, atom))
         })
     }
 
-    fn of_pattern(&self, predicate: &Name, pattern: &Pattern, depth: usize) -> BTreeSet<GroundAtom> {
-        let matches = |fact: &&GroundAtom| {
-            fact.args.iter().zip(pattern).all(|(arg, known)| known.as_ref().is_none_or(|known| known == arg))
-        };
-        let first = GroundAtom { predicate: predicate.clone(), args: Vec::new() };
-        let mut facts = self.model.start.facts.range(first..).take_while(|fact| fact.predicate == *predicate);
-        if facts.any(|fact| matches(&fact)) {
+    fn of_pattern(
+        &self,
+        (predicate, holds): (&Name, bool),
+        pattern: &Pattern,
+        depth: usize,
+    ) -> BTreeSet<Literal> {
+        if matching(self.state, predicate, pattern).next().is_some() == holds {
             return BTreeSet::new();
         }
         let each = self
-            .achievers(predicate)
+            .achievers(predicate, holds)
             .filter_map(|(action, atom)| self.required(action, atom, pattern, depth));
         each.reduce(|common, next| &common & &next).unwrap_or_default()
     }
 
-    /// What an action requires where its effect `added` fits the pattern. `None` if it cannot fit.
+    /// What an action requires where its effect `achieved` fits the pattern. `None` if it cannot fit.
     fn required(
         &self,
-        action: &Action,
-        added: &Atom,
+        action: &'a Action,
+        achieved: &'a Atom,
         pattern: &Pattern,
         depth: usize,
-    ) -> Option<BTreeSet<GroundAtom>> {
-        let mut precondition = action.precondition.clone();
-        for (term, known) in added.args.iter().zip(pattern) {
+    ) -> Option<BTreeSet<Literal>> {
+        let mut bound = Bound::new();
+        for (term, known) in achieved.args.iter().zip(pattern) {
             match (term, known) {
-                (Term::Variable(variable), Some(object)) => {
-                    precondition = substitute(&precondition, variable, object)
-                }
+                (Term::Variable(variable), Some(object)) => drop(bound.insert(variable, object.clone())),
                 (Term::Constant(constant), Some(object)) if constant != object => return None,
                 _ => {}
             }
         }
+        self.bind_by_statics(action, &mut bound)?;
         let mut required = BTreeSet::new();
-        for conjunct in conjuncts(&precondition) {
+        for conjunct in conjuncts(&action.precondition).into_iter().filter(|it| !is_for_another(it, &bound)) {
+            let conjunct =
+                bound.iter().fold(conjunct.clone(), |it, (name, object)| substitute(&it, name, object));
             // Grounding fails for a condition on a parameter that is still open.
-            if let Ok(mut ground) = self.model.interpreter.ground_condition(conjunct) {
+            if let Ok(mut ground) = self.model.interpreter.ground_condition(&conjunct) {
                 self.model.statics().fold(&mut ground);
                 if ground == GroundCondition::FALSE {
                     return None;
                 }
-                let is_open = |it: &&Literal| it.holds && !self.model.start.facts.contains(&it.atom);
-                required.extend(requirements(&ground).into_iter().filter(is_open).map(|it| it.atom.clone()));
-            } else if let Condition::Atom(atom) = conjunct
+                let is_open = |it: &&Literal| it.holds != self.state.facts.contains(&it.atom);
+                required.extend(requirements(&ground).into_iter().filter(is_open).cloned());
+            } else if let Condition::Atom(atom) = &conjunct
                 && depth > 0
+                && self.model.changing.contains(&atom.predicate)
                 && !self.model.roles.is_position(&atom.predicate)
             {
-                let known = |term: &Term| match term {
-                    Term::Constant(object) => Some(object.clone()),
-                    Term::Variable(_) => None,
-                };
                 required.extend(self.of_pattern(
-                    &atom.predicate,
-                    &atom.args.iter().map(known).collect(),
+                    (&atom.predicate, true),
+                    &pattern_of(atom, &bound),
                     depth - 1,
                 ));
             }
         }
+        for (atom, holds) in effects(&action.effect).into_iter().filter_map(outcome) {
+            let changed = pattern_of(atom, &bound);
+            required.retain(|it| {
+                it.holds == holds || it.atom.predicate != atom.predicate || !fits(&it.atom, &changed)
+            });
+        }
         Some(required)
     }
+
+    /// Binds the parameters for which static facts leave one value, such as a task's predecessor. `None` if they leave none.
+    fn bind_by_statics(&self, action: &'a Action, bound: &mut Bound<'a>) -> Option<()> {
+        loop {
+            let known = bound.len();
+            for conjunct in conjuncts(&action.precondition) {
+                let Condition::Atom(atom) = conjunct else { continue };
+                let pattern = pattern_of(atom, bound);
+                let is_partly_known = pattern.contains(&None) && pattern.iter().any(Option::is_some);
+                if !is_partly_known || self.model.changing.contains(&atom.predicate) {
+                    continue;
+                }
+                let mut facts = matching(&self.model.statics, &atom.predicate, &pattern);
+                let first = facts.next()?;
+                if facts.next().is_some() {
+                    continue;
+                }
+                for (term, object) in atom.args.iter().zip(&first.args) {
+                    // What is required of one robot is a part of that robot's work.
+                    if let (Term::Variable(variable), None) = (term, self.model.member(object)) {
+                        bound.insert(variable, object.clone());
+                    }
+                }
+            }
+            if bound.len() == known {
+                return Some(());
+            }
+        }
+    }
+}
+
+/// Whether types and static facts allow an action with these values of its parameters.
+pub(crate) fn is_possible(model: &Model, action: &Action, values: &[Option<Name>]) -> bool {
+    let mut bound = Bound::new();
+    for (param, value) in action.params.iter().zip(values) {
+        let Some(object) = value else { continue };
+        let has = |kind: &Name| model.interpreter.objects_of(kind).any(|other| other == object);
+        if !param.types.is_empty() && !param.types.iter().any(has) {
+            return false;
+        }
+        bound.insert(&param.name, object.clone());
+    }
+    conjuncts(&action.precondition).into_iter().all(|conjunct| {
+        let Condition::Atom(atom) = conjunct else { return true };
+        model.changing.contains(&atom.predicate)
+            || matching(&model.statics, &atom.predicate, &pattern_of(atom, &bound)).next().is_some()
+    })
+}
+
+fn pattern_of(atom: &Atom, bound: &Bound<'_>) -> Pattern {
+    let known = |term: &Term| match term {
+        Term::Constant(object) => Some(object.clone()),
+        Term::Variable(variable) => bound.get(variable).cloned(),
+    };
+    atom.args.iter().map(known).collect()
+}
+
+fn fits(fact: &GroundAtom, pattern: &Pattern) -> bool {
+    fact.args.iter().zip(pattern).all(|(arg, known)| known.as_ref().is_none_or(|known| known == arg))
+}
+
+fn matching<'s>(
+    state: &'s WorldState,
+    predicate: &Name,
+    pattern: &'s Pattern,
+) -> impl Iterator<Item = &'s GroundAtom> + use<'s> {
+    let first =
+        GroundAtom { predicate: predicate.clone(), args: pattern.iter().map_while(Clone::clone).collect() };
+    let later = state.facts.range(&first..);
+    let alike =
+        later.take_while(move |fact| fact.predicate == first.predicate && fact.args.starts_with(&first.args));
+    alike.filter(move |fact| fits(fact, pattern))
+}
+
+fn is_for_another(condition: &Condition, bound: &Bound<'_>) -> bool {
+    guard_of(condition).is_some_and(|(variable, object)| bound.get(variable).is_some_and(|own| own != object))
 }

@@ -106,7 +106,9 @@ impl Market<'_> {
             _ if self.assignee(lot) == Some(member) => "the custom allocator assigned it to this robot",
             _ if self.is_models_choice(lot, member) => MODELS_CHOICE,
             Origin::Robots | Origin::Joint | Origin::Improved if record.winners.contains(&member) => {
-                if record.winners.len() > 1 && members.len() > 1 {
+                if record.has_crew {
+                    "the job needs a crew, and this choice of robots lets the team finish earliest"
+                } else if record.winners.len() > 1 && members.len() > 1 {
                     "the job is split at a handover between robots, and this robot does one part"
                 } else if !self.model.objective.is_makespan() {
                     "according to the bids and distances, this assignment minimises the metric"

@@ -22,9 +22,9 @@ use super::factored;
 use crate::operations::Unfit;
 use crate::plan::draft::Draft;
 use crate::plan::focus::{Focus, problem};
+use crate::plan::jobs::Order;
 use crate::plan::lots::Lot;
 use crate::plan::model::Model;
-use crate::plan::prerequisites::Order;
 use crate::plan::request::Request;
 use crate::plan::task::DecomposedTask;
 use crate::plan::team_plan::ground_act;
@@ -56,6 +56,8 @@ pub(crate) struct BidRecord {
     pub winners: BTreeSet<usize>,
     /// Whether its steps are those of the last plan.
     pub is_kept: bool,
+    /// Whether a step of it takes several robots.
+    pub has_crew: bool,
 }
 
 /// The calls and bids of one attempt to auction all lots, and the steps awarded so far.
@@ -89,6 +91,8 @@ pub(crate) struct Market<'a> {
     pub has_traffic: bool,
     /// Whether the scheduler has planned all jobs, and none of them could be split or needs a set-up.
     pub has_only_plain_jobs: bool,
+    /// Whether the scheduler has planned all jobs as a project, with their order, crews and set-ups.
+    pub is_project: bool,
     /// Whether insertion has searched from the plan at hand, so that reinsertion would repeat that.
     pub has_inserted: bool,
     /// The order among the lots of a user's allocator.
@@ -114,6 +118,7 @@ impl<'a> Market<'a> {
             scheduled_steps: 0,
             has_traffic: false,
             has_only_plain_jobs: false,
+            is_project: false,
             has_inserted: false,
             order: Order::new(),
             kinds: kinds(model),

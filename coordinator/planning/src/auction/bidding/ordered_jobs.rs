@@ -8,7 +8,7 @@ use lamma_planner::WorldState;
 
 use super::exchange::Assigned;
 use super::market::Market;
-use crate::plan::prerequisites::facts_of;
+use crate::plan::prerequisites::literals_of;
 
 impl Market<'_> {
     /// The lots that must be reached before this one, and are not yet.
@@ -20,7 +20,13 @@ impl Market<'_> {
     /// The state from which robots bid for a lot: as if its prerequisites were reached.
     pub(super) fn state_before(&self, lot: usize) -> WorldState {
         let mut state = self.draft.state.clone();
-        state.facts.extend(self.awaited_by(lot).flat_map(|other| facts_of(&self.task.lots[other])));
+        for literal in self.awaited_by(lot).flat_map(|other| literals_of(&self.task.lots[other])) {
+            if literal.holds {
+                state.facts.insert(literal.atom);
+            } else {
+                state.facts.remove(&literal.atom);
+            }
+        }
         state
     }
 

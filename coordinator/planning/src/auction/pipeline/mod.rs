@@ -231,12 +231,12 @@ async fn improve(market: &mut Market<'_>, plan: Plan, countdown: Countdown) -> P
     let task = market.task.clone();
     let prospects = Prospects::new(&task);
     let mut work = Improvement { plan, market, task: &task, grounded: None, prospects, countdown };
-    let has_crews = work.market.allocator == PlanningStage::Crews.name();
+    let is_project = work.market.is_project;
     for improver in IMPROVERS {
         let stage = improver.stage();
-        // These move one job or step at a time, which seldom beats a search that orders whole crews, and takes longer.
+        // These move one job or step at a time, which seldom beats a search that prices waiting, and takes longer.
         let is_piecemeal = matches!(stage, PlanningStage::Reinsertion | PlanningStage::LocalSearch);
-        if has_crews && is_piecemeal && task.request.effort != Effort::Thorough {
+        if is_project && is_piecemeal && task.request.effort != Effort::Thorough {
             continue;
         }
         // The others search for the shortest plan at the robots' usual speeds.

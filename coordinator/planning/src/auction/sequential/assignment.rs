@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use lamma_schedule::{
-    ANYWHERE, Effort, Job, Kind, Leg, Load, Mode, NEVER, Network, Operation, Problem, Recipe, Robot, RobotId,
-    Site, Subjob,
+    Effort, Job, Kind, Leg, Mode, NEVER, Network, Operation, Problem, Recipe, Robot, RobotId, Site, Subjob,
 };
 use lamma_structure::Clock;
 
@@ -82,21 +81,12 @@ impl Assignment {
         let shortest: Vec<f64> = self.estimates.iter().map(shortest).collect();
         let mut situations: Vec<usize> = self.estimates.iter().map(|estimate| estimate.exit).collect();
         let mut starts: BTreeMap<usize, Site> = BTreeMap::new();
-        let robot = |start: &Start| Robot {
-            network: 0,
-            start: *starts.entry(start.situation).or_insert_with(|| {
+        let robot = |start: &Start| {
+            let site = *starts.entry(start.situation).or_insert_with(|| {
                 situations.push(start.situation);
                 Site(situations.len())
-            }),
-            end: ANYWHERE,
-            ready: clock.ticks(start.ready),
-            horizon: NEVER,
-            load: Load::default(),
-            charge: f64::INFINITY,
-            keeps_reserve: false,
-            spare: 0.0,
-            final_charge: 0.0,
-            initial: Vec::new(),
+            });
+            Robot { ready: clock.ticks(start.ready), ..Robot::at(0, site) }
         };
         let robots: Vec<Robot> = self.robots.iter().map(robot).collect();
         let mut network = Network::new(situations.len() + 1);
@@ -132,9 +122,9 @@ impl Assignment {
                 }
             };
             let modes: Vec<Mode> = users.into_iter().map(mode).collect();
-            let recipe =
-                (!modes.is_empty()).then(|| Recipe { subjobs: vec![Subjob { modes, ..Subjob::default() }] });
-            Job { recipes: Vec::from_iter(recipe) }
+            let recipe = (!modes.is_empty())
+                .then(|| Recipe { subjobs: vec![Subjob { modes, ..Subjob::default() }], is_crew: false });
+            Job { recipes: Vec::from_iter(recipe), after: Vec::new() }
         };
         let jobs = self.jobs.iter().map(job).collect();
         Problem { robots, groups, jobs, networks: vec![network], makespan_weight, ..Problem::default() }

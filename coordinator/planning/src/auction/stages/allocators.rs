@@ -15,7 +15,7 @@ use crate::auction::bidding::exchange::Stage;
 use crate::auction::bidding::market::Market;
 use crate::auction::sequential::sale::{Method, Reached};
 use crate::auction::tender;
-use crate::operations::{Budget, Unfit, crews};
+use crate::operations::{Budget, Unfit, crew_actions, crews};
 use crate::optimise;
 use crate::plan::allocation::{Cut, NoAllocation};
 use crate::plan::lots::depths;
@@ -51,9 +51,22 @@ async fn schedule<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> 
         return Err(Unfit::KeptOnly.into());
     } else if attempts.cut != Cut::Parts {
         return Err(Unfit::Undivided.into());
-    } else if let Some(sold) = schedule_crews(attempts) {
+    }
+    // A crew that acts in one step is a part of a project. Robots that join a task by steps of their own are not.
+    let has_crew_steps = !crew_actions(attempts.model).is_empty();
+    if !has_crew_steps && let Some(sold) = schedule_crews(attempts) {
         return Ok(sold);
     }
+    match Box::pin(schedule_bids(attempts)).await {
+        Err(Failure::Declined(why)) if has_crew_steps => {
+            schedule_crews(attempts).ok_or(Failure::Declined(why))
+        }
+        sold => sold,
+    }
+}
+
+async fn schedule_bids<'a>(attempts: &mut Attempts<'a>) -> Result<Sold<'a>, Failure> {
+    let request = attempts.request;
     // Without an order among the sub-goals, kept steps are scheduled anew with the rest. With one, each wave of lots is
     // scheduled after the steps before it.
     let is_one_wave = depths(&request.subgoals).iter().all(|&depth| depth == 0)
@@ -94,7 +107,12 @@ fn schedule_crews<'a>(attempts: &mut Attempts<'a>) -> Option<Sold<'a>> {
     let planned = crews::plan(&mut task, Budget::new(request, countdown, cancel));
     attempts.no_crews = planned.as_ref().err().map(ToString::to_string);
     let plan = planned.ok()??;
-    let market = Market { allocator: PlanningStage::Crews.name(), is_scheduled: true, ..attempts.market() };
+    let market = Market {
+        allocator: PlanningStage::Crews.name(),
+        is_scheduled: true,
+        is_project: true,
+        ..attempts.market()
+    };
     Some(Sold { market, plan })
 }
 

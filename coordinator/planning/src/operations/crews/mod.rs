@@ -1,14 +1,16 @@
-//! Between PDDL and the scheduler of crews, for goals that consist of tasks of which some need several robots at once.
+//! Plans goals whose robots join and leave their tasks by steps of their own. A crew that acts in one step is read in
+//! `operations::seats` instead.
 //!
 //! No single robot has a bid for such a task, so its needs are found by trying it in the interpreter. A goal that needs
 //! anything else is left to the other allocators, usually at its first literal.
 //!
-//! The scheduler allocator calls [`plan`] first. `tasks` reads the goal with a `trial` of each task, `travel` reads the
-//! map, `lamma_schedule::crews` chooses the crews and their order, and `steps` turns the result into timed steps.
+//! `tasks` reads the goal with a `trial` of each task, `travel` reads the map, `project` has the scheduler choose the
+//! crews and their order, and `steps` turns the result into timed steps.
 
 mod actions;
 mod chaining;
 mod declined;
+mod project;
 mod schemas;
 mod script;
 mod steps;
@@ -23,8 +25,7 @@ use std::sync::atomic::Ordering;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::GroundCondition;
 use lamma_schedule::Effort;
-use lamma_schedule::crews::{self, Project};
-use lamma_structure::{Finding, JobId, count, personal};
+use lamma_structure::{Finding, count, personal};
 
 use super::expand::Budget;
 use crate::mission::result::Origin;
@@ -33,7 +34,7 @@ use crate::plan::task::DecomposedTask;
 use actions::Actions;
 use declined::{Cause, Declined};
 use steps::Steps;
-use tasks::{MOST_TASKS, Task, Tasks};
+use tasks::{MOST_TASKS, Tasks};
 use travel::{Travel, map_for};
 use trial::Trial;
 
@@ -44,23 +45,12 @@ pub(crate) fn plan(task: &mut DecomposedTask<'_>, budget: Budget<'_>) -> Result<
     let Some(tasks) = tasks(task, &mut trial)? else { return Ok(None) };
     let map = map_for(task, &tasks).ok_or_else(|| trial.declined(Cause::Travel))?;
     let mut travel = Travel::new(&map, &actions, &tasks).ok_or_else(|| trial.declined(Cause::Travel))?;
-    let scheduled = |(id, task): (JobId, &Task)| crews::Task {
-        site: travel.sites[id],
-        duration: map.clock.ticks(task.duration),
-        after: task.after.iter().copied().collect(),
-        needs: task.needs.clone(),
-    };
-    let project = Project {
-        tasks: JobId::each(&tasks.all).map(scheduled).collect(),
-        robots: travel.robots.clone(),
-        travel: travel.times(),
-    };
     let stop = || budget.is_over();
-    let assignments = crews::solve(&project, Effort { factor: budget.factor, seed: 0, stop: &stop });
-    // The trials have found a crew for each task, and no cycle, which leaves the limit on a task's needs.
-    let widest =
-        tasks.all.iter().max_by_key(|task| task.needs.len()).map_or(trial.action(), |task| &task.action);
-    let assignments = assignments.ok_or_else(|| Cause::TooLarge.of(widest))?;
+    let effort = Effort { factor: budget.factor, seed: 0, stop: &stop };
+    let team = (travel.robots.clone(), travel.networks());
+    let assignments = project::assign((&tasks.all, &travel.sites), team, map.clock, effort);
+    // The trials have found a crew for each task, and no cycle, so only a missing way can prevent a schedule.
+    let assignments = assignments.map_err(|_| trial.declined(Cause::Travel))?;
     let steps = Steps::of(&mut trial, &tasks.all, &assignments, &mut travel, &goal(task, &actions))?;
     task.plan_of(&steps, &task.goals(), Origin::Joint)
         .map(Some)
@@ -89,9 +79,9 @@ pub(crate) fn needs_at_places(task: &DecomposedTask<'_>) -> Vec<(usize, Vec<Grou
     let mut needs = Vec::new();
     for one in &tasks.all {
         let Some(place) = &one.place else { continue };
-        for need in &one.needs {
-            let facts = need.robots.iter().map(|&robot| personal(place, actions.name(robot)));
-            needs.push((need.count, Vec::from_iter(facts)));
+        for (need, robots) in one.needs.iter().enumerate() {
+            let facts = robots.iter().map(|&robot| personal(place, actions.name(robot)));
+            needs.push((one.roles.iter().filter(|&&own| own == need).count(), Vec::from_iter(facts)));
         }
     }
     needs

@@ -6,8 +6,6 @@ use lamma_pddl::ast::{Action, Condition, Effect, Term, TypedName};
 use lamma_pddl::durative::Moment;
 use lamma_pddl::internal::reads;
 use lamma_pddl::{DurativeAction, Name};
-use lamma_structure::actions::needs_no_robot;
-use lamma_structure::fillers;
 
 use crate::plan::model::Model;
 
@@ -45,11 +43,7 @@ pub(super) fn target(effect: &Effect) -> Option<(&Name, &[Term], Option<bool>)> 
 impl<'a> Schema<'a> {
     /// `stated` has the predicates of the initial facts about robots.
     pub fn new(model: &'a Model, action: &'a Action, stated: &BTreeSet<&Name>) -> Self {
-        let is_robot = |&position: &usize| {
-            let objects = fillers(&model.interpreter, &action.params[position]);
-            position == 0 || !objects.is_empty() && objects.iter().all(|it| model.member(it).is_some())
-        };
-        let seats = (usize::from(needs_no_robot(action))..action.params.len()).filter(is_robot).collect();
+        let seats = model.seats(action);
         let durative = model.timing.durative.iter().find(|durative| durative.name == action.name);
         let mut schema =
             Schema { action, durative, seats, occupies: false, achievers: achievers(action, durative) };

@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundAct, GroundCondition};
-use lamma_schedule::crews::Assignment;
 use lamma_structure::RobotId;
 use lamma_timeline::PlannedStep;
 
 use super::actions::{Actions, fluents};
 use super::declined::{Cause, Declined};
+use super::project::Assignment;
 use super::script::{Event, Script, Thousandths};
 use super::tasks::Task;
 use super::timing::{Spacing, tested, times};

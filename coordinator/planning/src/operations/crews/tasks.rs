@@ -8,8 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lamma_pddl::Name;
 use lamma_pddl::ast::GroundAtom;
 use lamma_planner::{GroundCondition, Literal};
-use lamma_schedule::crews::Need;
-use lamma_structure::{JobId, anonymous};
+use lamma_structure::{JobId, RobotId, anonymous};
 
 use super::actions::{fluents, parts};
 use super::declined::{Cause, Declined};
@@ -26,7 +25,8 @@ pub(super) struct Task {
     pub result: Literal,
     /// What the crew brings about afterwards, as by signing the work off.
     pub sequel: Option<Literal>,
-    pub needs: Vec<Need>,
+    /// The distinct sets of robots that qualify for its roles.
+    pub needs: Vec<Vec<RobotId>>,
     /// The need of each role.
     pub roles: Vec<usize>,
     /// Where all its robots must be: a position fact with the robot's name left empty.
@@ -112,14 +112,13 @@ impl Tasks {
         result: Literal,
         sequel: Option<Literal>,
     ) -> Result<(), Declined> {
-        let (mut needs, mut roles, mut places) = (Vec::<Need>::new(), Vec::new(), BTreeSet::new());
+        let (mut needs, mut roles, mut places) = (Vec::new(), Vec::new(), BTreeSet::new());
         for role in &script.roles {
             let robots = Vec::from_iter(role.qualified.iter().copied());
-            let need = needs.iter().position(|need| need.robots == robots).unwrap_or(needs.len());
+            let need = needs.iter().position(|need| *need == robots).unwrap_or(needs.len());
             if need == needs.len() {
-                needs.push(Need { count: 0, robots });
+                needs.push(robots);
             }
-            needs[need].count += 1;
             roles.push(need);
             places.insert(role.position.as_ref().map(|fact| anonymous(fact, trial.actions.name(role.robot))));
         }

@@ -2,17 +2,13 @@
 //! between sites, and later the moves along the shortest ways.
 
 use lamma_planner::GroundAct;
-use lamma_schedule::crews::Robot;
-use lamma_schedule::{ANYWHERE, Site};
-use lamma_structure::{JobId, Map, Paths, Place, RobotId, Time};
+use lamma_schedule::{ANYWHERE, Leg, Network, Robot, Site};
+use lamma_structure::{Clock, JobId, Map, Paths, Place, RobotId};
 
 use super::actions::Actions;
 use super::tasks::Tasks;
 use crate::operations::analysis::Analysis;
 use crate::plan::task::DecomposedTask;
-
-/// The time of a way that does not exist. No crew waits for it while there is another.
-const NO_WAY: Time = 1 << 40;
 
 pub(super) struct Travel<'a> {
     actions: &'a Actions<'a>,
@@ -31,6 +27,7 @@ pub(super) struct Travel<'a> {
 pub(super) fn map_for(task: &DecomposedTask<'_>, tasks: &Tasks) -> Option<Map> {
     if tasks.final_places.is_empty() && tasks.all.iter().all(|task| task.place.is_none()) {
         let mut map = Map::default();
+        map.clock = Clock::for_times(tasks.all.iter().map(|task| task.duration), std::iter::empty());
         map.graph_of = vec![0; task.request.available.len()];
         map.starts = vec![None; task.request.available.len()];
         return Some(map);
@@ -50,11 +47,7 @@ impl<'a> Travel<'a> {
             }
             Site(number)
         };
-        let robot = |robot: RobotId| Robot {
-            network: map.graph_of[robot],
-            start: site(map.starts[robot]),
-            end: ANYWHERE,
-        };
+        let robot = |robot: RobotId| Robot::at(map.graph_of[robot], site(map.starts[robot]));
         let mut robots = Vec::from_iter(RobotId::all(map.starts.len()).map(robot));
         for fact in &tasks.final_places {
             let robot = RobotId::all(robots.len()).find(|&robot| fact.args.contains(actions.name(robot)))?;
@@ -79,17 +72,20 @@ impl<'a> Travel<'a> {
         })
     }
 
-    /// The travel times, indexed by graph, target site and origin site.
-    pub fn times(&mut self) -> Vec<Vec<Vec<Time>>> {
-        let mut times = vec![Vec::new(); self.graphs];
-        for (graph, times) in times.iter_mut().enumerate() {
-            for target in &self.places {
-                let way = target.map(|target| self.paths.to(graph, target));
-                let time = |from: &Option<Place>| Some(Time::from(way.as_ref()?((*from)?)?.time));
-                times.push(self.places.iter().map(|from| time(from).unwrap_or(NO_WAY)).collect());
+    /// The travel times between the sites, by graph. An empty map has one network without ways.
+    pub fn networks(&mut self) -> Vec<Network> {
+        let mut networks = vec![Network::new(self.places.len()); self.graphs.max(1)];
+        for (graph, network) in networks.iter_mut().enumerate() {
+            for (to, target) in self.places.iter().enumerate().skip(1) {
+                let way_from = target.map(|target| self.paths.to(graph, target));
+                for (from, origin) in self.places.iter().enumerate().skip(1) {
+                    let way = way_from.as_ref().zip(*origin).and_then(|(way_from, origin)| way_from(origin));
+                    let leg = way.map(|way| Leg { time: way.time, ..Leg::default() });
+                    *network.leg_mut(Site(from), Site(to)) = leg.unwrap_or(Leg::IMPOSSIBLE);
+                }
             }
         }
-        times
+        networks
     }
 
     pub fn go_to_task(&mut self, robot: RobotId, task: JobId) -> Vec<GroundAct> {

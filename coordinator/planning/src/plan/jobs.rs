@@ -1,0 +1,99 @@
+//! The table of jobs: the parts of a goal that different robots can do, and the order among them.
+//!
+//! A job is a lot, one fact of a lot, or a prerequisite that other jobs *imply*. The table is read from the actions, and only
+//! guides the search: the interpreter validates every plan without it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lamma_planner::{GroundCondition, Literal, WorldState};
+
+use super::lots::Lot;
+use super::model::Model;
+use super::prerequisites::{Prerequisites, literals_of};
+use crate::mission::understand::Subgoal;
+
+/// For each lot, the lots that must be reached before it. Empty if there is no such order.
+pub(crate) type Order = Vec<BTreeSet<usize>>;
+
+pub(crate) struct Job {
+    pub lot: Lot,
+    /// The position of the given lot that it is a part of, or that implies it first.
+    pub source: usize,
+    pub is_implied: bool,
+    /// The jobs that end before it starts, and the literals that it needs of them.
+    pub after: BTreeSet<usize>,
+    pub given: BTreeSet<Literal>,
+}
+
+/// Which lots of several facts become a job for each.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Division {
+    All,
+    /// Those in which one fact needs another.
+    Ordered,
+}
+
+/// The jobs for reaching these lots from a state.
+pub(crate) fn table(
+    model: &Model,
+    state: &WorldState,
+    subgoals: &[Subgoal],
+    lots: Vec<Lot>,
+    division: Division,
+) -> Vec<Job> {
+    let mut prerequisites = Prerequisites::new(model, state);
+    let mut known = BTreeSet::from_iter(lots.iter().flat_map(literals_of));
+    let mut jobs = Vec::new();
+    for (source, lot) in lots.into_iter().enumerate() {
+        let own = literals_of(&lot);
+        // A robot that is named for a lot does all of it.
+        let is_shared = subgoals[lot.subgoal].meant_for.is_empty();
+        let mut open = if is_shared { own.clone() } else { Vec::new() };
+        let (mut has_order, mut implied) = (false, Vec::new());
+        while let Some(fact) = open.pop() {
+            for earlier in prerequisites.of(&fact) {
+                has_order |= own.contains(&earlier);
+                if prerequisites.can_be_a_job(&earlier, &lot) && known.insert(earlier.clone()) {
+                    implied.push(earlier.clone());
+                    open.push(earlier);
+                }
+            }
+        }
+        let job =
+            |lot, is_implied| Job { lot, source, is_implied, after: BTreeSet::new(), given: BTreeSet::new() };
+        let part = |literal| Lot::new(model, lot.subgoal, GroundCondition::Literal(literal));
+        jobs.extend(implied.into_iter().rev().map(|fact| job(part(fact), true)));
+        let is_divisible = is_shared
+            && own.len() > 1
+            && own.len() == lot.goal.conjuncts().len()
+            && own.iter().all(|fact| prerequisites.can_be_handed_over(fact));
+        if is_divisible && (has_order || division == Division::All) {
+            jobs.extend(own.into_iter().map(|fact| job(part(fact), false)));
+        } else {
+            jobs.push(job(lot, false));
+        }
+    }
+    let mut job_of = BTreeMap::new();
+    for (index, job) in jobs.iter().enumerate() {
+        job_of.extend(literals_of(&job.lot).into_iter().map(|fact| (fact, index)));
+    }
+    for (index, job) in jobs.iter_mut().enumerate() {
+        for fact in literals_of(&job.lot).iter().flat_map(|fact| prerequisites.of(fact)) {
+            if let Some(&other) = job_of.get(&fact).filter(|&&other| other != index) {
+                job.after.insert(other);
+                job.given.insert(fact);
+            }
+        }
+    }
+    jobs
+}
+
+/// The jobs as a user's allocator is offered them, and the order among them.
+pub(crate) fn divided(model: &Model, subgoals: &[Subgoal], lots: Vec<Lot>) -> (Vec<Lot>, Order) {
+    let jobs = table(model, &model.start, subgoals, lots, Division::Ordered);
+    let (lots, mut order): (Vec<Lot>, Order) = jobs.into_iter().map(|job| (job.lot, job.after)).unzip();
+    if order.iter().all(BTreeSet::is_empty) {
+        order.clear();
+    }
+    (lots, order)
+}

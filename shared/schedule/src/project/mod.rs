@@ -1,0 +1,66 @@
+//! Schedules jobs for which robots wait: jobs with an order, a crew or a set-up, together with stations, time windows,
+//! loads and batteries.
+//!
+//! A job is one or two *nodes*, such as loading and unloading. A node has a *seat* for each *agent* that it occupies, and
+//! an agent is a robot or a station. A solution is a topological list of the nodes, with their seats filled. One pass
+//! over the list gives the earliest starts. A reverse pass gives each node's *tail*, the longest path from its start to
+//! the end, and the latest start that the deadlines allow. These price an insertion in constant time, including the
+//! delay to other robots.
+//!
+//! The search is ruin and recreate under simulated annealing. A removed node stays in the list without agents, which
+//! preserves the order among the others. Lateness is a penalty, so a first schedule always exists.
+
+mod activities;
+mod aim;
+mod choice;
+mod crew;
+mod gap;
+mod insertion;
+mod kept;
+mod model;
+mod ruin;
+mod search;
+mod stage;
+#[cfg(test)]
+mod tests;
+mod timetable;
+mod ways;
+
+use crate::effort::Effort;
+use crate::problem::Problem;
+use crate::schedule::{NoSchedule, Schedule};
+
+/// Beyond so many pairs of a job and a robot, polishing would take longer than the search before it.
+const MOST_POLISHED: usize = 50_000;
+
+/// Whether some job has an order, a crew or a set-up.
+pub(crate) fn is_project(problem: &Problem) -> bool {
+    let mut recipes = problem.jobs.iter().flat_map(|job| &job.recipes);
+    !problem.setups.is_empty()
+        || problem.jobs.iter().any(|job| !job.after.is_empty())
+        || recipes.any(|recipe| recipe.is_crew)
+}
+
+pub(crate) fn solve(problem: &Problem, effort: Effort<'_>) -> Result<Schedule, NoSchedule> {
+    let project = model::Project::new(problem)?;
+    let timetable = search::search(&project, effort)?;
+    Ok(activities::schedule(&project, &timetable))
+}
+
+/// A schedule that is no longer than the given one, with less travel and earlier ends. `None` if that is not wanted, or if
+/// the problem has what a project cannot.
+pub(crate) fn polished(problem: &Problem, schedule: &Schedule, effort: Effort<'_>) -> Option<Schedule> {
+    let is_first_plan = problem.robots.iter().all(|robot| robot.initial.is_empty());
+    let is_small = problem.jobs.len() * problem.robots.len() <= MOST_POLISHED;
+    if !problem.is_polished
+        || !is_first_plan
+        || !is_small
+        || schedule.cost != 0.0
+        || !schedule.left_out.is_empty()
+    {
+        return None;
+    }
+    let project = model::Project::new(problem).ok()?;
+    let timetable = search::polish(&project, schedule, effort)?;
+    Some(activities::schedule(&project, &timetable))
+}

@@ -1,0 +1,271 @@
+//! The course of the search: a first schedule, annealing for the aim, and then for less travel and earlier ends.
+
+use super::aim::{Aim, Score};
+use super::insertion::Inserter;
+use super::kept::{Kept, of_initial_routes, of_schedule};
+use super::model::Project;
+use super::ruin::{Order, Ruin};
+use super::timetable::{Preference, Timetable};
+use crate::Random;
+use crate::effort::Effort;
+use crate::ids::JobId;
+use crate::problem::Time;
+use crate::schedule::{NoSchedule, Schedule};
+
+/// The default work for a hundred jobs, in nodes of a pass over the list, and how it grows with the jobs.
+const WORK: f64 = 1.5e8;
+const GROWTH: f64 = 0.85;
+/// A cooling has at most so many rounds for each pair of jobs. A small project gets several coolings instead of a long one.
+const ROUNDS_PER_PAIR: f64 = 20.0;
+const COOLINGS: usize = 4;
+/// The share of the effort that goes into travel and the jobs' ends, and the share of the temperature there.
+const POLISH: f64 = 0.12;
+const POLISH_HEAT: f64 = 0.1;
+/// Another search's schedule is replaced if polishing brings its sum below this share.
+const WORTHWHILE: f64 = 0.995;
+/// How many times the effort is spent again while jobs are late.
+const PERSISTENCE: usize = 2;
+/// The first and the last temperature, as shares of one seat's part in the objective.
+const HOT: f64 = 0.3;
+const COLD: f64 = 0.02;
+/// Rounds between two looks at whether to stop.
+const STOP_INTERVAL: u64 = 16;
+
+struct Search<'a> {
+    project: &'a Project<'a>,
+    effort: Effort<'a>,
+    random: Random,
+    inserter: Inserter,
+    ruin: Ruin,
+    /// By job: whether it is kept from the initial routes, and whether it is left out.
+    is_fixed: Vec<bool>,
+    is_left_out: Vec<bool>,
+    /// It has its starts.
+    best: Timetable,
+}
+
+/// The best timetable found. The jobs that it leaves out have no agents.
+pub(super) fn search<'a>(project: &'a Project<'a>, effort: Effort<'a>) -> Result<Timetable, NoSchedule> {
+    let mut search = Search::new(project, of_initial_routes(project), effort);
+    let aim = if project.has_urgency { Aim::service(project) } else { Aim::Makespan };
+    let bound = search.construct(&aim);
+    let whole = Cooling { bound, ..search.whole_effort(&aim) };
+    for _ in 0..=PERSISTENCE {
+        let until = search.inserter.work() as f64 + (1.0 - POLISH) * whole.work;
+        for _ in 0..COOLINGS {
+            let work = until - search.inserter.work() as f64;
+            // A cooling on the last crumbs of the effort would end where it has begun.
+            if work > POLISH * whole.work {
+                search.anneal(&aim, Cooling { work, ..whole });
+            }
+        }
+        if aim.score(project, &search.best).is_feasible() {
+            break;
+        }
+    }
+    search.leave_out_late_jobs(&aim)?;
+    if matches!(aim, Aim::Makespan) {
+        search.polish();
+    }
+    Ok(search.best)
+}
+
+/// Polishes another search's schedule. `None` unless that improves it: its order on the chargers may have been better.
+pub(super) fn polish<'a>(
+    project: &'a Project<'a>,
+    schedule: &Schedule,
+    effort: Effort<'a>,
+) -> Option<Timetable> {
+    let mut search = Search::new(project, of_schedule(project, schedule), effort);
+    search.inserter.time(project, &mut search.best, false);
+    let is_same = !search.is_fixed.contains(&false) && search.best.totals.makespan <= schedule.makespan;
+    let aim = Aim::polish(project, &search.best);
+    let before = Some(aim.score(project, &search.best)).filter(|score| is_same && score.is_feasible())?;
+    search.is_fixed.fill(false);
+    search.ruin = Ruin::among(project, search.movable());
+    search.polish();
+    (aim.score(project, &search.best).guide < WORTHWHILE * before.guide).then_some(search.best)
+}
+
+/// It ends with its work or its rounds, or with a feasible makespan that meets the bound.
+#[derive(Clone, Copy)]
+struct Cooling {
+    work: f64,
+    rounds: f64,
+    heat: f64,
+    bound: Time,
+}
+
+impl<'a> Search<'a> {
+    fn new(project: &'a Project<'a>, kept: Kept, effort: Effort<'a>) -> Self {
+        let mut rank = vec![0; project.nodes.len()];
+        for (own, &(node, _)) in (1..).zip(&kept) {
+            rank[node] = own;
+        }
+        let mut search = Search {
+            project,
+            effort,
+            random: Random::new(effort.seed),
+            inserter: Inserter::default(),
+            ruin: Ruin::default(),
+            is_fixed: vec![false; project.jobs.len()],
+            is_left_out: vec![false; project.jobs.len()],
+            best: Timetable::new(project, &rank),
+        };
+        let mut is_listed = vec![false; project.nodes.len()];
+        for &node in &search.best.order {
+            is_listed[node] = true;
+        }
+        for (node, fit) in kept.into_iter().filter(|&(node, _)| is_listed[node]) {
+            search.is_fixed[project.nodes[node].job] = true;
+            search.best.seat(project, node, fit, Preference::IfShortest);
+        }
+        for agent in 0..project.agents.len() {
+            search.inserter.ways.plan(project, &mut search.best, agent);
+        }
+        for (job, spec) in JobId::each(&project.jobs) {
+            if spec.nodes.is_empty() || !is_listed[spec.nodes.start] {
+                search.leave_out(job);
+            }
+        }
+        search
+    }
+
+    /// Leaves out a job and those that come after it.
+    fn leave_out(&mut self, job: JobId) {
+        let project = self.project;
+        let mut open = vec![job];
+        while let Some(job) = open.pop() {
+            if std::mem::replace(&mut self.is_left_out[job], true) {
+                continue;
+            }
+            self.inserter.remove(project, &mut self.best, &[job]);
+            project.jobs[job].nodes.clone().for_each(|node| self.best.give_up(node));
+            let later = JobId::each(&project.problem.jobs).filter(|(_, other)| other.after.contains(&job));
+            open.extend(later.map(|(other, _)| other));
+        }
+    }
+
+    fn movable(&self) -> Vec<JobId> {
+        JobId::all(self.project.jobs.len())
+            .filter(|&job| !self.is_fixed[job] && !self.is_left_out[job])
+            .collect()
+    }
+
+    /// Inserts every job once. Returns a lower bound of the makespan.
+    fn construct(&mut self, aim: &Aim) -> Time {
+        let project = self.project;
+        self.inserter.time(project, &mut self.best, true);
+        let bound = self.best.slots.iter().map(|slot| slot.end).max().unwrap_or(0);
+        let mut work = 0;
+        for node in &project.nodes {
+            work += node.duration * project.jobs[node.job].variants[0].seats.len() as Time;
+        }
+        // Travel is expected to add half as much again.
+        let prices = aim.prices(bound.max(3 * work / (2 * project.robots().max(1) as Time)));
+        self.ruin.removed = self.movable();
+        self.ruin.sort(project, &self.best, Some(Order::LeastSlackFirst), &mut self.random);
+        for job in std::mem::take(&mut self.ruin.removed) {
+            if !self.is_left_out[job]
+                && !self.inserter.insert(project, &mut self.best, job, prices, &mut self.random)
+            {
+                self.leave_out(job);
+            }
+        }
+        self.ruin = Ruin::among(project, self.movable());
+        self.inserter.time(project, &mut self.best, false);
+        if self.is_left_out.contains(&true) { 0 } else { bound }
+    }
+
+    /// A cooling with all of the effort.
+    fn whole_effort(&self, aim: &Aim) -> Cooling {
+        let (project, best, jobs) = (self.project, &self.best, self.ruin.jobs() as f64);
+        let objective = match aim {
+            Aim::Makespan => best.totals.makespan as f64 * (project.robots() as f64).sqrt(),
+            Aim::Sum { .. } => {
+                let on_the_way: Time = best.routes.iter().map(|route| route.on_the_way).sum();
+                (on_the_way + project.nodes.iter().map(|node| node.duration).sum::<Time>()) as f64
+            }
+        };
+        Cooling {
+            work: self.effort.factor * WORK * (jobs / 100.0).powf(GROWTH),
+            rounds: self.effort.factor * ROUNDS_PER_PAIR * jobs * jobs,
+            heat: objective / project.seats.max(1) as f64,
+            bound: 0,
+        }
+    }
+
+    fn polish(&mut self) {
+        let whole = self.whole_effort(&Aim::Makespan);
+        let cooling = Cooling { work: POLISH * whole.work, heat: POLISH_HEAT * whole.heat, ..whole };
+        self.anneal(&Aim::polish(self.project, &self.best), cooling);
+    }
+
+    fn anneal(&mut self, aim: &Aim, cooling: Cooling) {
+        let project = self.project;
+        let (mut current, mut candidate) = (Timetable::default(), Timetable::default());
+        current.adopt(&self.best);
+        current.find_tails(project);
+        let mut least = aim.score(project, &self.best);
+        let (mut guide, begun) = (least.guide, self.inserter.work());
+        for round in (0_u64..).take_while(|_| cooling.rounds > 0.0) {
+            let spent = (self.inserter.work() - begun) as f64;
+            let progress = (round as f64 / cooling.rounds).max(spent / cooling.work);
+            let is_optimal =
+                least.is_feasible() && self.best.totals.makespan <= cooling.bound && !project.has_urgency;
+            if progress >= 1.0
+                || is_optimal
+                || self.ruin.jobs() == 0
+                || round % STOP_INTERVAL == 0 && (self.effort.stop)()
+            {
+                break;
+            }
+            candidate.adopt(&current);
+            let Some(score) = self.round(aim, &mut candidate) else { continue };
+            if score < least {
+                least = score;
+                self.best.adopt(&candidate);
+            }
+            let temperature = cooling.heat * HOT * (COLD / HOT).powf(progress);
+            if score.guide < guide + self.random.tolerance(temperature) {
+                guide = score.guide;
+                std::mem::swap(&mut current, &mut candidate);
+                current.find_tails(project);
+            }
+        }
+    }
+
+    /// Removes some jobs and inserts them again. `None` if one of them fits nowhere.
+    fn round(&mut self, aim: &Aim, timetable: &mut Timetable) -> Option<Score> {
+        let Search { project, random, inserter, ruin, best, .. } = self;
+        let prices = aim.drawn_prices(timetable.totals.makespan.min(best.totals.makespan), random);
+        ruin.choose(project, timetable, matches!(aim, Aim::Makespan), random);
+        ruin.sort(project, timetable, None, random);
+        inserter.remove(project, timetable, &ruin.removed);
+        for &job in &ruin.removed {
+            inserter.insert(project, timetable, job, prices, random).then_some(())?;
+        }
+        inserter.time(project, timetable, false);
+        Some(aim.score(project, timetable))
+    }
+
+    /// Leaves out the first late job, or the last job of a late robot, until the others are on time.
+    fn leave_out_late_jobs(&mut self, aim: &Aim) -> Result<(), NoSchedule> {
+        let project = self.project;
+        while !aim.score(project, &self.best).is_feasible() {
+            let best = &self.best;
+            // Leaving out kept jobs would be a poor repair. The caller tries again without keeping them.
+            if best.faults() > 0 || self.is_fixed.contains(&true) {
+                return Err(NoSchedule::ImpossibleRoute);
+            }
+            let is_late = |&node: &usize| best.is_placed(node) && best.slots[node].end > best.slots[node].due;
+            let finishes = (0..project.robots()).map(|robot| project.origin_node(robot) + 1);
+            let late = best.order.iter().copied().chain(finishes).find(is_late).ok_or(NoSchedule::Late)?;
+            let last = || project.nodes.get(best.seats[best.slots[late].first_seat].previous_node);
+            self.leave_out(project.nodes.get(late).or_else(last).ok_or(NoSchedule::ImpossibleRoute)?.job);
+            self.inserter.time(project, &mut self.best, false);
+        }
+        self.ruin = Ruin::among(project, self.movable());
+        Ok(())
+    }
+}
