@@ -23,7 +23,8 @@ def draw(seed: int, size: int, only: list[str] | None = None) -> tuple[Table, li
     work: Table = {"inspect": {"takes": 15}, "wash": {}, "repair": {}}
     site: Table = {"places": places, "kinds": kinds, "robots": robots, "work": work}
     add_equipment(site, features, size)
-    site["jobs"] = draw_jobs(rng, list(work), names, size, "order" in features)
+    verbs = (list(work) * 5 * size)[: 14 * size]
+    site["jobs"] = draw_jobs(rng, verbs, names, "order" in features)
     if "battery" in features:
         add_batteries(site, names[: 2 * size])
     if "window" in features:
@@ -64,9 +65,10 @@ def add_equipment(site: Table, features: list[str], size: int) -> None:
             robot["end"] = robot["at"]
 
 
-def draw_jobs(rng: random.Random, verbs: list[str], places: list[str], size: int, has_order: bool) -> Table:
+def draw_jobs(rng: random.Random, verbs: list[str], places: list[str], has_order: bool) -> Table:
+    """One job for each entry of `verbs`."""
     jobs: Table = {}
-    for number, verb in enumerate(rng.sample((verbs * 5 * size)[: 14 * size], 14 * size), 1):
+    for number, verb in enumerate(rng.sample(verbs, len(verbs)), 1):
         first, second = rng.sample(places, 2)
         if verb == "carry":
             job: Table = {"from": first, "to": second, "weight": rng.randint(2, 6)}

@@ -4,12 +4,24 @@ import copy
 import itertools
 import math
 from collections import defaultdict
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
 Table = dict[str, Any]
 HANDLING = 5.0
+# Distances are rounded, so a detour can be shorter than the direct way, by less than this.
+ROUNDING = 1.0
 RULES = ("soonest", "longest", "first")
+
+
+def ready_jobs(waiting: Table, done: Table) -> Iterator[str]:
+    for name, job in waiting.items():
+        for other in job["after"]:
+            if other not in done:
+                break
+        else:
+            yield name
 
 
 class Site:
@@ -23,6 +35,7 @@ class Site:
         self.robots: Table = {name: defaults | row | given["kinds"][row["kind"]] for name, row in given["robots"].items()}
         self.jobs: Table = self.ordered_jobs()
         self.ways = {flies: self.distances(flies) for flies in (True, False)}
+        self.to_charger = {flies: self.charger_distances(way) for flies, way in self.ways.items()}
 
     def ordered_jobs(self) -> Table:
         jobs: Table = copy.deepcopy(self.given["jobs"])
@@ -39,8 +52,9 @@ class Site:
             job.update(verb=verb, thing=thing, after=earlier + implied, crew=work.get("crew", [verb]))
             job.setdefault("takes", work.get("takes", HANDLING))
         ordered: Table = {}
-        while ready := [name for name in jobs if name not in ordered and set(jobs[name]["after"]) <= set(ordered)]:
-            ordered[ready[0]] = jobs[ready[0]]
+        while jobs:
+            first = next(ready_jobs(jobs, ordered))
+            ordered[first] = jobs.pop(first)
         return ordered
 
     def distances(self, flies: bool) -> dict[tuple[str, str], float]:
@@ -52,6 +66,9 @@ class Site:
         for via, a, b in itertools.product(places if lanes else [], repeat=3):
             ways[a, b] = min(ways[a, b], ways[a, via] + ways[via, b])
         return ways
+
+    def charger_distances(self, way: dict[tuple[str, str], float]) -> dict[str, float]:
+        return {place: min((way[place, it] for it in self.chargers), default=math.inf) for place in self.given["places"]}
 
     def crews(self, job: Table) -> list[tuple[str, ...]]:
         def is_able(robot: Table, skill: str) -> bool:
@@ -96,7 +113,7 @@ class Schedule:
         kind, robot, chargers = self.site.robots[name], self.robots[name], self.site.chargers
         way = self.site.ways[kind["flies"]]
         if may_recharge and "range" in kind:
-            needed = way[robot.at, to] + min(way[to, charger] for charger in chargers) + 0.01
+            needed = way[robot.at, to] + self.site.to_charger[kind["flies"]][to] + 0.01
             if robot.range_left < needed:
                 reachable = [it for it in chargers if way[robot.at, it] <= robot.range_left] or chargers
                 charger = min(reachable, key=lambda it: way[robot.at, it] + way[it, to])
@@ -107,8 +124,19 @@ class Schedule:
         robot.range_left -= way[robot.at, to]
         robot.at = to
 
+    def soonest_ends(self, name: str, place: str) -> dict[str, float]:
+        """For each robot, a time before which it cannot end the job at this place."""
+        job = self.site.jobs[name]
+        ready = max((self.ends[other] for other in job["after"]), default=0)
+        ends = {}
+        for member, robot in self.robots.items():
+            kind = self.site.robots[member]
+            metres = max(self.site.ways[kind["flies"]][robot.at, place] - ROUNDING, 0)
+            ends[member] = max(ready, robot.time + metres / kind["speed"]) + job["takes"]
+        return ends
+
     def with_job(self, name: str, crew: tuple[str, ...], place: str, arrival: float) -> "Schedule":
-        robots = {other: copy.copy(robot) for other, robot in self.robots.items()}
+        robots = self.robots | {member: copy.copy(self.robots[member]) for member in crew}
         new = Schedule(self.site, robots, dict(self.free), dict(self.ends))
         job = self.site.jobs[name]
         work = self.site.work[job["verb"]]
@@ -135,19 +163,27 @@ def schedule(site: Site, rule: str, arrivals: dict[str, float] | None = None) ->
     robots = {name: Robot(row["at"], row.get("range", math.inf)) for name, row in site.robots.items()}
     plan, jobs = Schedule(site, robots), site.jobs
     arrival = {name: (arrivals or {}).get(job["thing"], 0.0) for name, job in jobs.items()}
-    while ready := [name for name in jobs if name not in plan.ends and set(jobs[name]["after"]) <= set(plan.ends)]:
+    waiting = dict(jobs)
+    while ready := list(ready_jobs(waiting, plan.ends)):
         if rule == "longest":
             ready = [max(ready, key=site.tail)]
         elif rule == "first":
             ready = [min(ready, key=arrival.__getitem__)]
-        options = []
+        best, best_end, chosen = plan, math.inf, ready[0]
         for name in ready:
             job = jobs[name]
             places = site.work[job["verb"]].get("stations") or [job.get("at") or job["to"]]
+            soonest = {place: plan.soonest_ends(name, place) for place in places}
             for crew, place in itertools.product(site.crews(job), places):
+                if max(map(soonest[place].__getitem__, crew)) >= best_end:
+                    continue
                 new = plan.with_job(name, crew, place, arrival[name])
-                options.append((new.ends[name], new))
-        plan = min(options, key=lambda option: option[0])[1]
+                if new.ends[name] < best_end:
+                    best, best_end, chosen = new, new.ends[name], name
+        if best is plan:
+            raise ValueError(f"no robot can {chosen}")
+        plan = best
+        del waiting[chosen]
     for name, row in site.robots.items():
         if "end" in row:
             plan.go(name, row["end"])
