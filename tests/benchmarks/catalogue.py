@@ -26,6 +26,7 @@ class Benchmark:
 
 FLEETS, TEAMS, PLANNER = (f"tests/benchmarks/{folder}" for folder in ("fleets", "teams", "planner"))
 CHANGING = "tests/benchmarks/changing"
+RECORDS = "tests/benchmarks/records"
 STANDING = "deploy/python/tests"
 VARYING = 0.1
 
@@ -144,6 +145,18 @@ BENCHMARKS = {
     ),
     "mixed-teams": mixed_teams,
     "mixed-teams-large": variant(mixed_teams, "the same with 18 robots", "--size=3 --seeds=9"),
+    "records": Benchmark(
+        "sites with crews, tools, order and windows, beside the best known schedules; `-- --cpsat 60` measures CP-SAT",
+        f"{RECORDS}/best_known.py {{data}}/records",
+        lower=("ratio",),
+        times=("CPU, s",),
+    ),
+    "records-encodings": Benchmark(
+        "five of these sites in other PDDL encodings, beside the generated worlds",
+        f"{RECORDS}/other_encodings.py",
+        lower=("ratio",),
+        times=("CPU, s",),
+    ),
     "repair-cost": Benchmark(
         "the cost of 500 arrivals, and of kills among 300 robots", f"{TEAMS}/arrivals.py cost", times=("CPU, s",)
     ),

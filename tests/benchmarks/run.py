@@ -19,7 +19,8 @@ from comparison import compare
 from markdown import tables_in
 from stored import DATA, ROOT, Result
 
-MODULES = [ROOT / "tests/benchmarks", ROOT / "tests/benchmarks/fleets", ROOT / "deploy/python", ROOT / "deploy/studies"]
+HERE = ROOT / "tests/benchmarks"
+MODULES = [HERE, HERE / "fleets", HERE / "changing", ROOT / "deploy/python", ROOT / "deploy/studies"]
 
 
 @dataclass(frozen=True)

@@ -1,0 +1,1 @@
+"""Sites for mixed teams, their best known schedules, and a checker that is independent of lamma."""
