@@ -99,10 +99,10 @@ def write(actions: str) -> None:
 
 class Crews(Planned):
     def test_both_forms_get_the_shortest_plan_and_carry_it_out(self) -> None:
-        for actions in (JOINT, ROSTER):
+        for actions, allocator in ((JOINT, "scheduler"), (ROSTER, "crews")):
             write(actions)
             plan = self.plan("solve", "--plan-file=team.plan")
-            self.assertEqual((plan["allocator"], plan["origin"]), ("crews", "joint"))
+            self.assertEqual((plan["allocator"], plan["origin"]), (allocator, "joint"))
             self.assertAlmostEqual(plan["makespan"], SHORTEST, delta=0.1)
             self.assertEqual(lamma("validate", "domain.pddl", "problem.pddl", "team.plan").returncode, 0)
             self.assertAlmostEqual(self.plan("run")["makespan"], SHORTEST, delta=0.1)
@@ -127,7 +127,7 @@ class Crews(Planned):
         facts = [f"(ready {robot})" for robot in ("w1", "w2", "l1", "l2")]
         write_world(TYPED, "robot", objects, facts, [f"(fitted {beam})" for beam in beams])
         plan = self.plan("solve", "--no-improve")
-        self.assertEqual(plan["allocator"], "crews")
+        self.assertEqual(plan["allocator"], "scheduler")
         self.assertAlmostEqual(plan["makespan"], 6, delta=0.1)
 
     def test_a_shuffled_problem_gives_the_same_plan(self) -> None:

@@ -150,7 +150,7 @@ def test_ten_jobs_are_within_one_per_cent_of_the_optimum(family, tmp_path):
     assert makespan == pytest.approx(OPTIMA[family], rel=0.01)
 
 
-@pytest.mark.parametrize("family", ["crew", "ordered"])
+@pytest.mark.parametrize("family", ["crew", "ordered", "full", "all"])
 def test_another_encoding_is_within_five_per_cent_of_the_generated_world(family, tmp_path):
     ENCODINGS[family](Site(names.site_file(f"{family}-10-1"))).write(tmp_path)
     # The generated world reaches the optimum. A shorter plan would show that the encoding has lost a rule.
@@ -189,11 +189,12 @@ def test_the_checker_finds_missing_steps_and_broken_rules(tmp_path):
     check(site, steps)
     for number, step in enumerate(steps):
         others = steps[:number] + steps[number + 1 :]
-        with pytest.raises(program.Invalid):
-            check(site, [*others, replace(step, takes=step.takes - 1)])
+        wrong = {"wrong duration": replace(step, takes=step.takes - 1)}
         if before := [it for it in steps if it.start < step.start and it.robots[0] in step.robots]:
-            with pytest.raises(program.Invalid, match="too early"):
-                check(site, [*others, replace(step, start=max(it.start + it.takes for it in before) - 0.5)])
+            wrong["too early"] = replace(step, start=max(it.start + it.takes for it in before) - 0.5)
+        for rule, changed in wrong.items():
+            with pytest.raises(program.Invalid, match=rule):
+                check(site, sorted([*others, changed], key=lambda it: it.start))
         # A plan may recharge for a reserve that the site does not ask for.
         if step.action != "recharge":
             with pytest.raises(program.Invalid):
