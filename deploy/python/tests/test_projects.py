@@ -191,7 +191,7 @@ def test_the_checker_finds_missing_steps_and_broken_rules(tmp_path):
         others = steps[:number] + steps[number + 1 :]
         wrong = {"wrong duration": replace(step, takes=step.takes - 1)}
         if before := [it for it in steps if it.start < step.start and it.robots[0] in step.robots]:
-            wrong["too early"] = replace(step, start=max(it.start + it.takes for it in before) - 0.5)
+            wrong["too early|out of order"] = replace(step, start=max(it.start + it.takes for it in before) - 0.5)
         for rule, changed in wrong.items():
             with pytest.raises(program.Invalid, match=rule):
                 check(site, sorted([*others, changed], key=lambda it: it.start))

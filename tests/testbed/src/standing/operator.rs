@@ -90,6 +90,7 @@ impl Operator {
     pub fn add_instruction(&mut self, rng: &mut Rng, goal: GroundAtom, end: State) -> String {
         let mut wanted = Wanted::draw(rng, self.wanted.len() as u64, goal);
         wanted.submission.objective = Objective::Instruction("Tidy up".into());
+        wanted.submission.confirm = Some(false);
         let (id, due) = (wanted.submission.id.clone(), Tick(rng.range(0, 400_000)));
         self.wanted.insert(0, Wanted { due, end, ..wanted });
         id
