@@ -74,7 +74,8 @@ class Experiments(Experimenting):
     def test_faults_at_a_logical_time_strike_a_team_with_executors_as_a_simulated_one(self):
         write("robot.py", EXECUTOR)
         self.ok("new", "--world=ward", "--example=hospital", "--robots=2", "--goals=2")
-        for world, fault in [("w", "kill r2 at time 2"), ("w", "fail r1 at time 3"), ("ward", "fail r1 at time 3")]:
+        # A real robot that is lost keeps its load, so r2 dies before it has one.
+        for world, fault in [("w", "kill r2 at time 1"), ("w", "fail r1 at time 3"), ("ward", "fail r1 at time 3")]:
             run = ["run", f"--world={world}", *QUICK[:2], f"--fault={fault}", "--format=json", "--join-limit=120"]
             simulated = json.loads(self.ok(*run))
             for ahead in (1, 2):

@@ -186,6 +186,7 @@ class Times(Experimenting):
         self.assertEqual(done_by(Run("w", GIVEN, "--fault=fail r2 at 2"), "r2"), ["drive h b", "visit b"])
 
     def test_lammas_own_plans_come_out_the_same_and_survive_a_kill(self):
+        Path("plan").unlink()
         for seed in SEEDS:
             example = ["warehouse", "traffic", "hospital", "warehouse"][seed % 4]
             with self.subTest(seed=seed):

@@ -159,7 +159,7 @@ class Requests(Served):
         team.remove("b2")
         self.assertEqual(team.cancel(team.submit(goal="(stored p3 b1)").id).state, "cancelled")
         team.resume()
-        asked = team.submit("Bring b9 to p3").wait(HANG)
+        asked = team.submit("Bring b9 to p3", confirm=False).wait(HANG)
         self.assertEqual((asked.state, asked.answer("b1").wait(HANG).state), ("needs_clarification", "done"))
         self.assertEqual(team.mission(mission.id), local.mission(mission.id))
         self.assertEqual(list(team.events(2)), list(local.events(2)))

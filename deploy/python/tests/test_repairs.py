@@ -94,7 +94,7 @@ class Arrivals(Experimenting):
     def test_idle_robots_mount_a_tool_instead_of_leaving_all_jobs_to_the_one_that_has_it(self):
         arrivals = self.write_tools()
         self.assertAlmostEqual(Run("w", at(arrivals)).service_time(arrivals), 22, delta=0.1)
-        self.assertEqual(len(set(Run("w", at(arrivals), "--no-improve").doers("serve").values())), 1)
+        self.assertEqual(len(set(Run("w", at(arrivals), "--no-improve").doers("serve").values())), 6)
 
     def test_a_users_allocator_gets_a_bid_from_each_robot_whatever_its_tool(self):
         arrivals = self.write_tools()

@@ -243,7 +243,11 @@ fn finish(
     match args.format {
         Format::Text => {
             say(text.trim_end());
-            say_fitted(&format!("plot in {}; logs in {}", plot_file.display(), log.folder().display()));
+            let plot = args
+                .plot
+                .as_ref()
+                .map_or("scale.svg and".into(), |file| format!("plot in {};", file.display()));
+            say_fitted(&format!("{plot} logs in {}", log.folder().display()));
         }
         Format::Json => say(results),
     }
