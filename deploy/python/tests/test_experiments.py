@@ -74,8 +74,8 @@ class Experiments(Experimenting):
     def test_faults_at_a_logical_time_strike_a_team_with_executors_as_a_simulated_one(self):
         write("robot.py", EXECUTOR)
         self.ok("new", "--world=ward", "--example=hospital", "--robots=2", "--goals=2")
-        # So long that no delay of the host counts.
-        write("ward/world.toml", 'time_unit = "1h"\n' + Path("ward/world.toml").read_text())
+        # With a deadline, executors would need the wall clock.
+        write("ward/problem.pddl", Path("ward/problem.pddl").read_text().replace("(at 150 (not (usable supply1)))", ""))
         # A real robot that is lost keeps its load, so r2 dies before it has one.
         for world, fault in [("w", "kill r2 at time 1"), ("w", "fail r1 at time 3"), ("ward", "fail r1 at time 3")]:
             run = ["run", f"--world={world}", *QUICK[:2], f"--fault={fault}", "--format=json", "--join-limit=120"]
