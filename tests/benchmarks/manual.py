@@ -45,6 +45,7 @@ def parts(lamma: str) -> dict[str, list[Command]]:
     scores: list[Command] = [[TARGET / "release/examples/score_household", f"inputs/{name}.txt"] for name in SETS]
     return {
         "fleets": [benchmark("fleets", "mtsp", "cvrp", "pdptw", "jobshop", "fjsp")],
+        "records": [benchmark("records")],
         "twists": [benchmark("twists", "--seeds=1")],
         "fresh-unseen": [benchmark("fresh-unseen", "--seeds=1", f"--robots={robots}") for robots in (8, 30)],
         "processes": [benchmark("processes", "1000")],
@@ -132,7 +133,7 @@ def main() -> int:
     for name in args.parts or commands:
         print(f"# {name}\n", flush=True)
         began, log = time.monotonic(), args.out / f"{name}.txt"
-        if name == "fleets" and not (DATA / "fleets").is_dir():
+        if name in ("fleets", "records") and not (DATA / name).is_dir():
             outcome = "no third-party data; see CONTRIBUTING.md"
         else:
             outcome = measure(commands[name], log, deadline)
